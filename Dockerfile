@@ -6,7 +6,7 @@ WORKDIR /opt/understudy
 COPY .npmrc package.json package-lock.json ./
 # Not npm ci: it refuses a lockfile written where a registry lacks other platforms' optional binaries.
 # No package may run a script of its own. The optional packages would bring a second Node.
-# The generated Kubernetes APIs are never loaded: see controller/stores/kubernetes/kube-library.ts.
+# The generated Kubernetes APIs are never loaded: see controller/adapters/stores/kubernetes/kube-library.ts.
 RUN npm install --no-save --omit=dev --omit=optional --ignore-scripts --loglevel=error \
  && (cd node_modules/@kubernetes/client-node/dist/gen && rm -r apis models types) \
  && find node_modules -type d \( -name .github -o -name test -o -name tests \) -prune -exec rm -rf {} + \

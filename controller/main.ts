@@ -1,4 +1,4 @@
-import { ownVersion } from './cli/own-version.ts';
+import { ownVersion } from './commands/cli/own-version.ts';
 
 // The version needs none of the commands, which take several times as long to load as Node takes to start.
 if (process.argv.length === 3 && ['--version', '-V'].includes(process.argv[2] ?? '')) {
@@ -9,15 +9,15 @@ if (process.argv.length === 3 && ['--version', '-V'].includes(process.argv[2] ??
 
 // This one runs as root, so it loads no library.
 if (process.argv[2] === 'mirror-secrets') {
-  const { mirrorSecrets } = await import('./secrets/secrets-mirror.ts');
+  const { mirrorSecrets } = await import('./adapters/secrets/secrets-mirror.ts');
   process.exit(await mirrorSecrets(process.argv.slice(3)));
 }
 
-const { keepHeapSmall } = await import('./daemon/small-heap.ts');
+const { keepHeapSmall } = await import('./commands/daemon/small-heap.ts');
 keepHeapSmall();
 const [{ runProgram }, { processTerminal }] = await Promise.all([
-  import('./cli/program.ts'),
-  import('./cli/terminal.ts'),
+  import('./commands/cli/program.ts'),
+  import('./commands/cli/terminal.ts'),
 ]);
 const terminal = await processTerminal();
 const code = await runProgram(process.argv.slice(2), terminal);

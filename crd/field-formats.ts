@@ -71,7 +71,7 @@ export const absolutePath = z
   // biome-ignore lint/suspicious/noControlCharactersInRegex: refusing them is the point
   .regex(/^\/[^\x00-\x1f\x7f]*$/, 'must be an absolute path, beginning with /');
 
-/** A path that can be said to a host (controller/hosts/ssh/script-words.ts). */
+/** A path that can be said to a host (controller/adapters/hosts/ssh/script-words.ts). */
 export const plainPath = z
   .string()
   .max(4096)

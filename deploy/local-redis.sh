@@ -1,7 +1,7 @@
 #!/bin/sh
 # The start hook of a Redis unit on the local host (docs/design/programs.md#redis-on-local-hosts).
 #   local-redis.sh print_options|open_unattended|note_file_state RECORD COMMAND [ARGUMENT…]
-# controller/hosts/local/redis/start-record.ts writes RECORD and the files in RECORD.d.
+# controller/adapters/hosts/local/redis/start-record.ts writes RECORD and the files in RECORD.d.
 # shellcheck disable=SC1090,SC2034,SC2154 # It shares functions and variables with the node script.
 
 export LC_ALL=C PATH="$PATH:${3%/*}"

@@ -4,7 +4,7 @@
 #   local-unit.sh RECORD RESTART RESTART_SECONDS STOP_SECONDS CLEAN_CODES COMMAND [ARGUMENT…]
 # Waits for "go" on stdin: if the controller dies before that, nothing is started.
 # After SIGTERM it does not start the command again. The sender has to end the command itself.
-# RECORD is replaced as a whole at every change: see controller/hosts/local/unit-record.ts.
+# RECORD is replaced as a whole at every change: see controller/adapters/hosts/local/unit-record.ts.
 # With UNDERSTUDY_START_RECORD the command is Redis, and local-redis.sh adds options to each start.
 # Our names begin with us_, since all other variables belong to the unit.
 

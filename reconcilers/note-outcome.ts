@@ -14,7 +14,7 @@ import { opensToWrites } from './plan/settings/write-fence.ts';
 import { isLasting } from './transition/failed-attempt.ts';
 import { type Deed, isAliveThere, noteProgress, takeUp } from './transition/progress.ts';
 
-/** The adapter's reason (controller/redis/refusals.ts) for a value that the server does not accept. */
+/** The adapter's reason (controller/adapters/redis/refusals.ts) for a value that the server does not accept. */
 const invalidSetting = 'InvalidSetting';
 /** The same for a snapshot that is still being written. */
 const saveBusy = 'SaveBusy';

@@ -8,8 +8,8 @@ const root = join(import.meta.dirname, '../..');
 /** Every program that runs as a process of its own. deploy/build.sh bundles each. */
 const entryPoints = {
   main: 'controller/main.ts',
-  bot: 'controller/demo/bot.ts',
-  'writer-process': 'controller/demo/writer-process.ts',
+  bot: 'controller/commands/demo/bot.ts',
+  'writer-process': 'controller/commands/demo/writer-process.ts',
 } as const;
 
 /** The absolute path of a file that `files` in package.json ships, given its path in the repository. */

@@ -36,7 +36,7 @@ release_resync_guard() {
   [ ! -r "$run/login" ] || IFS= read -r login <"$run/login"
   [ "$(ask_redis config set masteruser "$login")" = OK ] || return 1
   setting masterauth || return 1
-  # The group's mark (controller/redis/membership/group-mark.ts). The password goes by stdin, since arguments are public.
+  # The group's mark (controller/adapters/redis/membership/group-mark.ts). The password goes by stdin, since arguments are public.
   value=${value#understudy-group-*:}
   [ "$(printf %s "${value#"$placeholder"}" | ask_redis -x config set masterauth)" = OK ] || return 1
   # Fails where Redis has no ACL file.

@@ -13,7 +13,7 @@ const home = 'usr/lib/understudy';
 const docs = 'usr/share/doc/understudy';
 const unusedInLibrary =
   /(^|\/)(\.[^/]+|node_modules|tests?|examples?|benchmarks?)$|\.([cm]?ts|map|md|exe|c|cc|gyp|sh|png|html)$/;
-/** See controller/stores/kubernetes/kube-library.ts. */
+/** See controller/adapters/stores/kubernetes/kube-library.ts. */
 const generatedApis = /\/@kubernetes\/client-node\/dist\/gen\/(apis|models|types)$/;
 const gzip = (text: string): Buffer => gzipSync(text, { level: 9 });
 

@@ -1,4 +1,4 @@
-# Runs COMMAND whenever SOURCE or its MIRROR has changed. See controller/secrets/secrets-mirror.ts.
+# Runs COMMAND whenever SOURCE or its MIRROR has changed. See controller/adapters/secrets/secrets-mirror.ts.
 # Perl, because a shell cannot wait for inotify or stat a file without starting a process. It needs only perl-base.
 use strict;
 use warnings;

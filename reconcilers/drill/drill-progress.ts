@@ -8,7 +8,7 @@ import { scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
 import type { ConditionType } from '../reasons.ts';
-import { stepsOf } from './drill.ts';
+import { stepsOf } from '../transition/drill.ts';
 import { withDueDrill } from './due-drill.ts';
 
 /** How long (ms) the drill's own client writes before anything happens. */

@@ -13,7 +13,7 @@ import { isPrimaryRequested } from '../primary/request.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { withAnswer } from '../requests/accept.ts';
 import { blocker, mayStart, type Recorded } from '../requests/exclusions.ts';
-import { stepsOf } from './drill.ts';
+import { stepsOf } from '../transition/drill.ts';
 
 /** How late (ms) a drill of the schedule may begin. After that it waits for the next time: nobody expects it at noon. */
 const lateMs = 600_000;

@@ -422,7 +422,7 @@ export interface SinkReport {
   readonly failing?: { readonly since: number; readonly problem: string };
 }
 
-/** What the client of a drill saw (controller/loop/watches/drill-watch.ts). */
+/** What the client of a drill saw (controller/loop/pass/watches/drill-watch.ts). */
 export interface DrillProbe {
   /** The drill's, as status has it. */
   readonly startTime: string;

@@ -18,7 +18,7 @@ export function beginsPatientMove(before: Status, after: Status): boolean {
 
 /**
  * Why a connected client of `from` would not work on `to`. A probe has `connectedUsers` only if the loop has asked for them,
- * as it does before every move that can wait (controller/loop/client-needs.ts).
+ * as it does before every move that can wait (controller/loop/pass/client-needs.ts).
  */
 export function lockedOutClients(
   { spec }: Pick<GroupFacts, 'spec'>,

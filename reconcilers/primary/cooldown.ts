@@ -1,7 +1,7 @@
-import { isOfDrill } from '../drill/drill.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { type Finding, Reason } from '../reasons.ts';
+import { isOfDrill } from '../transition/drill.ts';
 import { isWatchStop } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { analyse } from './analysis.ts';

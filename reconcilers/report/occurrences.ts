@@ -1,7 +1,6 @@
 import type { Notice } from '../../crd/notice-status.ts';
 import type { RepairRecord } from '../../crd/spec/repair-spec.ts';
 import type { PreservedSnapshot, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
-import { drillNames, isOfDrill } from '../drill/drill.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
@@ -17,6 +16,7 @@ import {
 } from '../facts/replication/snapshot-comparisons.ts';
 import type { Situation } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
+import { drillNames, isOfDrill } from '../transition/drill.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange, watchStopText } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';

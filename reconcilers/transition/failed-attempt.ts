@@ -7,7 +7,7 @@ import { type Advice, Reason } from '../reasons.ts';
 const firstRetryMs = 5_000;
 export const longestRetryMs = 300_000;
 
-/** Refusals by a Redis server (controller/redis/refusals.ts) or by the handover that last until a person acts. */
+/** Refusals by a Redis server (controller/adapters/redis/refusals.ts) or by the handover that last until a person acts. */
 const lasting: readonly string[] = ['CommandRefused', 'NotAuthorised', 'CandidateDataIncomplete'];
 
 export const isLasting = (reason: string): boolean => lasting.includes(reason);

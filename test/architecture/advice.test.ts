@@ -25,8 +25,8 @@ test('no output matches patterns against a message', () => {
     'reconcilers/doctor',
     'reconcilers/findings',
     'reconcilers/notices',
-    'controller/render',
-    'controller/cli/doctor',
+    'controller/serve/render',
+    'controller/commands/cli/doctor',
   );
   const search =
     /\bmessage\.(match|replace|split|includes|startsWith|indexOf)|\.(exec|test|includes)\([\w.]*message\)/;

@@ -30,7 +30,7 @@ for (const [folder, allowed] of Object.entries(mayImport)) {
   });
 }
 
-/** The content of each top-level folder, in order: a folder or file imports only from those before it. */
+/** The content of each folder, in order: a folder or file imports only from those before it. */
 const order: Readonly<Record<string, readonly string[]>> = {
   reconcilers: [
     'reasons',
@@ -43,7 +43,6 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'requests',
     'fencing',
     'transition',
-    'drill/drill.ts',
     'primary',
     'plan',
     'restore',
@@ -61,40 +60,27 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'rest',
     'preview',
   ],
-  controller: [
-    'ports',
+  controller: ['ports', 'adapters', 'loop', 'serve', 'commands', 'main.ts'],
+  'controller/adapters': [
+    'log',
     'time',
+    'files',
     'redis',
-    'hosts/ssh',
-    'hosts/agent',
-    'stores/file',
+    'hosts',
     'secrets',
+    'postgres',
     'heartbeats',
     'notify',
     'backup',
     'restore',
-    'hosts/local',
-    'execute',
-    'tasks',
-    'loop',
-    'serve/clients',
-    'serve/sentinel',
-    'telemetry',
     'leadership',
-    'connect-snapshots.ts',
-    'connect-group.ts',
-    'stores/kubernetes',
-    'stores/postgres',
-    'render',
-    'access',
-    'git',
-    'operations',
-    'serve/page',
-    'demo',
-    'daemon',
-    'cli',
-    'main.ts',
+    'stores',
   ],
+  'controller/adapters/hosts': ['ssh', 'agent', 'local'],
+  'controller/adapters/stores': ['file', 'kubernetes', 'postgres'],
+  'controller/loop': ['execute', 'tasks', 'pass', 'guarded', 'connect'],
+  'controller/serve': ['clients', 'sentinel', 'telemetry', 'kubernetes', 'render', 'page'],
+  'controller/commands': ['access', 'git', 'operations', 'demo', 'daemon', 'cli'],
 };
 
 for (const [top, parts] of Object.entries(order))
@@ -105,7 +91,7 @@ for (const [top, parts] of Object.entries(order))
       assert.notEqual(rankOf(file.path), -1, `${file.path} has no place in the order`);
       for (const specifier of file.imports) {
         const target = normalize(join(dirname(file.path), specifier));
-        if (!specifier.startsWith('.') || topOf(target) !== top) continue;
+        if (!specifier.startsWith('.') || !target.startsWith(`${top}/`)) continue;
         assert.ok(rankOf(target) <= rankOf(file.path), `${file.path} imports ${specifier}`);
       }
     }
@@ -139,7 +125,7 @@ test('wire names of Redis end in the adapters', () => {
   for (const folder of ['reconcilers', 'controller'])
     for (const file of sourcesOf(folder)) {
       // Who answers as a Sentinel speaks its language, too.
-      if (/^controller\/(?:redis|serve\/sentinel)\//.test(file.path)) continue;
+      if (/^controller\/(?:adapters\/redis|serve\/sentinel)\//.test(file.path)) continue;
       assert.doesNotMatch(file.code, /\b(?:master|slave)\b/i, file.path);
     }
 });

@@ -6,7 +6,7 @@ import { type SourceFile, sourcesOf } from './source-files.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const sources = new Map(sourcesOf('controller').map((file) => [file.path, file]));
-const commands = sourcesOf('controller/cli');
+const commands = sourcesOf('controller/commands/cli');
 
 const resolved = ({ path }: SourceFile, specifier: string): string =>
   specifier.startsWith('.') ? join(dirname(path), specifier) : specifier;
@@ -32,7 +32,7 @@ const importsMatching = (files: readonly SourceFile[], forbidden: RegExp): strin
   );
 
 test('commands import neither the Redis adapter nor ioredis, even through a re-export', () => {
-  const redis = /^ioredis|^controller\/(?:redis\/|connect-group|ports\/direct-client)/;
+  const redis = /^ioredis|^controller\/(?:adapters\/redis\/|loop\/connect\/|ports\/direct-client)/;
   assert.deepEqual(importsMatching(commands, redis), []);
 });
 
@@ -46,10 +46,16 @@ test('commands send no raw Redis commands', () => {
 
 test('commands and operations reach a group only through its interface', () => {
   // program.ts supplies the default of --file. adopt and setup create files for groups that do not exist yet.
-  const files = [...commands, ...sourcesOf('controller/operations')].filter(
-    ({ path }) => !/^controller\/cli\/(?:program\.ts|adopt\/|setup\/)/.test(path),
+  const files = [...commands, ...sourcesOf('controller/commands/operations')].filter(
+    ({ path }) => !/^controller\/commands\/cli\/(?:program\.ts|adopt\/|setup\/)/.test(path),
   );
-  assert.deepEqual(importsMatching(files, /^@kubernetes|^controller\/(?:stores|access\/\w+)\//), []);
+  assert.deepEqual(
+    importsMatching(
+      files,
+      /^@kubernetes|^controller\/(?:adapters\/(?:stores|files)|commands\/access\/\w+)\/|\/daemon\/kubernetes\/(?!run-in)/,
+    ),
+    [],
+  );
 });
 
 test('no source folder holds more than 25 files', () => {

@@ -16,7 +16,7 @@ test('no value is put into a printed command without quoting', () => {
   assert.deepEqual(
     matching(
       command,
-      /^controller\/(?:cli\/setup\/(?:database\/node-services|node-changes|teardown-command)|demo\/)/,
+      /^controller\/commands\/(?:cli\/setup\/(?:database\/node-services|node-changes|teardown-command)|demo\/)/,
     ),
     [],
   );

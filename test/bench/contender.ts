@@ -1,4 +1,4 @@
-import type { SentinelDiscovery } from '../../controller/demo/traffic/endpoint-client.ts';
+import type { SentinelDiscovery } from '../../controller/commands/demo/traffic/endpoint-client.ts';
 import type { RedisPair } from '../support/redis/redis-pair.ts';
 
 /** A failover manager in a bench. Each run has its own object, which begins with setUp and ends with tearDown. */

@@ -1,4 +1,4 @@
-import { monotonicMs } from '../../controller/demo/traffic/monotonic.ts';
+import { monotonicMs } from '../../controller/commands/demo/traffic/monotonic.ts';
 import { startPair } from '../support/redis/redis-pair.ts';
 import { type BenchedRun, type BenchOptions, runInTurn } from './bench-run.ts';
 import type { CrashContender } from './contender.ts';

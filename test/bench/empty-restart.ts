@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
-import { closeAdmin, connectAdmin } from '../../controller/demo/admin-connection.ts';
+import { closeAdmin, connectAdmin } from '../../controller/commands/demo/admin-connection.ts';
 import { info } from '../support/redis/info.ts';
 import { type RedisPair, startPair } from '../support/redis/redis-pair.ts';
 import { until } from '../support/redis/until.ts';

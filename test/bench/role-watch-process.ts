@@ -1,7 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
-import { closeAdmin, connectAdmin, type RedisAddress } from '../../controller/demo/admin-connection.ts';
-import { monotonicMs } from '../../controller/demo/traffic/monotonic.ts';
+import {
+  closeAdmin,
+  connectAdmin,
+  type RedisAddress,
+} from '../../controller/commands/demo/admin-connection.ts';
+import { monotonicMs } from '../../controller/commands/demo/traffic/monotonic.ts';
 
 /** Asks one server for its role every millisecond and tells the parent when it is first a primary. */
 async function watch(address: RedisAddress): Promise<void> {

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { reapOnExit } from '../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../controller/commands/demo/reap-on-exit.ts';
 import type { RedisServer } from '../support/redis/redis-server.ts';
 
 type Sighting = { kind: 'watching' } | { kind: 'promoted'; at: number };

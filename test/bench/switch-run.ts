@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { monotonicMs } from '../../controller/demo/traffic/monotonic.ts';
-import { Traffic } from '../../controller/demo/traffic/traffic.ts';
+import { monotonicMs } from '../../controller/commands/demo/traffic/monotonic.ts';
+import { Traffic } from '../../controller/commands/demo/traffic/traffic.ts';
 import { countLostWrites } from '../controller/traffic/lost-writes.ts';
 import type { RedisPair } from '../support/redis/redis-pair.ts';
 import type { BenchedRun } from './bench-run.ts';

@@ -6,7 +6,7 @@ import { type Field, fieldsOf } from '../docs/reference/extract/fields.ts';
 import { literalReasonsOf } from '../docs/reference/extract/literal-reasons.ts';
 import { type Metric, metricsOf } from '../docs/reference/extract/metrics.ts';
 import { annotationsOf, reasonsOf } from '../docs/reference/extract/names.ts';
-import { importFrom } from '../docs/reference/extract/source-tree.ts';
+import { importFrom, sourceIn } from '../docs/reference/extract/source-tree.ts';
 import { boundsOf } from './bounds.ts';
 import { leavesOf } from './json-leaves.ts';
 import { typedSurface } from './typed-surface.ts';
@@ -49,7 +49,7 @@ const chartEntries = (root: string): string[] =>
 async function exitCodeEntries(root: string, typed: readonly string[]): Promise<string[]> {
   const { ExitCode, exitCodeOf } = await importFrom<{ ExitCode: object; exitCodeOf(error: string): number }>(
     root,
-    'controller/cli/exit-code.ts',
+    'controller/commands/cli/exit-code.ts',
   );
   const errors = typed.flatMap((entry) => /^error (\w+)$/.exec(entry)?.[1] ?? []);
   return [
@@ -108,10 +108,13 @@ function metricEntries({ name, type, labelNames, buckets = [] }: Metric): string
 }
 
 async function webhookEntries(root: string): Promise<string[]> {
-  const paths = ['controller/notify/sinks.ts', 'controller/notify/services/webhook.ts'];
-  const path = paths.find((one) => existsSync(join(root, one)));
+  const paths = ['controller/adapters/notify/sinks.ts', 'controller/adapters/notify/services/webhook.ts'];
+  const path = paths.find((one) => existsSync(sourceIn(root, one)));
   if (path === undefined) return [];
-  const { toWebhook } = await importFrom<typeof import('../../controller/notify/sinks.ts')>(root, path);
+  const { toWebhook } = await importFrom<typeof import('../../controller/adapters/notify/sinks.ts')>(
+    root,
+    path,
+  );
   const { noticeKinds } = await importFrom<typeof import('../../crd/spec/notify-spec.ts')>(
     root,
     'crd/spec/notify-spec.ts',

@@ -6,12 +6,11 @@ import { importFrom } from '../docs/reference/extract/source-tree.ts';
 /** Where the Understudy in `root` keeps the state of /etc/understudy without --state-dir, by environment variable. */
 export async function defaultLocations(root: string): Promise<Record<string, object>> {
   const { createDefaultStateDir } = await importFrom<
-    typeof import('../../controller/stores/file/state-dir.ts')
-  >(root, 'controller/stores/file/state-dir.ts');
-  const { ownCopyFile } = await importFrom<typeof import('../../controller/stores/postgres/saved-rows.ts')>(
-    root,
-    'controller/stores/postgres/saved-rows.ts',
-  );
+    typeof import('../../controller/adapters/stores/file/state-dir.ts')
+  >(root, 'controller/adapters/stores/file/state-dir.ts');
+  const { ownCopyFile } = await importFrom<
+    typeof import('../../controller/adapters/stores/postgres/saved-rows.ts')
+  >(root, 'controller/adapters/stores/postgres/saved-rows.ts');
   const base = await mkdtemp(join(tmpdir(), 'understudy-locations-'));
   const { env } = process;
   const locations: Record<string, object> = {};

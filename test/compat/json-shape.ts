@@ -90,7 +90,7 @@ export class JsonShape {
     return sources.length > 0 ? sources.flatMap((source) => this.of(source)) : this.#ofType(type);
   }
 
-  /** The document of a call such as `done(text, fields)`, from controller/cli/outcome.ts. */
+  /** The document of a call such as `done(text, fields)`, from controller/commands/cli/outcome.ts. */
   ofOutcome(node: ast.Node): readonly string[] {
     if (!ast.isCallExpression(node)) return [];
     const names = [node.expression, ...descendants(node.expression)].filter(ast.isIdentifier);

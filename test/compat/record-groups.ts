@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { cp, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { sourceIn } from '../docs/reference/extract/source-tree.ts';
 import { Deployment } from './deployment.ts';
 import { saveFiles } from './recording.ts';
 import { releaseFile } from './releases.ts';
@@ -23,7 +23,7 @@ export async function recordGroups(root: string, release: string): Promise<void>
   };
 
   await record('at-rest', async (group) => {
-    if (!existsSync(join(root, 'controller/backup'))) return;
+    if (!existsSync(sourceIn(root, 'controller/adapters/backup'))) return;
     const { code, document } = await group.run('backup', '--to', group.path('backups'));
     assert.equal(code, 0, JSON.stringify(document));
     await cp(group.path('backups'), releaseFile(release, 'backups'), { recursive: true });

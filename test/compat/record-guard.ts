@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { cp, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
+import { sourceIn } from '../docs/reference/extract/source-tree.ts';
 import { until } from '../support/redis/until.ts';
 import { Deployment } from './deployment.ts';
 import { originOf, saveFiles } from './recording.ts';
@@ -24,7 +24,7 @@ export async function recordGuard(root: string, release: string): Promise<void> 
     (status) => isTrue(status, 'ResyncGuarded') && !status.configNotSaved?.length,
   );
   await untilStandbyAdmits(group);
-  if (existsSync(join(root, 'controller/redis/membership/group-mark.ts')))
+  if (existsSync(sourceIn(root, 'controller/adapters/redis/membership/group-mark.ts')))
     for (const { configFile } of Object.values(group.servers))
       await until('the mark to be saved', async () =>
         /^masterauth "understudy-group-/m.test(await readFile(configFile, 'utf8')),

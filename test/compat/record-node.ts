@@ -6,18 +6,16 @@ import { releaseFile } from './releases.ts';
 
 /** Has the release in `root` install a node, start the program and preserve a snapshot in epoch 4, and archives that node's files. */
 export async function recordNode(root: string, release: string): Promise<void> {
-  const installer = await importFrom<typeof import('../../controller/hosts/ssh/node-installation.ts')>(
+  const installer = await importFrom<
+    typeof import('../../controller/adapters/hosts/ssh/node-installation.ts')
+  >(root, 'controller/adapters/hosts/ssh/node-installation.ts');
+  const { SshHost } = await importFrom<typeof import('../../controller/adapters/hosts/ssh/ssh-host.ts')>(
     root,
-    'controller/hosts/ssh/node-installation.ts',
+    'controller/adapters/hosts/ssh/ssh-host.ts',
   );
-  const { SshHost } = await importFrom<typeof import('../../controller/hosts/ssh/ssh-host.ts')>(
-    root,
-    'controller/hosts/ssh/ssh-host.ts',
-  );
-  const { NodeScript } = await importFrom<typeof import('../../controller/hosts/ssh/node-script.ts')>(
-    root,
-    'controller/hosts/ssh/node-script.ts',
-  );
+  const { NodeScript } = await importFrom<
+    typeof import('../../controller/adapters/hosts/ssh/node-script.ts')
+  >(root, 'controller/adapters/hosts/ssh/node-script.ts');
   const assertDone = (outcome: { readonly kind: string }): void =>
     assert.equal(outcome.kind, 'done', inspect(outcome));
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import PQueue from 'p-queue';
-import { Announcement } from '../../controller/stores/file/announcement.ts';
+import { Announcement } from '../../controller/adapters/stores/file/announcement.ts';
 import { until } from '../support/redis/until.ts';
 import { defaultLocations } from './default-locations.ts';
 import { Deployment } from './deployment.ts';

@@ -7,7 +7,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Command, Option } from 'commander';
-import { repository } from '../docs/reference/extract/source-tree.ts';
+import { repository, sourceIn } from '../docs/reference/extract/source-tree.ts';
 import { declaredSurface } from './declared-surface.ts';
 import { recordMeaning } from './meaning/record-meaning.ts';
 import { observedSurface } from './observed-surface.ts';
@@ -42,18 +42,18 @@ async function recordSurface(root: string, release: string): Promise<void> {
 
 /** Each format, with a source file that shows whether a release has it. */
 const formats = [
-  ['a node', 'controller/hosts/ssh', recordNode],
-  ['status files and backups', 'controller/stores/file', recordGroups],
-  ['the state directory', 'controller/stores/file/state-dir.ts', recordStateDirectory],
-  ['requests', 'controller/stores/file/request-files.ts', recordRequests],
-  ['guard users', 'controller/redis/guard', recordGuard],
-  ['the database', 'controller/stores/postgres', recordDatabase],
+  ['a node', 'controller/adapters/hosts/ssh', recordNode],
+  ['status files and backups', 'controller/adapters/stores/file', recordGroups],
+  ['the state directory', 'controller/adapters/stores/file/state-dir.ts', recordStateDirectory],
+  ['requests', 'controller/adapters/stores/file/request-files.ts', recordRequests],
+  ['guard users', 'controller/adapters/redis/guard', recordGuard],
+  ['the database', 'controller/adapters/stores/postgres', recordDatabase],
   ['start records', 'deploy/node/start', recordStart],
   ['the ledger, repairs and events', 'crd/spec/repair-spec.ts', recordRepair],
-  ['Git state', 'controller/git', recordGit],
+  ['Git state', 'controller/commands/git', recordGit],
   ['the assignment and the journal', 'deploy/node/start/journal.sh', recordJournal],
-  ['stored snapshots', 'controller/connect-snapshots.ts', recordSnapshots],
-  ['a backup in two parts', 'controller/backup/join-parts.ts', recordParts],
+  ['stored snapshots', 'controller/loop/connect/connect-snapshots.ts', recordSnapshots],
+  ['a backup in two parts', 'controller/adapters/backup/join-parts.ts', recordParts],
   ['meaning', 'reconcilers/notices/trouble-record.ts', recordMeaning],
   ['the public surface', 'package.json', recordSurface],
 ] as const;
@@ -86,7 +86,7 @@ async function record(commit: string, { only }: { only?: readonly string[] }): P
     await cp(join(root, 'crd/examples'), releaseFile(release, 'examples'), { recursive: true });
     for (const [name, source, recordFormat] of formats) {
       if (only?.includes(name) === false) continue;
-      const isPresent = existsSync(join(root, source));
+      const isPresent = existsSync(sourceIn(root, source));
       console.error(`${release}: ${isPresent ? 'recording' : 'predates'} ${name}`);
       if (isPresent) await recordFormat(root, release);
     }

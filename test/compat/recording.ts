@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { connectAdmin } from '../../controller/demo/admin-connection.ts';
+import { connectAdmin } from '../../controller/commands/demo/admin-connection.ts';
 import { info } from '../support/redis/info.ts';
 import type { Deployment } from './deployment.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { describe, test } from 'node:test';
-import { readGroupFile } from '../../controller/stores/file/group-text.ts';
-import { readRequests } from '../../controller/stores/file/request-files.ts';
-import { readStatusFile } from '../../controller/stores/file/status-file.ts';
+import { readGroupFile } from '../../controller/adapters/stores/file/group-text.ts';
+import { readRequests } from '../../controller/adapters/stores/file/request-files.ts';
+import { readStatusFile } from '../../controller/adapters/stores/file/status-file.ts';
 import { statusSchema } from '../../crd/status.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { Deployment } from './deployment.ts';

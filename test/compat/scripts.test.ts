@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { actionDocument } from '../../controller/cli/status/plan-command.ts';
+import { actionDocument } from '../../controller/commands/cli/status/plan-command.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { lostLeaves } from './json-leaves.ts';
 import { observedSurface } from './observed-surface.ts';

@@ -3,7 +3,7 @@ import { cp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { parse } from 'yaml';
-import { KeptText } from '../../controller/stores/file/group-file.ts';
+import { KeptText } from '../../controller/adapters/stores/file/group-file.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { until } from '../support/redis/until.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';

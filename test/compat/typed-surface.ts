@@ -39,7 +39,9 @@ export function typedSurface(root: string): string[] {
         .filter((file) => pattern.test(relative(root, file)))
         .flatMap((file) => program.getSourceFile(file) ?? []);
     return [
-      ...sources(/^controller\/(?:cli|daemon|operations)\//).flatMap((file) => documentEntries(file, shape)),
+      ...sources(/^controller\/(?:commands\/)?(?:cli|daemon|operations)\//).flatMap((file) =>
+        documentEntries(file, shape),
+      ),
       ...sources(/^(crd|reconcilers|controller)\//).flatMap((file) => unionEntries(file, checker)),
     ];
   } finally {

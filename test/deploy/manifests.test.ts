@@ -163,7 +163,7 @@ test('the image has a name that nobody can register', () => {
 });
 
 test('the probes ask a port that is there, for what the program answers', () => {
-  const source = readFileSync(join(root, 'controller/telemetry/http-endpoint.ts'), 'utf8');
+  const source = readFileSync(join(root, 'controller/serve/telemetry/http-endpoint.ts'), 'utf8');
   for (const { httpGet } of [container.startupProbe, container.livenessProbe, container.readinessProbe]) {
     assert.ok(source.includes(`case '${httpGet.path}'`), httpGet.path);
     assert.ok(container.ports.some(({ name }) => name === httpGet.port));
@@ -172,7 +172,7 @@ test('the probes ask a port that is there, for what the program answers', () => 
 });
 
 test('the program knows every flag that it is started with, and every variable in them is set', () => {
-  const source = readFileSync(join(root, 'controller/cli/run/run-flags.ts'), 'utf8');
+  const source = readFileSync(join(root, 'controller/commands/cli/run/run-flags.ts'), 'utf8');
   const patch = manifestsIn(`${folder}/overlays/namespace/only-own-namespace.yaml`)[0] as unknown as [
     { value: string },
   ];

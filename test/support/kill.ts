@@ -1,4 +1,4 @@
-import { livingProcess, processStat } from '../../controller/hosts/local/process-stat.ts';
+import { livingProcess, processStat } from '../../controller/adapters/hosts/local/process-stat.ts';
 import { until } from './redis/until.ts';
 
 /** kill(2) returns before the process has exited. On a busy machine it keeps its files and locks for a while. */

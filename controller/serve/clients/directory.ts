@@ -3,7 +3,7 @@ import type { NodeStatus, Status } from '../../../crd/status.ts';
 import { recordedRival } from '../../../reconcilers/report/unconnected.ts';
 import { type Knowledge, type RedisProbe, rolesOf } from '../../../reconcilers/routing/node-roles.ts';
 import { promotedRoutes, type Routes, routesOf } from '../../../reconcilers/routing/routes.ts';
-import type { ControllerEvent } from '../../loop/controller.ts';
+import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 import { Doubt } from './doubt.ts';
 

@@ -1,9 +1,9 @@
 import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import type { ControllerEvent } from '../../loop/controller.ts';
-import { isReady } from '../../render/conditions.ts';
-import type { GroupDocument, Look } from '../../render/look.ts';
-import { describeFault } from '../../telemetry/event-log.ts';
+import type { ControllerEvent } from '../../loop/pass/controller.ts';
+import { isReady } from '../render/conditions.ts';
+import type { GroupDocument, Look } from '../render/look.ts';
+import { describeFault } from '../telemetry/event-log.ts';
 import { LagHistory } from './lag-history.ts';
 import { type PageView, pageView, problem } from './page-view.ts';
 

@@ -7,7 +7,7 @@ import type { Masker } from '../../ports/secret.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { terminalOutput } from '../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import type { TextPart } from '../../render/wrap.ts';
+import type { TextPart } from '../render/wrap.ts';
 import type { GroupFeed } from './group-feed.ts';
 import type { Sessions } from './sessions.ts';
 

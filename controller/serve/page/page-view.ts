@@ -8,19 +8,19 @@ import { underCauses } from '../../../reconcilers/findings/reported.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import { isPlanned } from '../../../reconcilers/transition/change.ts';
-import { accountOf } from '../../render/conditions.ts';
-import { fenceSections, fenceViewOf } from '../../render/fence-section.ts';
-import { type Headline, headlines } from '../../render/headline.ts';
-import type { Look } from '../../render/look.ts';
-import { type Cell, cellNames, nodeCells } from '../../render/node-cells.ts';
+import { accountOf } from '../render/conditions.ts';
+import { fenceSections, fenceViewOf } from '../render/fence-section.ts';
+import { type Headline, headlines } from '../render/headline.ts';
+import type { Look } from '../render/look.ts';
+import { type Cell, cellNames, nodeCells } from '../render/node-cells.ts';
 import {
   changeSections,
   lastChangeLines,
   programSections,
   type Section,
   unrecordedStops,
-} from '../../render/sections.ts';
-import { partsOf, type TextPart } from '../../render/wrap.ts';
+} from '../render/sections.ts';
+import { partsOf, type TextPart } from '../render/wrap.ts';
 import type { LagHistory, LagPoint } from './lag-history.ts';
 
 type Words = readonly TextPart[];

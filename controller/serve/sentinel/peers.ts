@@ -1,5 +1,5 @@
+import { acceptsConnection } from '../../adapters/redis/transport/port-checks.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
-import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 
 const lookMs = 2_000;
 

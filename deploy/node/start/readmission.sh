@@ -27,7 +27,7 @@ readmit_replicas() { # [ID]: an earlier replication ID, of which this server has
     user=$guard_prefix${peer%%=*}
     case $newline$users in *"${newline}user $user on "*) continue ;; esac
     { [ "$peer" != - ] && is_behind "${peer#*=}" "$value" $1; } || continue
-    # As defineUser in controller/redis/guard/guard-users.ts. The password goes by stdin, since arguments are public.
+    # As defineUser in controller/adapters/redis/guard/guard-users.ts. The password goes by stdin, since arguments are public.
     password_rule '' | ask_redis -x acl setuser "$user" reset resetchannels -@all +psync +sync +replconf +ping >/dev/null &&
       [ "$(password_rule "$(mark_of "$user")" | ask_redis -x acl setuser "$user" on)" = OK ] &&
       echo "Admitted ${peer%%=*} without a controller: Redis here has every write that it has."

@@ -56,7 +56,7 @@ watch_once() { # $interval: the pause (s) before the next check
   interval=1
   read -r terms deadline redis_port peers units <"$run/terms" || return 0
   set -- $units
-  # The last peers are marks (controller/hosts/ssh/lease-order.ts).
+  # The last peers are marks (controller/adapters/hosts/ssh/lease-order.ts).
   peers=${peers%,0.0.0.0:3}
   case $peers in *,0.0.0.0:*) longest=${peers##*:} peers=${peers%,*} ;; esac
   [ "$state" != none ] || recall_extension

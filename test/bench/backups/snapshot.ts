@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { isReady, RedisStage } from '../../support/redis/redis-stage.ts';

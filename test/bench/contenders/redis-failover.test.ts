@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RoleWatch } from '../role-watch.ts';

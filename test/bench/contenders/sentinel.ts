@@ -1,6 +1,6 @@
 import type { Redis } from 'ioredis';
-import type { SentinelDiscovery } from '../../../controller/demo/traffic/endpoint-client.ts';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import type { SentinelDiscovery } from '../../../controller/commands/demo/traffic/endpoint-client.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import type { RedisPair } from '../../support/redis/redis-pair.ts';
 import { SentinelGroup } from '../../support/redis/sentinel.ts';
 import type { CrashContender, HandoverContender } from '../contender.ts';

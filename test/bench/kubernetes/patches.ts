@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
-import type { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
+import type { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { ApiServer } from '../../e2e/kubernetes/api-server.ts';
 import { apiServerVersion } from '../../e2e/kubernetes/assets.ts';
 import type { ClusterController } from '../../e2e/kubernetes/cluster-controller.ts';

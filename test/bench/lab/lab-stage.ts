@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { keysOf } from '../../../controller/demo/traffic/acked-keys.ts';
+import { keysOf } from '../../../controller/commands/demo/traffic/acked-keys.ts';
 import { ackedKeys, type BotRecord, overlapMs, readBotRecords, unitsGapMs } from '../../e2e/lab/bot-log.ts';
 import { Lab } from '../../e2e/lab/lab.ts';
 import { LabPaths } from '../../e2e/lab/lab-paths.ts';

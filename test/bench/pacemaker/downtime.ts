@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { keysOf } from '../../../controller/demo/traffic/acked-keys.ts';
-import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { keysOf } from '../../../controller/commands/demo/traffic/acked-keys.ts';
+import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { ackedKeys, monotonicMs, overlapMs, readBotRecords } from '../../e2e/lab/bot-log.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
 import { shell } from '../../e2e/lab/shell.ts';

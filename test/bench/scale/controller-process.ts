@@ -1,5 +1,5 @@
-import { runInKubernetes } from '../../../controller/daemon/run-in-kubernetes.ts';
-import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
+import { runInKubernetes } from '../../../controller/commands/daemon/kubernetes/run-in-kubernetes.ts';
+import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
 import { OwnProfile } from './own-profile.ts';
 import { PlayedHosts } from './played-hosts.ts';
 import type { ToController } from './world-messages.ts';

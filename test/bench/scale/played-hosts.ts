@@ -1,4 +1,4 @@
-import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
+import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { FakeHost, FakeMachine } from './fake-host.ts';
 import { botUnits, pairOf, redisUnit } from './scale-group.ts';

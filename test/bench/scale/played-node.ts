@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
-import { CommandTrial } from '../../../controller/redis/probe/command-trial.ts';
+import { CommandTrial } from '../../../controller/adapters/redis/probe/command-trial.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { Channels } from './channels.ts';
 import { PlayedUsers } from './played-users.ts';
 import { array, bulk, integer, ok, refusal } from './replies.ts';

@@ -1,7 +1,7 @@
 import { fork } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import type { FromWorld, ToController, ToWorld } from './world-messages.ts';
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { KubeAccess } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { KubeAccess } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import type { ApiServer } from '../../e2e/kubernetes/api-server.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import type { Contest } from '../contest.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isGood } from '../../../controller/backup/manifest.ts';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
-import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { isGood } from '../../../controller/adapters/backup/manifest.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
+import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';

@@ -1,4 +1,4 @@
-import { isReady } from '../../../controller/demo/play.ts';
+import { isReady } from '../../../controller/commands/demo/play.ts';
 import type { Status } from '../../../crd/status.ts';
 
 /** Ready, nothing under way, and every other node is a replica in sync. */

@@ -1,7 +1,11 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { closeAdmin, connectAdmin, type RedisAddress } from '../../../controller/demo/admin-connection.ts';
-import type { BotRun } from '../../../controller/demo/bot-record.ts';
+import {
+  closeAdmin,
+  connectAdmin,
+  type RedisAddress,
+} from '../../../controller/commands/demo/admin-connection.ts';
+import type { BotRun } from '../../../controller/commands/demo/bot-record.ts';
 import type { Weather } from '../../support/network/passage.ts';
 import { groupManifest } from '../../support/redis/group-manifest.ts';
 import { info } from '../../support/redis/info.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BotRun } from '../../../controller/demo/bot-record.ts';
+import type { BotRun } from '../../../controller/commands/demo/bot-record.ts';
 import { checkHistory } from './check-history.ts';
 import { after, before, bytes, change, failover, lastOfOld, probe, write } from './example-histories.ts';
 import type { History } from './history.ts';

@@ -1,4 +1,4 @@
-import { type BotRun, overlapMs } from '../../../controller/demo/bot-record.ts';
+import { type BotRun, overlapMs } from '../../../controller/commands/demo/bot-record.ts';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import { type ChaosLedger, type ExcuseCounts, Ledger } from '../excuses/ledger.ts';
 import { blamed, isAmbiguous, isPlanned, placeOf } from './attribution.ts';

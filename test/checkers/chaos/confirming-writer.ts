@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { keyOf, WriteLog } from './write-log.ts';
 import type { WriterOrder } from './writers.ts';
 

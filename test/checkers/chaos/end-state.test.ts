@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BotRun } from '../../../controller/demo/bot-record.ts';
+import type { BotRun } from '../../../controller/commands/demo/bot-record.ts';
 import { astrayAtTheEnd, type EndView, type NodeEnd } from './end-state.ts';
 import { keyOf, type WriteRecord } from './write-log.ts';
 

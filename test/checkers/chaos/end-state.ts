@@ -1,4 +1,4 @@
-import type { BotRun } from '../../../controller/demo/bot-record.ts';
+import type { BotRun } from '../../../controller/commands/demo/bot-record.ts';
 import type { WriteRecord } from './write-log.ts';
 import { keyOf } from './write-log.ts';
 

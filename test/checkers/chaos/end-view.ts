@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { missingKeys } from '../../../controller/demo/missing-keys.ts';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import { missingKeys } from '../../../controller/commands/demo/missing-keys.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { bots, type ChaosStage } from './chaos-stage.ts';
 import { type EndView, leaderOf, type NodeEnd } from './end-state.ts';
 import { keyOf, type WriteRecord } from './write-log.ts';

@@ -1,4 +1,4 @@
-import type { BotRun } from '../../../controller/demo/bot-record.ts';
+import type { BotRun } from '../../../controller/commands/demo/bot-record.ts';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import type { Fault } from './fault-plan.ts';
 import type { Probe } from './record-keeper.ts';

@@ -1,6 +1,6 @@
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { missingKeys } from '../../../controller/demo/missing-keys.ts';
+import { missingKeys } from '../../../controller/commands/demo/missing-keys.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 
 /** Those of the keys that are in a copy of a data file (RDB), as a redis-server that starts on it says. */

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type BotRun, type BotSettings, readBotRuns } from '../../../controller/demo/bot-record.ts';
+import { type BotRun, type BotSettings, readBotRuns } from '../../../controller/commands/demo/bot-record.ts';
 import { lanFailover } from '../../../reconcilers/adopt/group-draft.ts';
 import { Lab } from '../../e2e/lab/lab.ts';
 import { redisHosts } from '../../e2e/lab/lab-nodes.ts';
@@ -233,7 +233,7 @@ export class LabStage extends ChaosStage {
       const passwordFile = '/etc/quantshift/redis-password';
       const settings: BotSettings = { bot, node, endpoints, passwordFile, records, deafFile };
       writeFileSync(this.root(node, `/etc/${bot}.json`), JSON.stringify(settings));
-      const command = `ExecStart=/opt/node/bin/node /opt/understudy/controller/demo/bot.ts /etc/${bot}.json`;
+      const command = `ExecStart=/opt/node/bin/node /opt/understudy/controller/commands/demo/bot.ts /etc/${bot}.json`;
       writeFileSync(
         join(units, `${bot}.service`),
         ['[Service]', command, ...unitSettings('always'), ''].join('\n'),

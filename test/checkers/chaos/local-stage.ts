@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type BotRun, type BotSettings, readBotRuns } from '../../../controller/demo/bot-record.ts';
-import { endProcessesOf, processesOf } from '../../../controller/demo/own-processes.ts';
-import { livingProcess } from '../../../controller/hosts/local/process-stat.ts';
-import { UnitFolder } from '../../../controller/hosts/local/unit-folder.ts';
-import { readRecord } from '../../../controller/hosts/local/unit-record.ts';
-import { startUnit } from '../../../controller/hosts/local/unit-start.ts';
+import { livingProcess } from '../../../controller/adapters/hosts/local/process-stat.ts';
+import { UnitFolder } from '../../../controller/adapters/hosts/local/unit-folder.ts';
+import { readRecord } from '../../../controller/adapters/hosts/local/unit-record.ts';
+import { startUnit } from '../../../controller/adapters/hosts/local/unit-start.ts';
+import { type BotRun, type BotSettings, readBotRuns } from '../../../controller/commands/demo/bot-record.ts';
+import { endProcessesOf, processesOf } from '../../../controller/commands/demo/own-processes.ts';
 import { entryPoint } from '../../../controller/ports/shipped-files.ts';
 import type { Weather } from '../../support/network/passage.ts';
 import { freePort } from '../../support/redis/free-port.ts';

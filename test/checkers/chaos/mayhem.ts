@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { StatusWatch } from '../../../controller/demo/status-watch.ts';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import type { StatusWatch } from '../../../controller/commands/demo/status-watch.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { failbackAnnotation } from '../../../crd/annotations.ts';
 import { allWell } from './all-well.ts';
 import type { ChaosController } from './chaos-controller.ts';

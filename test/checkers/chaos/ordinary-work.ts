@@ -1,7 +1,7 @@
 import { chmod, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { recordFileOf } from '../../../controller/stores/file/find-state.ts';
+import { recordFileOf } from '../../../controller/adapters/stores/file/find-state.ts';
 import { until } from '../../support/redis/until.ts';
 import { ChaosController } from './chaos-controller.ts';
 import { type ChaosStage, controllerName, stageAs } from './chaos-stage.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { StatusWatch } from '../../../controller/demo/status-watch.ts';
+import type { StatusWatch } from '../../../controller/commands/demo/status-watch.ts';
 import type { Status } from '../../../crd/status.ts';
 import { allWell } from './all-well.ts';
 import type { ChaosStage } from './chaos-stage.ts';

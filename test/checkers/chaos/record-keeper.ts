@@ -1,7 +1,7 @@
 import { copyFile, mkdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { closeAdmin, connectAdmin } from '../../../controller/demo/admin-connection.ts';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import { closeAdmin, connectAdmin } from '../../../controller/commands/demo/admin-connection.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
 import { info } from '../../support/redis/info.ts';
 import type { ChaosStage } from './chaos-stage.ts';

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { describeStatus, StatusWatch } from '../../../controller/demo/status-watch.ts';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import { describeStatus, StatusWatch } from '../../../controller/commands/demo/status-watch.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { allWell } from './all-well.ts';
 import { ChaosController } from './chaos-controller.ts';
 import type { ChaosStage } from './chaos-stage.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { EndpointClient } from '../../../controller/demo/traffic/endpoint-client.ts';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import { EndpointClient } from '../../../controller/commands/demo/traffic/endpoint-client.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { writeConfirmed } from './confirming-writer.ts';
 import { keyOf, WriteLog } from './write-log.ts';
 import type { WriterOrder } from './writers.ts';

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import type { ChaosStage, ServerAddress } from './chaos-stage.ts';
 
 /** To the writer process. The password travels here, never on a command line. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
+import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
 import type { HostPort } from '../../../controller/ports/host.ts';
 import { UnderstudyError } from '../../../controller/ports/understudy-error.ts';
 import { wrapPort } from '../../../controller/ports/wrap-port.ts';

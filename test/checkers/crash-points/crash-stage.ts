@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { startUnit } from '../../../controller/hosts/local/unit-start.ts';
+import { startUnit } from '../../../controller/adapters/hosts/local/unit-start.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 import { until } from '../../support/redis/until.ts';
 import { awayFile } from './away-host.ts';

@@ -1,4 +1,4 @@
-import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
+import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
 import { type FencePort, fenceReads } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { type HostPort, hostReads, type LeaseTerms } from '../../../controller/ports/host.ts';

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
-import { withoutMark } from '../../../controller/redis/membership/group-mark.ts';
+import { LocalHost } from '../../../controller/adapters/hosts/local/local-host.ts';
+import { withoutMark } from '../../../controller/adapters/redis/membership/group-mark.ts';
 import type { Status } from '../../../crd/status.ts';
 import { info } from '../../support/redis/info.ts';
 import { type CrashStage, type NodeName, nodeNames, redisUnit, units } from './crash-stage.ts';

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { connectGroups } from '../../../controller/connect-group.ts';
-import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
-import type { ControllerEvent } from '../../../controller/loop/controller.ts';
-import { Controller } from '../../../controller/loop/controller.ts';
+import { FileSecrets } from '../../../controller/adapters/secrets/file-secrets.ts';
+import { FileStore } from '../../../controller/adapters/stores/file/file-store.ts';
+import { monotonicClock } from '../../../controller/adapters/time/monotonic-clock.ts';
+import { connectGroups } from '../../../controller/loop/connect/connect-group.ts';
+import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
+import type { ControllerEvent } from '../../../controller/loop/pass/controller.ts';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
 import type { StorePort } from '../../../controller/ports/store.ts';
-import { FileSecrets } from '../../../controller/secrets/file-secrets.ts';
-import { FileStore } from '../../../controller/stores/file/file-store.ts';
-import { monotonicClock } from '../../../controller/time/monotonic-clock.ts';
 import { withMachinesAway } from './away-host.ts';
 
 const commandTimeoutMs = 2_000;

@@ -1,7 +1,7 @@
 import { appendFile } from 'node:fs/promises';
-import { UnitFolder } from '../../../controller/hosts/local/unit-folder.ts';
-import { processesOf } from '../../../controller/hosts/local/unit-processes.ts';
-import { readRecord } from '../../../controller/hosts/local/unit-record.ts';
+import { UnitFolder } from '../../../controller/adapters/hosts/local/unit-folder.ts';
+import { processesOf } from '../../../controller/adapters/hosts/local/unit-processes.ts';
+import { readRecord } from '../../../controller/adapters/hosts/local/unit-record.ts';
 import { type Arrival, SshServer, say } from '../../controller/hosts/ssh/ssh-server.ts';
 
 /** The machines that it switches. */

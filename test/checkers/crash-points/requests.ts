@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { withGroup } from '../../../controller/access/open-group.ts';
-import { inStore } from '../../../controller/backup/in-store.ts';
-import { takeBackup } from '../../../controller/backup/take-backup.ts';
-import { withNodes } from '../../../controller/operations/connect-nodes.ts';
+import { inStore } from '../../../controller/adapters/backup/in-store.ts';
+import { takeBackup } from '../../../controller/adapters/backup/take-backup.ts';
+import { withGroup } from '../../../controller/commands/access/open-group.ts';
+import { withNodes } from '../../../controller/commands/operations/connect-nodes.ts';
 import { endFormerAnnotation, newPasswordAnnotation, restoreAnnotation } from '../../../crd/annotations.ts';
 import { formatPasswordRequest } from '../../../crd/requests/password-request.ts';
 import type { Status } from '../../../crd/status.ts';

@@ -1,4 +1,4 @@
-import type { ControllerEvent } from '../../../controller/loop/controller.ts';
+import type { ControllerEvent } from '../../../controller/loop/pass/controller.ts';
 import type { Status } from '../../../crd/status.ts';
 
 /** What one pass found to do; plain data, so that another process can tell of it. */

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { UnitFolder } from '../../../controller/hosts/local/unit-folder.ts';
-import { readRecord } from '../../../controller/hosts/local/unit-record.ts';
+import { UnitFolder } from '../../../controller/adapters/hosts/local/unit-folder.ts';
+import { readRecord } from '../../../controller/adapters/hosts/local/unit-record.ts';
 import { stopUnit } from '../../support/redis/stop-unit.ts';
 import { until } from '../../support/redis/until.ts';
 import { type CrashStage, type NodeName, redisUnit, units } from './crash-stage.ts';

@@ -1,6 +1,6 @@
-import { Observer } from '../../../controller/loop/observe.ts';
-import { reconcilePass } from '../../../controller/loop/reconcile-pass.ts';
-import { dismissWatch, nodesTakenOut } from '../../../controller/loop/retire.ts';
+import { Observer } from '../../../controller/loop/pass/observe.ts';
+import { reconcilePass } from '../../../controller/loop/pass/reconcile-pass.ts';
+import { dismissWatch, nodesTakenOut } from '../../../controller/loop/pass/retire.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';

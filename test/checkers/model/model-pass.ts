@@ -1,6 +1,6 @@
-import { Observer } from '../../../controller/loop/observe.ts';
-import type { PassEvent, PassResult } from '../../../controller/loop/reconcile-pass.ts';
-import { reconcilePass } from '../../../controller/loop/reconcile-pass.ts';
+import { Observer } from '../../../controller/loop/pass/observe.ts';
+import type { PassEvent, PassResult } from '../../../controller/loop/pass/reconcile-pass.ts';
+import { reconcilePass } from '../../../controller/loop/pass/reconcile-pass.ts';
 import type { Clock } from '../../../controller/ports/clock.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';

@@ -3,9 +3,9 @@ import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'nod
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
-import { closeAdmin, connectAdmin } from '../../../controller/demo/admin-connection.ts';
-import { killProcessesOf, processesOf } from '../../../controller/demo/own-processes.ts';
-import { startUnit } from '../../../controller/hosts/local/unit-start.ts';
+import { startUnit } from '../../../controller/adapters/hosts/local/unit-start.ts';
+import { closeAdmin, connectAdmin } from '../../../controller/commands/demo/admin-connection.ts';
+import { killProcessesOf, processesOf } from '../../../controller/commands/demo/own-processes.ts';
 import { info } from '../../support/redis/info.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';

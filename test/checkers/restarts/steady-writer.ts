@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
-import { closeAdmin, connectAdmin } from '../../../controller/demo/admin-connection.ts';
+import { closeAdmin, connectAdmin } from '../../../controller/commands/demo/admin-connection.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { steadyBits, steadyWrite, type Write } from './writes.ts';
 

@@ -1,7 +1,7 @@
-import type { Answer, Answers, Command } from '../../../controller/redis/answers.ts';
-import { isHarmfulLate } from '../../../controller/redis/late-commands.ts';
-import type { NoAnswer } from '../../../controller/redis/transport/classify-fault.ts';
-import type { ClientIdentity, Wire } from '../../../controller/redis/transport/connection.ts';
+import type { Answer, Answers, Command } from '../../../controller/adapters/redis/answers.ts';
+import { isHarmfulLate } from '../../../controller/adapters/redis/late-commands.ts';
+import type { NoAnswer } from '../../../controller/adapters/redis/transport/classify-fault.ts';
+import type { ClientIdentity, Wire } from '../../../controller/adapters/redis/transport/connection.ts';
 import type { Server, ServerConnection } from '../../support/node/server.ts';
 import { deadPeerMs, hears, isThere } from '../../support/node/server.ts';
 import type { Fate, Network } from './network.ts';
@@ -172,10 +172,10 @@ export class ClientConnection implements Wire {
   }
 }
 
-/** A dead controller's command that arrives later than this (ms) was retransmitted: see controller/redis/late-commands.ts. */
+/** A dead controller's command that arrives later than this (ms) was retransmitted: see controller/adapters/redis/late-commands.ts. */
 const inFlightMs = 6_000;
 
-/** A server that hung reads what its kernel has taken, but a change of role: see controller/redis/late-commands.ts. */
+/** A server that hung reads what its kernel has taken, but a change of role: see controller/adapters/redis/late-commands.ts. */
 const survivesReset = ({ commands, isTaken }: Message): boolean =>
   isTaken === true && !commands.some(([name]) => name === 'replicaof');
 

@@ -1,10 +1,10 @@
-import { guarded } from '../../../controller/leadership/guarded-nodes.ts';
-import type { Leadership } from '../../../controller/leadership/leadership.ts';
-import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
-import type { ControllerEvent } from '../../../controller/loop/controller.ts';
-import { Controller } from '../../../controller/loop/controller.ts';
+import type { Leadership } from '../../../controller/adapters/leadership/leadership.ts';
+import type { RestoreWork } from '../../../controller/adapters/restore/restore-work.ts';
+import { guarded } from '../../../controller/loop/guarded/guarded-nodes.ts';
+import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
+import type { ControllerEvent } from '../../../controller/loop/pass/controller.ts';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
-import type { RestoreWork } from '../../../controller/restore/restore-work.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { RedisCommands } from '../../support/node/redis-commands.ts';
 import { redisPort } from '../../support/node/redis-commands.ts';

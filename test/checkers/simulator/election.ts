@@ -1,8 +1,8 @@
-import type { ElectionTimes } from '../../../controller/leadership/election.ts';
-import type { Leadership } from '../../../controller/leadership/leadership.ts';
+import type { ElectionTimes } from '../../../controller/adapters/leadership/election.ts';
+import type { Leadership } from '../../../controller/adapters/leadership/leadership.ts';
 import type { SimTime } from './sim-time.ts';
 
-/** client-go's figures, as controller/stores/kubernetes/leader-election.ts has them. */
+/** client-go's figures, as controller/adapters/stores/kubernetes/leader-election.ts has them. */
 const leaseMs = 15_000;
 const renewDeadlineMs = 10_000;
 const retryMs = 2_000;

@@ -1,4 +1,4 @@
-import type { Peer, Reach } from '../../../controller/leadership/succession.ts';
+import type { Peer, Reach } from '../../../controller/adapters/leadership/succession.ts';
 import { hears } from '../../support/node/server.ts';
 import type { ControllerSeat } from './controller-seat.ts';
 import type { Network } from './network.ts';

@@ -1,5 +1,5 @@
-import type { Reach } from '../../../controller/leadership/succession.ts';
-import { reachOf, Succession } from '../../../controller/leadership/succession.ts';
+import type { Reach } from '../../../controller/adapters/leadership/succession.ts';
+import { reachOf, Succession } from '../../../controller/adapters/leadership/succession.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { ControllerSeat } from './controller-seat.ts';
 import type { FollowerReports } from './follower-reports.ts';

@@ -1,4 +1,4 @@
-import { nodeElectionTimes } from '../../../controller/leadership/succession.ts';
+import { nodeElectionTimes } from '../../../controller/adapters/leadership/succession.ts';
 import type { Chance } from './chance.ts';
 import type { ControllerSeat } from './controller-seat.ts';
 import { Term } from './election.ts';
@@ -23,7 +23,7 @@ interface Contender {
 }
 
 /**
- * The lease row in the database, and the timing of controller/leadership/election.ts, which itself runs only on real timers.
+ * The lease row in the database, and the timing of controller/adapters/leadership/election.ts, which itself runs only on real timers.
  * Renewals are implied, as in `Term`. A contender that reaches the database sees each change at once.
  */
 export class NodeElection {

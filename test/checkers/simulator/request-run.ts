@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { RestoreWork } from '../../../controller/restore/restore-work.ts';
+import type { RestoreWork } from '../../../controller/adapters/restore/restore-work.ts';
 import { continued, type Data, emptyData } from '../../support/node/history.ts';
 import { RedisCommands, redisPort } from '../../support/node/redis-commands.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';

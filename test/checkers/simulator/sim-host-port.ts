@@ -29,11 +29,11 @@ export interface HostTerms {
 
 const lookMs = 1_400;
 const orderLimitMs = 17_500;
-/** A host that goes away before it replies misses its keepalives (controller/hosts/ssh/transport/open-session.ts). */
+/** A host that goes away before it replies misses its keepalives (controller/adapters/hosts/ssh/transport/open-session.ts). */
 const keepaliveMs = 4_000;
-/** An order that has not begun there after so long is refused by the node (controller/hosts/ssh/ssh-host.ts). */
+/** An order that has not begun there after so long is refused by the node (controller/adapters/hosts/ssh/ssh-host.ts). */
 const orderMs = 3_000;
-/** A reading of the node's clock that is older than this is not relied on (controller/hosts/ssh/node-witness.ts). */
+/** A reading of the node's clock that is older than this is not relied on (controller/adapters/hosts/ssh/node-witness.ts). */
 const readingMs = 5_000;
 
 /** A machine by simulated messages. */

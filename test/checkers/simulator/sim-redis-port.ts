@@ -1,9 +1,9 @@
+import type { Command } from '../../../controller/adapters/redis/answers.ts';
+import { EpochClaim, failureOf } from '../../../controller/adapters/redis/epoch-claim.ts';
+import { LastLook } from '../../../controller/adapters/redis/role-change.ts';
+import type { Wire } from '../../../controller/adapters/redis/transport/connection.ts';
+import { Deadline } from '../../../controller/adapters/redis/transport/deadline.ts';
 import type { RedisNodePort, ReplicationPosition, Reply } from '../../../controller/ports/redis-node.ts';
-import type { Command } from '../../../controller/redis/answers.ts';
-import { EpochClaim, failureOf } from '../../../controller/redis/epoch-claim.ts';
-import { LastLook } from '../../../controller/redis/role-change.ts';
-import type { Wire } from '../../../controller/redis/transport/connection.ts';
-import { Deadline } from '../../../controller/redis/transport/deadline.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { done } from '../../support/node/outcomes.ts';

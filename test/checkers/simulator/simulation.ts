@@ -1,4 +1,4 @@
-import type { ControllerEvent } from '../../../controller/loop/controller.ts';
+import type { ControllerEvent } from '../../../controller/loop/pass/controller.ts';
 import { RedisCommands } from '../../support/node/redis-commands.ts';
 import { Stage } from '../../support/node/stage.ts';
 import type { ExcuseCounts } from '../excuses/ledger.ts';

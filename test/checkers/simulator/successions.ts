@@ -1,4 +1,4 @@
-import { claimName } from '../../../controller/redis/epoch-claim.ts';
+import { claimName } from '../../../controller/adapters/redis/epoch-claim.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
 import { isPlanned } from './transitions.ts';

@@ -17,13 +17,12 @@ export const journalServer = {
 
 /** Has the node script of the release in `root` see a replica promoted, restarted and replaced, and saves how the release read that. */
 export async function recordJournal(root: string, release: string): Promise<void> {
-  const { NodeScript } = await importFrom<typeof import('../../../controller/hosts/ssh/node-script.ts')>(
+  const { NodeScript } = await importFrom<
+    typeof import('../../../controller/adapters/hosts/ssh/node-script.ts')
+  >(root, 'controller/adapters/hosts/ssh/node-script.ts');
+  const { nodeLook } = await importFrom<typeof import('../../../controller/adapters/hosts/ssh/node-look.ts')>(
     root,
-    'controller/hosts/ssh/node-script.ts',
-  );
-  const { nodeLook } = await importFrom<typeof import('../../../controller/hosts/ssh/node-look.ts')>(
-    root,
-    'controller/hosts/ssh/node-look.ts',
+    'controller/adapters/hosts/ssh/node-look.ts',
   );
   await using cleanup = new AsyncDisposableStack();
   const a = cleanup.adopt(await RedisServer.start(journalServer), (server) => server.stop());

@@ -20,7 +20,9 @@ import { writeSampleData } from '../sample-data.ts';
 export const places = ['state', 'backups', 'volume', 'database'] as const;
 type Place = (typeof places)[number];
 
-type PullTerms = Parameters<typeof import('../../../controller/connect-snapshots.ts').pulledSnapshots>[1];
+type PullTerms = Parameters<
+  typeof import('../../../controller/loop/connect/connect-snapshots.ts').pulledSnapshots
+>[1];
 
 /** Each place where the Understudy in `root` keeps the snapshots of a node without a host. */
 export class SnapshotPlaces {
@@ -58,10 +60,9 @@ export class SnapshotPlaces {
   }
 
   async open(place: Place, status: Status = {}): Promise<PulledSnapshotsPort> {
-    const { pulledSnapshots } = await importFrom<typeof import('../../../controller/connect-snapshots.ts')>(
-      this.#root,
-      'controller/connect-snapshots.ts',
-    );
+    const { pulledSnapshots } = await importFrom<
+      typeof import('../../../controller/loop/connect/connect-snapshots.ts')
+    >(this.#root, 'controller/loop/connect/connect-snapshots.ts');
     const { Secret } = await importFrom<typeof import('../../../controller/ports/secret.ts')>(
       this.#root,
       'controller/ports/secret.ts',
@@ -103,13 +104,12 @@ export class SnapshotPlaces {
   }
 
   async #databaseFolder(): Promise<PullTerms['databaseFolder']> {
-    const { Database } = await importFrom<typeof import('../../../controller/stores/postgres/database.ts')>(
-      this.#root,
-      'controller/stores/postgres/database.ts',
-    );
+    const { Database } = await importFrom<
+      typeof import('../../../controller/adapters/stores/postgres/database.ts')
+    >(this.#root, 'controller/adapters/stores/postgres/database.ts');
     const { foldersIn } = await importFrom<
-      typeof import('../../../controller/stores/postgres/database-folder.ts')
-    >(this.#root, 'controller/stores/postgres/database-folder.ts');
+      typeof import('../../../controller/adapters/stores/postgres/database-folder.ts')
+    >(this.#root, 'controller/adapters/stores/postgres/database-folder.ts');
     return foldersIn(new Database(join(this.folder, 'url'), 60_000));
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { startUnit } from '../../../controller/hosts/local/unit-start.ts';
+import { startUnit } from '../../../controller/adapters/hosts/local/unit-start.ts';
 import { repository } from '../../docs/reference/extract/source-tree.ts';
 import { stopUnit } from '../../support/redis/stop-unit.ts';
 import { until } from '../../support/redis/until.ts';

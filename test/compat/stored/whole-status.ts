@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { readStatusFile, writeStatusFile } from '../../../controller/stores/file/status-file.ts';
+import { readStatusFile, writeStatusFile } from '../../../controller/adapters/stores/file/status-file.ts';
 import { type Status, statusSchema } from '../../../crd/status.ts';
 import type { Deployment } from '../deployment.ts';
 import { lostLeaves } from '../json-leaves.ts';

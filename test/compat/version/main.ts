@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { ownVersion } from '../../../controller/cli/own-version.ts';
+import { ownVersion } from '../../../controller/commands/cli/own-version.ts';
 import { readSurfaceList } from '../surface-list.ts';
 import { readSeals, seal, sealProblem } from './sealed-versions.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ownVersion } from '../../../controller/cli/own-version.ts';
+import { ownVersion } from '../../../controller/commands/cli/own-version.ts';
 import { repository } from '../../docs/reference/extract/source-tree.ts';
 import { readSurfaceList } from '../surface-list.ts';
 import { digestOf, readSeals, sealProblem } from './sealed-versions.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Command } from 'commander';
-import { describeProgram } from '../../../controller/cli/program.ts';
-import type { Terminal } from '../../../controller/cli/terminal.ts';
+import { describeProgram } from '../../../controller/commands/cli/program.ts';
+import type { Terminal } from '../../../controller/commands/cli/terminal.ts';
 import { commandTable } from './command-table.ts';
 
 /** These create or remove a whole installation on this machine, so neither adapter applies. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { revertingTool, secretOwner } from '../../../controller/access/cluster/gitops-tools.ts';
+import { revertingTool, secretOwner } from '../../../controller/commands/access/cluster/gitops-tools.ts';
 import type { SpecEdit } from '../../../controller/ports/group-access.ts';
 
 const applied = (spec: SpecEdit) => ({

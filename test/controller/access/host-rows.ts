@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { parse } from 'yaml';
-import { withGroup } from '../../../controller/access/open-group.ts';
+import { withGroup } from '../../../controller/commands/access/open-group.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { say } from '../hosts/ssh/ssh-server.ts';
 import { startServer } from '../hosts/ssh/ssh-stage.ts';

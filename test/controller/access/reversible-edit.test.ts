@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parse, stringify } from 'yaml';
-import { editFromOriginal } from '../../../controller/access/file/reversible-edit.ts';
-import { withGroup } from '../../../controller/access/open-group.ts';
+import { editFromOriginal } from '../../../controller/commands/access/file/reversible-edit.ts';
+import { withGroup } from '../../../controller/commands/access/open-group.ts';
 import type { SpecEdit } from '../../../controller/ports/group-access.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { backupsIn, removeOld } from '../../../controller/backup/backups.ts';
-import { DirectoryStore } from '../../../controller/backup/directory-store.ts';
+import { backupsIn, removeOld } from '../../../controller/adapters/backup/backups.ts';
+import { DirectoryStore } from '../../../controller/adapters/backup/directory-store.ts';
 
 const texts = { group: 'g', node: 'a', time: '', replicationId: '', server: '', sha256: '', before: 'x' };
 const manifest = JSON.stringify({ ...texts, format: 2, offset: 0, memoryBytes: 1, rdbBytes: 1, bytes: 1 });

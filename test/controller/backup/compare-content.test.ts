@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
-import { compareContent } from '../../../controller/backup/keys/compare-content.ts';
+import { compareContent } from '../../../controller/adapters/backup/keys/compare-content.ts';
+import { directClient } from '../../../controller/adapters/redis/direct-client.ts';
+import type { RedisNodeOptions } from '../../../controller/adapters/redis/options.ts';
+import { emptyWrite } from '../../../controller/adapters/redis/probe/write-trial.ts';
+import { BulkConnection } from '../../../controller/adapters/redis/transport/bulk-connection.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
-import { directClient } from '../../../controller/redis/direct-client.ts';
-import type { RedisNodeOptions } from '../../../controller/redis/options.ts';
-import { emptyWrite } from '../../../controller/redis/probe/write-trial.ts';
-import { BulkConnection } from '../../../controller/redis/transport/bulk-connection.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 
 let a: RedisServer;

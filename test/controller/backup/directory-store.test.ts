@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { chmod, chown, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { oneChunk } from '../../../controller/backup/chunks.ts';
-import { DirectoryStore } from '../../../controller/backup/directory-store.ts';
+import { oneChunk } from '../../../controller/adapters/backup/chunks.ts';
+import { DirectoryStore } from '../../../controller/adapters/backup/directory-store.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const skip = process.getuid?.() !== 0 && 'needs root';

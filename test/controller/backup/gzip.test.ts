@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { gzipped } from '../../../controller/backup/gzip.ts';
+import { gzipped } from '../../../controller/adapters/backup/gzip.ts';
 
 const kinds = {
   nothing: Buffer.alloc(0),

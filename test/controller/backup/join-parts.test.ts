@@ -4,10 +4,10 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { backupsIn, readBackup } from '../../../controller/backup/backups.ts';
-import { oneChunk } from '../../../controller/backup/chunks.ts';
-import { DirectoryStore } from '../../../controller/backup/directory-store.ts';
-import { joinParts } from '../../../controller/backup/join-parts.ts';
+import { backupsIn, readBackup } from '../../../controller/adapters/backup/backups.ts';
+import { oneChunk } from '../../../controller/adapters/backup/chunks.ts';
+import { DirectoryStore } from '../../../controller/adapters/backup/directory-store.ts';
+import { joinParts } from '../../../controller/adapters/backup/join-parts.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RdbReader } from '../../../controller/backup/rdb/read-rdb.ts';
-import { fromPayload, isSameValue, toPayload } from '../../../controller/backup/rdb/stored-value.ts';
-import { rdbEntry } from '../../../controller/backup/rdb/write-rdb.ts';
+import { RdbReader } from '../../../controller/adapters/backup/rdb/read-rdb.ts';
+import { fromPayload, isSameValue, toPayload } from '../../../controller/adapters/backup/rdb/stored-value.ts';
+import { rdbEntry } from '../../../controller/adapters/backup/rdb/write-rdb.ts';
 
 // From Redis 8.8.0, with a module that has attached the number 42 in its class TAG1 to the key a, and nothing to b.
 const file = Buffer.from(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Backup } from '../../../controller/backup/manifest.ts';
-import { expired } from '../../../controller/backup/retention.ts';
+import type { Backup } from '../../../controller/adapters/backup/manifest.ts';
+import { expired } from '../../../controller/adapters/backup/retention.ts';
 
 const full = { keys: 5_000, rdbBytes: 500_000 };
 const kinds: Readonly<Record<string, Partial<Backup>>> = {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { S3Store } from '../../../controller/backup/s3-store.ts';
+import { S3Store } from '../../../controller/adapters/backup/s3-store.ts';
 
 test('a proxy that refuses the tunnel is reported with its status', async (t) => {
   const proxy = http.createServer().on('connect', (_request, socket) => {

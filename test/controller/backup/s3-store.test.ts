@@ -6,8 +6,8 @@ import type { AddressInfo } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { inBlocks, oneChunk } from '../../../controller/backup/chunks.ts';
-import { S3Store } from '../../../controller/backup/s3-store.ts';
+import { inBlocks, oneChunk } from '../../../controller/adapters/backup/chunks.ts';
+import { S3Store } from '../../../controller/adapters/backup/s3-store.ts';
 import { backupSpec } from '../../../crd/spec/backup-spec.ts';
 
 type Reply = (response: ServerResponse, request: IncomingMessage) => unknown;

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import type { SFTPWrapper } from 'ssh2';
-import { inBlocks } from '../../../controller/backup/chunks.ts';
-import { download, upload } from '../../../controller/backup/ssh-store.ts';
+import { inBlocks } from '../../../controller/adapters/backup/chunks.ts';
+import { download, upload } from '../../../controller/adapters/backup/ssh-store.ts';
 
 type Done = (cause: Error | undefined, result?: unknown) => void;
 

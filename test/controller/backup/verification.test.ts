@@ -6,13 +6,13 @@ import { delimiter, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { inBlocks, oneChunk } from '../../../controller/backup/chunks.ts';
-import { Damaged } from '../../../controller/backup/failures.ts';
-import { inStore } from '../../../controller/backup/in-store.ts';
-import { whyNotLoadable } from '../../../controller/backup/loadable.ts';
-import { type Backup, isGood } from '../../../controller/backup/manifest.ts';
-import { inspectRdb, type RdbSummary } from '../../../controller/backup/rdb/read-rdb.ts';
-import { takeBackup } from '../../../controller/backup/take-backup.ts';
+import { inBlocks, oneChunk } from '../../../controller/adapters/backup/chunks.ts';
+import { Damaged } from '../../../controller/adapters/backup/failures.ts';
+import { inStore } from '../../../controller/adapters/backup/in-store.ts';
+import { whyNotLoadable } from '../../../controller/adapters/backup/loadable.ts';
+import { type Backup, isGood } from '../../../controller/adapters/backup/manifest.ts';
+import { inspectRdb, type RdbSummary } from '../../../controller/adapters/backup/rdb/read-rdb.ts';
+import { takeBackup } from '../../../controller/adapters/backup/take-backup.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { propertyRuns } from '../../properties/property-runs.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
@@ -89,7 +89,7 @@ for (const moment of ['unpacking', 'serving'])
     putRedisOnPath();
     const folder = temporaryFolder(t);
     const program = `
-      import { withTemporaryServer } from '${import.meta.resolve('../../../controller/backup/temporary-server.ts')}';
+      import { withTemporaryServer } from '${import.meta.resolve('../../../controller/adapters/backup/temporary-server.ts')}';
       const reach = (now) => now === '${moment}' && process.kill(process.pid, 'SIGKILL');
       async function* open() {
         yield Buffer.from('REDIS0009\\xff'.padEnd(18, '\\0'), 'latin1');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { withGroup } from '../../../controller/access/open-group.ts';
+import { withGroup } from '../../../controller/commands/access/open-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { GroupStage } from './group-stage.ts';

@@ -3,7 +3,7 @@ import { chmod, readdir, readFile, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Redis } from 'ioredis';
-import type { Backup } from '../../../controller/backup/manifest.ts';
+import type { Backup } from '../../../controller/adapters/backup/manifest.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { GroupStage } from './group-stage.ts';
 

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { certificateFindings, certificateIn } from '../../../controller/daemon/certificate-file.ts';
+import { certificateFindings, certificateIn } from '../../../controller/commands/daemon/certificate-file.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
 import { TlsAuthority } from '../../support/redis/tls-authority.ts';
 

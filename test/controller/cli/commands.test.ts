@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { Announcement, announcedStateDir } from '../../../controller/stores/file/announcement.ts';
+import { Announcement, announcedStateDir } from '../../../controller/adapters/stores/file/announcement.ts';
 import { type Ended, runCommand } from '../../support/controller/controller-process.ts';
 import { isReady } from '../../support/redis/redis-stage.ts';
 import { GroupStage } from './group-stage.ts';

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { adviceIfStuck } from '../../../controller/access/frozen-controller.ts';
-import { addressesOf } from '../../../controller/operations/look.ts';
-import { clusterAdvice, databaseAdvice, fileAdvice } from '../../../controller/render/controller-advice.ts';
+import { adviceIfStuck } from '../../../controller/commands/access/frozen-controller.ts';
+import { addressesOf } from '../../../controller/commands/operations/look.ts';
+import {
+  clusterAdvice,
+  databaseAdvice,
+  fileAdvice,
+} from '../../../controller/serve/render/controller-advice.ts';
 
 const frozen = { group: 'cache', address: '10.0.0.1:1', idleSeconds: 35, rank: 'older' } as const;
 const live = { ...frozen, address: '10.0.0.2:1', idleSeconds: 3 };

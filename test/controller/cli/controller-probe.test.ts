@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isLookedAfter } from '../../../controller/access/file/file-access.ts';
-import { claimPath } from '../../../controller/stores/file/exclusive.ts';
+import { claimPath } from '../../../controller/adapters/stores/file/exclusive.ts';
+import { isLookedAfter } from '../../../controller/commands/access/file/file-access.ts';
 import { folderStage } from '../stores/file/file-stage.ts';
 
 test('a controller that works on a folder runs for every file in it, as the service of docs/two-hosts.md does', async (context) => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
-import { withGroup } from '../../../controller/access/open-group.ts';
-import { recordReport } from '../../../controller/cli/status/status-command.ts';
-import { checkMove } from '../../../controller/cli/switchover/move-primary.ts';
-import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
-import { Looker, reliableLook } from '../../../controller/operations/look.ts';
-import { plainPaint } from '../../../controller/render/paint.ts';
+import { LocalHost } from '../../../controller/adapters/hosts/local/local-host.ts';
+import { withGroup } from '../../../controller/commands/access/open-group.ts';
+import { recordReport } from '../../../controller/commands/cli/status/status-command.ts';
+import { checkMove } from '../../../controller/commands/cli/switchover/move-primary.ts';
+import { Looker, reliableLook } from '../../../controller/commands/operations/look.ts';
+import { plainPaint } from '../../../controller/serve/render/paint.ts';
 import { GroupStage } from './group-stage.ts';
 
 let stage: GroupStage;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { InvalidArgumentError } from 'commander';
-import { describeProgram } from '../../../controller/cli/program.ts';
-import { optionsIn } from '../../../controller/cli/setup/git/service-source.ts';
-import type { Terminal } from '../../../controller/cli/terminal.ts';
+import { describeProgram } from '../../../controller/commands/cli/program.ts';
+import { optionsIn } from '../../../controller/commands/cli/setup/git/service-source.ts';
+import type { Terminal } from '../../../controller/commands/cli/terminal.ts';
 
 const options = describeProgram({} as Terminal, () => {}).commands.flatMap((command) => command.options);
 /** Turns the value of each flag into ms, with the clock at 0. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chmod, lstat, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { editGroupFile } from '../../../controller/access/file/edit-group-file.ts';
+import { editGroupFile } from '../../../controller/commands/access/file/edit-group-file.ts';
 import { setSpecPrimary } from '../../../crd/yaml/edit.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

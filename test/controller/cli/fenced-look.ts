@@ -1,4 +1,4 @@
-import type { Look } from '../../../controller/render/look.ts';
+import type { Look } from '../../../controller/serve/render/look.ts';
 import type { NodeSpec } from '../../../crd/failover-group.ts';
 import type { FenceSpec } from '../../../crd/spec/fence-spec.ts';
 import type { PowerFence } from '../../../crd/status/power-fence-status.ts';

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runProgram } from '../../../controller/cli/program.ts';
-import { processTerminal } from '../../../controller/cli/terminal.ts';
-import { statusFileOf } from '../../../controller/stores/file/status-file.ts';
+import { statusFileOf } from '../../../controller/adapters/stores/file/status-file.ts';
+import { runProgram } from '../../../controller/commands/cli/program.ts';
+import { processTerminal } from '../../../controller/commands/cli/terminal.ts';
 import type { Status } from '../../../crd/status.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Account } from '../../../controller/render/conditions.ts';
-import { headlines } from '../../../controller/render/headline.ts';
+import type { Account } from '../../../controller/serve/render/conditions.ts';
+import { headlines } from '../../../controller/serve/render/headline.ts';
 import { ago, groupOf, now } from '../../reconcilers/group-of.ts';
 
 test('a past event is not shown as what a switchover waits for', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { installationOf } from '../../../controller/cli/node/installation.ts';
+import { installationOf } from '../../../controller/commands/cli/node/installation.ts';
 import { simAddress } from '../../support/node/held-address.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 

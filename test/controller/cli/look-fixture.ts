@@ -1,8 +1,8 @@
-import { lookReport } from '../../../controller/cli/status/status-command.ts';
-import { recalled } from '../../../controller/operations/look.ts';
-import { fileAdvice } from '../../../controller/render/controller-advice.ts';
-import type { Look } from '../../../controller/render/look.ts';
-import { plainPaint } from '../../../controller/render/paint.ts';
+import { lookReport } from '../../../controller/commands/cli/status/status-command.ts';
+import { recalled } from '../../../controller/commands/operations/look.ts';
+import { fileAdvice } from '../../../controller/serve/render/controller-advice.ts';
+import type { Look } from '../../../controller/serve/render/look.ts';
+import { plainPaint } from '../../../controller/serve/render/paint.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import type { Status } from '../../../crd/status.ts';

@@ -1,4 +1,4 @@
-import type { Look } from '../../../controller/render/look.ts';
+import type { Look } from '../../../controller/serve/render/look.ts';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
 import { ago, healthyNodes, lookAt, machine, primary, replicaOf, settledStatus } from './look-fixture.ts';
 

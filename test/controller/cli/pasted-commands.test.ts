@@ -3,11 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { withGroup } from '../../../controller/access/open-group.ts';
-import { describeProgram } from '../../../controller/cli/program.ts';
-import type { Terminal } from '../../../controller/cli/terminal.ts';
-import { FileStore } from '../../../controller/stores/file/file-store.ts';
-import { optionsForFile, serviceFolder } from '../../../controller/stores/file/options-for-file.ts';
+import { FileStore } from '../../../controller/adapters/stores/file/file-store.ts';
+import { optionsForFile, serviceFolder } from '../../../controller/adapters/stores/file/options-for-file.ts';
+import { withGroup } from '../../../controller/commands/access/open-group.ts';
+import { describeProgram } from '../../../controller/commands/cli/program.ts';
+import type { Terminal } from '../../../controller/commands/cli/terminal.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

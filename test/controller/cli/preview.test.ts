@@ -4,7 +4,7 @@ import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { onceApplied } from '../../../controller/access/proposed-group.ts';
+import { onceApplied } from '../../../controller/commands/access/proposed-group.ts';
 import { holdAnnotation } from '../../../crd/annotations.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { jsonOf } from '../access/synced-group.ts';

@@ -3,8 +3,8 @@ import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Command } from 'commander';
-import { describeProgram } from '../../../controller/cli/program.ts';
-import type { Terminal } from '../../../controller/cli/terminal.ts';
+import { describeProgram } from '../../../controller/commands/cli/program.ts';
+import type { Terminal } from '../../../controller/commands/cli/terminal.ts';
 import { installNode } from '../../../reconcilers/facts/operator-command.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -70,7 +70,7 @@ const sourceOf = (file: string): string =>
     },
   );
 
-/** How the group is named after a command: by nothing, by its file, or in a cluster (controller/stores/kubernetes/kubernetes-store.ts). */
+/** How the group is named after a command: by nothing, by its file, or in a cluster (controller/adapters/stores/kubernetes/kubernetes-store.ts). */
 const targets = ['', ' --file /etc/fg.yaml', ' --namespace prod --group quantshift'];
 
 test('every command that the reconcilers can print is one that the program takes, for a file and in a cluster', () => {

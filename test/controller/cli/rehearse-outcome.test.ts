@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { rehearsalOutcome } from '../../../controller/cli/rehearse/rehearse-command.ts';
-import { fileAdvice } from '../../../controller/render/controller-advice.ts';
+import { rehearsalOutcome } from '../../../controller/commands/cli/rehearse/rehearse-command.ts';
+import { fileAdvice } from '../../../controller/serve/render/controller-advice.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 test("rehearse fails if the primary's files cannot be read for the comparison", async () => {

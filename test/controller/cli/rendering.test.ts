@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { accountOf, isReady } from '../../../controller/render/conditions.ts';
-import { plainPaint } from '../../../controller/render/paint.ts';
-import { planText } from '../../../controller/render/plan-text.ts';
-import { statusText } from '../../../controller/render/status-text.ts';
+import { accountOf, isReady } from '../../../controller/serve/render/conditions.ts';
+import { plainPaint } from '../../../controller/serve/render/paint.ts';
+import { planText } from '../../../controller/serve/render/plan-text.ts';
+import { statusText } from '../../../controller/serve/render/status-text.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import { assertGolden } from './golden.ts';
 import { looks } from './looks.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { sentinelSide } from '../../../controller/daemon/sentinel-side.ts';
+import { sentinelSide } from '../../../controller/commands/daemon/sentinel-side.ts';
 import { Directory } from '../../../controller/serve/clients/directory.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

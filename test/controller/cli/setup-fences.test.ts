@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { done, failed } from '../../../controller/cli/outcome.ts';
-import { checkFenceAgents } from '../../../controller/cli/setup/fence-agents.ts';
-import { askOperator, type FenceOffer, withFenceDrills } from '../../../controller/cli/setup/fence-drills.ts';
-import type { Terminal } from '../../../controller/cli/terminal.ts';
+import { done, failed } from '../../../controller/commands/cli/outcome.ts';
+import { checkFenceAgents } from '../../../controller/commands/cli/setup/fence-agents.ts';
+import {
+  askOperator,
+  type FenceOffer,
+  withFenceDrills,
+} from '../../../controller/commands/cli/setup/fence-drills.ts';
+import type { Terminal } from '../../../controller/commands/cli/terminal.ts';
 import { fencedLook, fencedNodes, sshFence } from './fenced-look.ts';
 import { ago, lookAt } from './look-fixture.ts';
 

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requestedSource } from '../../../controller/cli/setup/git/requested-source.ts';
-import { noSource, optionsIn, withOptions } from '../../../controller/cli/setup/git/service-source.ts';
+import { requestedSource } from '../../../controller/commands/cli/setup/git/requested-source.ts';
+import {
+  noSource,
+  optionsIn,
+  withOptions,
+} from '../../../controller/commands/cli/setup/git/service-source.ts';
 
 const options = {
   git: 'https://example.org/redis.git',

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
-import { withoutHost } from '../../../controller/cli/setup/secret-changes.ts';
-import { KnownHosts } from '../../../controller/hosts/ssh/transport/known-hosts.ts';
+import { KnownHosts } from '../../../controller/adapters/hosts/ssh/transport/known-hosts.ts';
+import { withoutHost } from '../../../controller/commands/cli/setup/secret-changes.ts';
 
 const key = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'B'.repeat(43)}`;
 const salt = Buffer.alloc(20);

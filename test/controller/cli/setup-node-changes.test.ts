@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Installation } from '../../../controller/adapters/hosts/ssh/node-installation.ts';
 import {
   installedParts,
   type NodeState,
   nodeChanges,
   removalsOn,
-} from '../../../controller/cli/setup/node-changes.ts';
-import { emptyRecord, joinedRecord } from '../../../controller/cli/setup/setup-record.ts';
-import type { Installation } from '../../../controller/hosts/ssh/node-installation.ts';
+} from '../../../controller/commands/cli/setup/node-changes.ts';
+import { emptyRecord, joinedRecord } from '../../../controller/commands/cli/setup/setup-record.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { groupOf } from '../../reconcilers/group-of.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
-import { withGroup } from '../../../controller/access/open-group.ts';
-import { Looker, lookBeforeChange, lookOnce } from '../../../controller/operations/look.ts';
+import { withGroup } from '../../../controller/commands/access/open-group.ts';
+import { Looker, lookBeforeChange, lookOnce } from '../../../controller/commands/operations/look.ts';
 import { GroupStage } from './group-stage.ts';
 
 let stage: GroupStage;

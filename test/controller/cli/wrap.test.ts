@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { partsOf, wrap } from '../../../controller/render/wrap.ts';
+import { partsOf, wrap } from '../../../controller/serve/render/wrap.ts';
 import { runOn, say } from '../../../reconcilers/facts/advice.ts';
 import { understudy } from '../../../reconcilers/facts/operator-command.ts';
 

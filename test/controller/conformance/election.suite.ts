@@ -7,8 +7,8 @@ import type {
   ElectionEvent,
   ElectionTerms,
   Term,
-} from '../../../controller/leadership/election.ts';
-import type { LeaseRecord } from '../../../controller/leadership/lease-port.ts';
+} from '../../../controller/adapters/leadership/election.ts';
+import type { LeaseRecord } from '../../../controller/adapters/leadership/lease-port.ts';
 import { until } from '../../support/redis/until.ts';
 
 /** A place for leases, and how somebody else reads and changes them. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { listDocuments, openGroup, withGroup } from '../../../controller/access/open-group.ts';
-import { untilTrue } from '../../../controller/operations/follow-status.ts';
+import { listDocuments, openGroup, withGroup } from '../../../controller/commands/access/open-group.ts';
+import { untilTrue } from '../../../controller/commands/operations/follow-status.ts';
 import type { GroupAccess } from '../../../controller/ports/group-access.ts';
 import { holdAnnotation } from '../../../crd/annotations.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';

@@ -1,11 +1,11 @@
 import { after, before, describe } from 'node:test';
-import { withTable } from '../../../controller/access/database/database-view.ts';
-import { Election } from '../../../controller/leadership/election.ts';
-import type { LeaseRecord } from '../../../controller/leadership/lease-port.ts';
-import { nodeElectionTimes as times } from '../../../controller/leadership/succession.ts';
-import { PostgresStore } from '../../../controller/stores/postgres/postgres-store.ts';
-import { RowLease } from '../../../controller/stores/postgres/row-lease.ts';
-import { deleteGroup, rowsForWriting } from '../../../controller/stores/postgres/stored-groups.ts';
+import { Election } from '../../../controller/adapters/leadership/election.ts';
+import type { LeaseRecord } from '../../../controller/adapters/leadership/lease-port.ts';
+import { nodeElectionTimes as times } from '../../../controller/adapters/leadership/succession.ts';
+import { PostgresStore } from '../../../controller/adapters/stores/postgres/postgres-store.ts';
+import { RowLease } from '../../../controller/adapters/stores/postgres/row-lease.ts';
+import { deleteGroup, rowsForWriting } from '../../../controller/adapters/stores/postgres/stored-groups.ts';
+import { withTable } from '../../../controller/commands/access/database/database-view.ts';
 import { DatabaseStage, inDatabase, postgresForFile } from '../stores/postgres/database-stage.ts';
 import { electionSuite } from './election.suite.ts';
 import { groupAccessSuite } from './group-access.suite.ts';

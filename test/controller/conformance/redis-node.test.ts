@@ -1,5 +1,5 @@
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';

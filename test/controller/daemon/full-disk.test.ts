@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const source = new URL('../../../controller/stores/file/state-disk.ts', import.meta.url).href;
+const source = new URL('../../../controller/adapters/stores/file/state-disk.ts', import.meta.url).href;
 
 /** Runs where the directory is a tmpfs of 10 MiB. Prints what the controller and a command find as it fills and empties. */
 const script = `

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { acceptsConnection } from '../../../controller/redis/transport/port-checks.ts';
+import { acceptsConnection } from '../../../controller/adapters/redis/transport/port-checks.ts';
 import type { Examination } from '../../../reconcilers/doctor/examine.ts';
 import { RealGroup } from '../../e2e/servers/real-group.ts';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keepingLogins } from '../../../controller/daemon/database/leader-nodes.ts';
+import { keepingLogins } from '../../../controller/commands/daemon/database/leader-nodes.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DatabaseWatch } from '../../../controller/daemon/database/database-watch.ts';
-import { LeaseProbe } from '../../../controller/daemon/store-alarm.ts';
-import { type Database, DatabaseFault } from '../../../controller/stores/postgres/database.ts';
-import type { Log } from '../../../controller/telemetry/log.ts';
+import type { Log } from '../../../controller/adapters/log/log.ts';
+import { type Database, DatabaseFault } from '../../../controller/adapters/stores/postgres/database.ts';
+import { DatabaseWatch } from '../../../controller/commands/daemon/database/database-watch.ts';
+import { LeaseProbe } from '../../../controller/commands/daemon/store-alarm.ts';
 
 test('a lease that is lost again and again is one outage, until a term lasts', (t) => {
   let now = 0;

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import type { Member } from '../../../controller/adapters/stores/postgres/roster.ts';
 import {
   PeerFindings,
   secretMismatch,
   secretReport,
-} from '../../../controller/daemon/database/peer-findings.ts';
+} from '../../../controller/commands/daemon/database/peer-findings.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
-import type { Member } from '../../../controller/stores/postgres/roster.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -4,14 +4,14 @@ import { once } from 'node:events';
 import { chmod, chown, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { openFileGroup } from '../../../controller/access/file/file-access.ts';
+import { openFileGroup } from '../../../controller/commands/access/file/file-access.ts';
 import { holdAnnotation } from '../../../crd/annotations.ts';
 import { until } from '../../support/redis/until.ts';
 import { checkout } from '../stores/file/checkout.ts';
 
 const uid = 61_234;
 const source = (name: string): string =>
-  JSON.stringify(import.meta.resolve(`../../../controller/stores/file/${name}.ts`));
+  JSON.stringify(import.meta.resolve(`../../../controller/adapters/stores/file${name}.ts`));
 
 /** The store under a user without a home, like systemd's DynamicUser. It prints the annotations at each change. */
 const program = `

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withGroup } from '../../../controller/access/open-group.ts';
-import { applyDocuments } from '../../../controller/access/stored-documents.ts';
+import { withGroup } from '../../../controller/commands/access/open-group.ts';
+import { applyDocuments } from '../../../controller/commands/access/stored-documents.ts';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { PostgresServer } from '../../support/postgres/postgres-server.ts';
 import { isReady, RedisStage } from '../../support/redis/redis-stage.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StoreAlarm } from '../../../controller/daemon/store-alarm.ts';
-import { FileSecrets } from '../../../controller/secrets/file-secrets.ts';
-import { monotonicClock } from '../../../controller/time/monotonic-clock.ts';
+import { FileSecrets } from '../../../controller/adapters/secrets/file-secrets.ts';
+import { monotonicClock } from '../../../controller/adapters/time/monotonic-clock.ts';
+import { StoreAlarm } from '../../../controller/commands/daemon/store-alarm.ts';
 import type { HostView, LeaseView, UnitState } from '../../../reconcilers/facts/observation.ts';
 import { lookAt, machine, primary, settledStatus } from '../cli/look-fixture.ts';
 import { webhook } from './webhook.ts';

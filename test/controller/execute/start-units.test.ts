@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { executeAction } from '../../../controller/execute/execute-action.ts';
+import { executeAction } from '../../../controller/loop/execute/execute-action.ts';
 import type { Reach } from '../../../controller/ports/group-nodes.ts';
 import type { Effect, EffectOf } from '../../../reconcilers/action.ts';
 import { calm, simClock, simNodes } from '../../support/world/sim-ports.ts';

@@ -9,8 +9,8 @@ import type { AddressInfo, Server } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import ssh2 from 'ssh2';
-import { checkGitOptions, type GitOptions } from '../../../controller/git/git-options.ts';
-import { Repository } from '../../../controller/git/repository.ts';
+import { checkGitOptions, type GitOptions } from '../../../controller/commands/git/git-options.ts';
+import { Repository } from '../../../controller/commands/git/repository.ts';
 import { TlsAuthority } from '../../support/redis/tls-authority.ts';
 import { Origin } from './origin.ts';
 

@@ -4,7 +4,7 @@ import { renameSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { withGroup } from '../../../controller/access/open-group.ts';
+import { withGroup } from '../../../controller/commands/access/open-group.ts';
 import type { GroupChoice } from '../../../controller/ports/group-access.ts';
 import type { Status } from '../../../crd/status.ts';
 import { advising, followAdviceOf } from '../../checkers/advice/shell.ts';

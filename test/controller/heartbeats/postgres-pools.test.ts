@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { PostgresPools } from '../../../controller/heartbeats/postgres-pools.ts';
+import { PostgresPools } from '../../../controller/adapters/heartbeats/postgres-pools.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { PostgresServer } from '../../support/postgres/postgres-server.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PostgresPools } from '../../../controller/heartbeats/postgres-pools.ts';
+import { PostgresPools } from '../../../controller/adapters/heartbeats/postgres-pools.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { PostgresServer } from '../../support/postgres/postgres-server.ts';
 import { until } from '../../support/redis/until.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { guarded } from '../../../controller/leadership/guarded-nodes.ts';
+import { guarded } from '../../../controller/loop/guarded/guarded-nodes.ts';
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { HostPort } from '../../../controller/ports/host.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Sightings } from '../../../controller/leadership/sightings.ts';
+import { Sightings } from '../../../controller/adapters/leadership/sightings.ts';
 import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 

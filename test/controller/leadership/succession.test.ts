@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Reach } from '../../../controller/leadership/succession.ts';
-import { reachOf, Succession } from '../../../controller/leadership/succession.ts';
+import type { Reach } from '../../../controller/adapters/leadership/succession.ts';
+import { reachOf, Succession } from '../../../controller/adapters/leadership/succession.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import { simSpec } from '../../support/world/sim-group.ts';

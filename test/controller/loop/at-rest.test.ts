@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Controller } from '../../../controller/loop/controller.ts';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import { simClock, simNodes } from '../../support/world/sim-ports.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ConfigFileRoles } from '../../../controller/loop/config-file-roles.ts';
+import { ConfigFileRoles } from '../../../controller/loop/pass/config-file-roles.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RoleAtStart } from '../../../controller/ports/host.ts';
 import type { GuardView } from '../../../reconcilers/facts/replication/resync-guard.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { refuseSharedHosts } from '../../../controller/loop/connected-groups.ts';
+import { refuseSharedHosts } from '../../../controller/loop/pass/connected-groups.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 
 const group = (name: string, ...hosts: string[]): FailoverGroup =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { ContentWatch } from '../../../controller/loop/watches/content-watch.ts';
+import { ContentWatch } from '../../../controller/loop/pass/watches/content-watch.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import type { ContentResult } from '../../../reconcilers/lineage/content.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Controller } from '../../../controller/loop/controller.ts';
-import { yieldOf } from '../../../controller/loop/probe-phase.ts';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
+import { yieldOf } from '../../../controller/loop/pass/probe-phase.ts';
 import { awayNode, GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
-import type { ControllerEvent } from '../../../controller/loop/controller.ts';
-import { Controller } from '../../../controller/loop/controller.ts';
+import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
+import type { ControllerEvent } from '../../../controller/loop/pass/controller.ts';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { UnderstudyError } from '../../../controller/ports/understudy-error.ts';
 import { until } from '../../support/redis/until.ts';

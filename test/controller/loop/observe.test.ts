@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { Observer } from '../../../controller/loop/observe.ts';
+import { Observer } from '../../../controller/loop/pass/observe.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RedisNodePort } from '../../../controller/ports/redis-node.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { hostname, networkInterfaces } from 'node:os';
 import { test } from 'node:test';
-import { isOwnMachine } from '../../../controller/loop/own-machine.ts';
+import { isOwnMachine } from '../../../controller/loop/pass/own-machine.ts';
 
 test('loopback and addresses of other machines are not this machine', async () => {
   for (const host of ['127.0.0.1', '::1', 'localhost', '192.0.2.1', 'no-such-host.invalid'])
@@ -18,7 +18,7 @@ test('its own name and its own addresses are', async () => {
 });
 
 test('where every address can be listened on (ip_nonlocal_bind), those of others are still theirs', () => {
-  const module = JSON.stringify(new URL('../../../controller/loop/own-machine.ts', import.meta.url));
+  const module = JSON.stringify(new URL('../../../controller/loop/pass/own-machine.ts', import.meta.url));
   const program = `import { isOwnMachine } from ${module}; console.log(await isOwnMachine('192.0.2.1'));`;
   const inside = 'echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind && exec "$0" --input-type=module -e "$1"';
   // A network of its own, so that no setting of this machine changes.

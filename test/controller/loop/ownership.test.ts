@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { Ownership } from '../../../controller/loop/ownership.ts';
+import { Ownership } from '../../../controller/loop/pass/ownership.ts';
 import type { ControllerConnection } from '../../../controller/ports/presence.ts';
 
 const other = (rank: ControllerConnection['rank'], idleSeconds = 0): ControllerConnection[] => [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as answered } from 'node:timers/promises';
-import { PathProbes } from '../../../controller/loop/path-probes.ts';
+import { PathProbes } from '../../../controller/loop/pass/path-probes.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { Endpoint } from '../../../controller/ports/redis-node.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PlannerWarmUp } from '../../../controller/loop/planner-warm-up.ts';
+import { PlannerWarmUp } from '../../../controller/loop/pass/planner-warm-up.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';

@@ -6,7 +6,7 @@ import {
   phaseOf,
   untilPhase,
   yieldOf,
-} from '../../../controller/loop/probe-phase.ts';
+} from '../../../controller/loop/pass/probe-phase.ts';
 
 const keys = Array.from({ length: 1_000 }, (_, index) => `production/group-${index}`);
 

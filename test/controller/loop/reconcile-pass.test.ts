@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StartRecorder } from '../../../controller/hosts/ssh/start-recorder.ts';
-import { updateStartRecords } from '../../../controller/loop/reconcile-pass.ts';
+import { StartRecorder } from '../../../controller/adapters/hosts/ssh/start-recorder.ts';
+import { startRecordOf } from '../../../controller/adapters/redis/start-record.ts';
+import { updateStartRecords } from '../../../controller/loop/pass/reconcile-pass.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StartRecord } from '../../../controller/ports/host.ts';
-import { startRecordOf } from '../../../controller/redis/start-record.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { emptyData } from '../../support/node/history.ts';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';

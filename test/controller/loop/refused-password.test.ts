@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Controller } from '../../../controller/loop/controller.ts';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import type { SecretsPort } from '../../../controller/ports/secrets.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { Controller, type ControllerEvent } from '../../../controller/loop/controller.ts';
+import { Controller, type ControllerEvent } from '../../../controller/loop/pass/controller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
 import type { Status } from '../../../crd/status.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Controller } from '../../../controller/loop/controller.ts';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
 import type { Status } from '../../../crd/status.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { SnapshotWatch } from '../../../controller/loop/watches/snapshot-watch.ts';
+import { SnapshotWatch } from '../../../controller/loop/pass/watches/snapshot-watch.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { PreservedSnapshot, SnapshotComparison, Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Controller } from '../../../controller/loop/controller.ts';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
 import { Masker } from '../../../controller/ports/secret.ts';
-import { EventLog } from '../../../controller/telemetry/event-log.ts';
+import { EventLog } from '../../../controller/serve/telemetry/event-log.ts';
 import { awayNode, GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
 

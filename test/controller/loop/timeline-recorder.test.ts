@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TimelineRecorder } from '../../../controller/loop/timeline-recorder.ts';
+import { TimelineRecorder } from '../../../controller/loop/pass/timeline-recorder.ts';
 import { statusSchema } from '../../../crd/status.ts';
 import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import { endProcess } from '../../support/node/server.ts';

@@ -1,4 +1,4 @@
-import { Controller } from '../../../controller/loop/controller.ts';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
 import type { RecordedEvent } from '../../../crd/event-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { WorkQueue } from '../../../controller/loop/work-queue.ts';
-import { processTimers } from '../../../controller/time/process-timers.ts';
+import { processTimers } from '../../../controller/adapters/time/process-timers.ts';
+import { WorkQueue } from '../../../controller/loop/pass/work-queue.ts';
 import { ManualTimers } from './manual-timers.ts';
 
 interface Bench {

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { sinkFor } from '../../../controller/notify/sinks.ts';
+import { sinkFor } from '../../../controller/adapters/notify/sinks.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { Notice } from '../../../crd/notice-status.ts';

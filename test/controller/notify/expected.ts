@@ -1,4 +1,4 @@
-import { messageOf } from '../../../controller/notify/message.ts';
+import { messageOf } from '../../../controller/adapters/notify/message.ts';
 import type { Status } from '../../../crd/status.ts';
 
 /** What the record said that each sink should get. */

@@ -15,7 +15,7 @@ import {
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { until } from '../../support/redis/until.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { remoteText } from '../../../controller/hosts/ssh/remote-text.ts';
-import { messageOf } from '../../../controller/notify/message.ts';
+import { remoteText } from '../../../controller/adapters/hosts/ssh/remote-text.ts';
+import { messageOf } from '../../../controller/adapters/notify/message.ts';
 import type { Notice } from '../../../crd/notice-status.ts';
 
 test("the colours and links of a program's log reach no sink", () => {

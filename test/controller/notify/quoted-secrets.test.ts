@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { S3Store } from '../../../controller/backup/s3-store.ts';
-import { Mailer } from '../../../controller/notify/email.ts';
-import { send } from '../../../controller/notify/http-request.ts';
+import { S3Store } from '../../../controller/adapters/backup/s3-store.ts';
+import { Mailer } from '../../../controller/adapters/notify/email.ts';
+import { send } from '../../../controller/adapters/notify/http-request.ts';
 
 async function addressOf(t: TestContext, server: Server): Promise<string> {
   await once(server.listen(0, '127.0.0.1'), 'listening');

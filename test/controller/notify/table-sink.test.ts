@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Client } from 'pg';
-import { writeTable } from '../../../controller/notify/table-sink.ts';
+import { writeTable } from '../../../controller/adapters/notify/table-sink.ts';
 import { PostgresServer } from '../../support/postgres/postgres-server.ts';
 import { until } from '../../support/redis/until.ts';
 

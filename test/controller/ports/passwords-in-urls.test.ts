@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parse } from 'yaml';
-import { checkGitOptions } from '../../../controller/git/git-options.ts';
-import { connectPostgres } from '../../../controller/heartbeats/postgres/connect.ts';
+import { smtpUrl } from '../../../controller/adapters/notify/email.ts';
+import { sinkSecrets } from '../../../controller/adapters/notify/sink.ts';
+import { connectPostgres } from '../../../controller/adapters/postgres/connect.ts';
 import {
   connectionWarning,
   parseConnectionString,
-} from '../../../controller/heartbeats/postgres/connection-string.ts';
-import { smtpUrl } from '../../../controller/notify/email.ts';
-import { sinkSecrets } from '../../../controller/notify/sink.ts';
+} from '../../../controller/adapters/postgres/connection-string.ts';
+import { checkGitOptions } from '../../../controller/commands/git/git-options.ts';
 import { Masker, Secret } from '../../../controller/ports/secret.ts';
 import { validateFailoverGroup } from '../../../crd/parse.ts';
 import { goodGroup } from '../../crd/bad-groups.ts';

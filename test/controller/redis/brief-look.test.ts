@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { inBlocks } from '../../../controller/backup/chunks.ts';
-import { ByteReader } from '../../../controller/redis/transport/byte-reader.ts';
+import { inBlocks } from '../../../controller/adapters/backup/chunks.ts';
+import { ByteReader } from '../../../controller/adapters/redis/transport/byte-reader.ts';
 
 test('the mark that ends a transfer is found wherever the chunks end', async () => {
   const data = 'some data with THE-EN and HE-END in it, THE-';

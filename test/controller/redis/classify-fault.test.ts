@@ -4,7 +4,7 @@ import {
   viewOfConnectError,
   viewOfErrorReply,
   wordsOfErrorReply,
-} from '../../../controller/redis/transport/classify-fault.ts';
+} from '../../../controller/adapters/redis/transport/classify-fault.ts';
 import { redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
 
 test('a host name that is gone with its machine is silence, as a machine without a name is', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Crowd } from '../../../controller/redis/clients/crowd.ts';
+import { Crowd } from '../../../controller/adapters/redis/clients/crowd.ts';
 
 const clients = (count: number, age: number, idle: number): string[] =>
   Array.from({ length: count }, (_, id) => `id=${id} age=${age} idle=${idle} flags=N cmd=set user=default`);

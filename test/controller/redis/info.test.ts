@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseInfo, positionOfInfo, viewOfInfo } from '../../../controller/redis/probe/info.ts';
+import { parseInfo, positionOfInfo, viewOfInfo } from '../../../controller/adapters/redis/probe/info.ts';
 
 const beside = { config: { maxmemory: '0' }, otherAgent: false, priority: 100 };
 const replid = 'a'.repeat(40);

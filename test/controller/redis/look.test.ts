@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Answer } from '../../../controller/redis/answers.ts';
-import { Look } from '../../../controller/redis/probe/look.ts';
+import type { Answer } from '../../../controller/adapters/redis/answers.ts';
+import { Look } from '../../../controller/adapters/redis/probe/look.ts';
 
 const info = `redis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:${'a'.repeat(40)}\r\nloading:0\r\nrole:master\r\nmaster_replid:${'b'.repeat(40)}\r\nmaster_repl_offset:5\r\n`;
 const config: Readonly<Record<string, string>> = { 'replica-priority': '90', maxmemory: '0', save: '' };

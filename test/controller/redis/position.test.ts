@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { positionIn, positionQuestions } from '../../../controller/redis/position.ts';
-import { parseInfo, viewOfInfo } from '../../../controller/redis/probe/info.ts';
+import { positionIn, positionQuestions } from '../../../controller/adapters/redis/position.ts';
+import { parseInfo, viewOfInfo } from '../../../controller/adapters/redis/probe/info.ts';
 
 /** Redis 8 after a restart from its AOF, as a replica that has not connected yet. */
 const sections: Record<string, string[]> = {

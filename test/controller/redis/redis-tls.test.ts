@@ -3,12 +3,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { inspect } from 'node:util';
-import { executeAction } from '../../../controller/execute/execute-action.ts';
+import type { RedisNodeOptions } from '../../../controller/adapters/redis/options.ts';
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
+import { monotonicClock } from '../../../controller/adapters/time/monotonic-clock.ts';
+import { executeAction } from '../../../controller/loop/execute/execute-action.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import type { RedisNodeOptions } from '../../../controller/redis/options.ts';
-import { RedisNode } from '../../../controller/redis/redis-node.ts';
-import { monotonicClock } from '../../../controller/time/monotonic-clock.ts';
 import { TlsAuthority } from '../../support/redis/tls-authority.ts';
 import { startTlsRedis, type TlsRedis } from '../../support/redis/tls-redis.ts';
 import { until } from '../../support/redis/until.ts';
@@ -121,7 +121,7 @@ describe('TLS to Redis', () => {
   it('trusts the authorities of the system when none is given', async () => {
     const { host, password } = primary.server;
     const look = `
-      import { RedisNode } from ${JSON.stringify(import.meta.resolve('../../../controller/redis/redis-node.ts'))};
+      import { RedisNode } from ${JSON.stringify(import.meta.resolve('../../../controller/adapters/redis/redis-node.ts'))};
       import { Secret } from ${JSON.stringify(import.meta.resolve('../../../controller/ports/secret.ts'))};
       const node = new RedisNode({ host: '${host}', port: ${primary.tlsPort}, password: new Secret(process.env.PASSWORD),
         tls: {}, managedSettings: [], connectionName: 'understudy:tls', connectTimeoutMs: 3_000 });

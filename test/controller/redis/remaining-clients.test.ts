@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RemainingClients } from '../../../controller/redis/clients/remaining-clients.ts';
-import { mayStay } from '../../../controller/redis/clients/subscribers.ts';
+import { RemainingClients } from '../../../controller/adapters/redis/clients/remaining-clients.ts';
+import { mayStay } from '../../../controller/adapters/redis/clients/subscribers.ts';
 import type { ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import { replicaOf } from '../../reconcilers/group-of.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RoundTrip, supportedRoundTripMs } from '../../../controller/redis/transport/round-trip.ts';
+import { RoundTrip, supportedRoundTripMs } from '../../../controller/adapters/redis/transport/round-trip.ts';
 
 function after(...replies: readonly number[]): RoundTrip {
   const roundTrip = new RoundTrip();

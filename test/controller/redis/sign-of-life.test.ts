@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 
 test("a program's key in Redis is as old as the time in it, or as young as now", async (t) => {

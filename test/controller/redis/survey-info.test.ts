@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { surveyInfo } from '../../../controller/redis/survey-info.ts';
+import { surveyInfo } from '../../../controller/adapters/redis/survey-info.ts';
 
 test('a primary, and a replica of Valkey, as their INFO has them', () => {
   const primary = [

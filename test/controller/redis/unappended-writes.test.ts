@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseInfo } from '../../../controller/redis/probe/info.ts';
-import { UnappendedWrites } from '../../../controller/redis/probe/unappended-writes.ts';
+import { parseInfo } from '../../../controller/adapters/redis/probe/info.ts';
+import { UnappendedWrites } from '../../../controller/adapters/redis/probe/unappended-writes.ts';
 import { primaryView } from '../../reconcilers/group-of.ts';
 
 type Probe = readonly [offset: number, aofBytes: number, unsavedChanges: number, rewriting: 0 | 1];

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { plainPaint } from '../../../controller/render/paint.ts';
-import { changeSections } from '../../../controller/render/sections.ts';
-import { statusText } from '../../../controller/render/status-text.ts';
 import { LagHistory } from '../../../controller/serve/page/lag-history.ts';
 import { pageView } from '../../../controller/serve/page/page-view.ts';
+import { plainPaint } from '../../../controller/serve/render/paint.ts';
+import { changeSections } from '../../../controller/serve/render/sections.ts';
+import { statusText } from '../../../controller/serve/render/status-text.ts';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
 import { ago, lookAt, machine, now, primary, settledStatus } from '../cli/look-fixture.ts';
 

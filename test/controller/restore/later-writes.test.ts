@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { inBlocks } from '../../../controller/backup/chunks.ts';
-import { onlyWrites } from '../../../controller/restore/later-writes.ts';
+import { inBlocks } from '../../../controller/adapters/backup/chunks.ts';
+import { onlyWrites } from '../../../controller/adapters/restore/later-writes.ts';
 
 const command = (...words: string[]) =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;

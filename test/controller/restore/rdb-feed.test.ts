@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
+import { type FeedOptions, serveRdb } from '../../../controller/adapters/restore/rdb-feed.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import { type FeedOptions, serveRdb } from '../../../controller/restore/rdb-feed.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { patientNode } from '../../../controller/adapters/restore/restore-jobs.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
-import { patientNode } from '../../../controller/restore/restore-jobs.ts';
 
 test('a restore repeats a probe that timed out, but not one that was refused', async () => {
   const states = ['silent', 'silent', 'refused', 'loading'];

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { resolveSecret, usable, withoutNewline } from '../../../controller/secrets/resolve-secret.ts';
+import {
+  resolveSecret,
+  usable,
+  withoutNewline,
+} from '../../../controller/adapters/secrets/resolve-secret.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const file = '/run/credentials/other.service/redis-password';

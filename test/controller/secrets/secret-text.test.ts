@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeSecret, whyNoSecret } from '../../../controller/secrets/secret-text.ts';
+import { decodeSecret, whyNoSecret } from '../../../controller/adapters/secrets/secret-text.ts';
 
 test('what a tool has not decrypted or filled in yet is no password, and the tool is named', () => {
   const texts: readonly (readonly [string, RegExp])[] = [

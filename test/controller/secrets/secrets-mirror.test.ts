@@ -12,9 +12,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { FileSecrets } from '../../../controller/secrets/file-secrets.ts';
-import { readablePath } from '../../../controller/secrets/secret-path.ts';
-import { syncMirror } from '../../../controller/secrets/secrets-mirror.ts';
+import { FileSecrets } from '../../../controller/adapters/secrets/file-secrets.ts';
+import { readablePath } from '../../../controller/adapters/secrets/secret-path.ts';
+import { syncMirror } from '../../../controller/adapters/secrets/secrets-mirror.ts';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { until } from '../../support/redis/until.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { WatchedSecret } from '../../../controller/adapters/secrets/watched-secret.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import { WatchedSecret } from '../../../controller/secrets/watched-secret.ts';
 
 test('a text that cannot be the secret counts as a change, and replaces no value', () => {
   const secret = new WatchedSecret('one', true);

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { exitCodeOf } from '../../../controller/cli/exit-code.ts';
-import { askController } from '../../../controller/operations/tasks/ask-controller.ts';
+import { exitCodeOf } from '../../../controller/commands/cli/exit-code.ts';
+import { askController } from '../../../controller/commands/operations/tasks/ask-controller.ts';
+import { replyKeys, unseal } from '../../../controller/loop/tasks/sealed-reply.ts';
+import { refusalOf, TaskRunner } from '../../../controller/loop/tasks/task-runner.ts';
 import type { GroupAccess } from '../../../controller/ports/group-access.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
-import { replyKeys, unseal } from '../../../controller/tasks/sealed-reply.ts';
-import { refusalOf, TaskRunner } from '../../../controller/tasks/task-runner.ts';
 import { taskAnnotationPrefix, taskRequestMs } from '../../../crd/requests/task-request.ts';
 import type { Status } from '../../../crd/status.ts';
 

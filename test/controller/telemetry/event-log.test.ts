@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Log, LogFields } from '../../../controller/adapters/log/log.ts';
 import { Masker } from '../../../controller/ports/secret.ts';
 import { UnderstudyError } from '../../../controller/ports/understudy-error.ts';
-import type { Look } from '../../../controller/render/look.ts';
-import { EventLog } from '../../../controller/telemetry/event-log.ts';
-import type { Log, LogFields } from '../../../controller/telemetry/log.ts';
+import type { Look } from '../../../controller/serve/render/look.ts';
+import { EventLog } from '../../../controller/serve/telemetry/event-log.ts';
 import { lookAt } from '../cli/look-fixture.ts';
 import { looks } from '../cli/looks.ts';
 

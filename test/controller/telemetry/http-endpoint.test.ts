@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { networkInterfaces } from 'node:os';
 import { test } from 'node:test';
 import { UnderstudyError } from '../../../controller/ports/understudy-error.ts';
-import { serveHttp } from '../../../controller/telemetry/http-endpoint.ts';
+import { serveHttp } from '../../../controller/serve/telemetry/http-endpoint.ts';
 
 const metrics = async () => ({ type: 'text/plain; version=0.0.4', text: 'figure 1\n' });
 

@@ -3,7 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
 
-const log = new URL('../../../controller/telemetry/log.ts', import.meta.url);
+const log = new URL('../../../controller/adapters/log/log.ts', import.meta.url);
 
 /** Logs a line at the start, and more when it is told to end. */
 const program = `

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { LagClock } from '../../../controller/telemetry/group-figures.ts';
-import { Metrics } from '../../../controller/telemetry/metrics.ts';
+import { LagClock } from '../../../controller/serve/telemetry/group-figures.ts';
+import { Metrics } from '../../../controller/serve/telemetry/metrics.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 

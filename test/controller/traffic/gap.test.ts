@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keysOf, toRanges } from '../../../controller/demo/traffic/acked-keys.ts';
-import { longestGap } from '../../../controller/demo/traffic/gap.ts';
+import { keysOf, toRanges } from '../../../controller/commands/demo/traffic/acked-keys.ts';
+import { longestGap } from '../../../controller/commands/demo/traffic/gap.ts';
 
 test('the gap runs from the last acknowledgement before to the first after', () => {
   assert.deepEqual(longestGap([1, 2, 10, 11], { from: 0, to: 12 }), {

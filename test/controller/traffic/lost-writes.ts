@@ -1,5 +1,9 @@
-import { closeAdmin, connectAdmin, type RedisAddress } from '../../../controller/demo/admin-connection.ts';
-import { type AckedKeys, keysOf } from '../../../controller/demo/traffic/acked-keys.ts';
+import {
+  closeAdmin,
+  connectAdmin,
+  type RedisAddress,
+} from '../../../controller/commands/demo/admin-connection.ts';
+import { type AckedKeys, keysOf } from '../../../controller/commands/demo/traffic/acked-keys.ts';
 
 export interface LostWrites {
   checkedWrites: number;

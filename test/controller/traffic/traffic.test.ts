@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
-import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
+import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { countLostWrites } from './lost-writes.ts';

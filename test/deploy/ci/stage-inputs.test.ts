@@ -54,7 +54,11 @@ test('a change to a checker hunts its mutants', () => {
 });
 
 test('a change to a command or a chart runs only the stages that use it', () => {
-  assert.deepEqual(stagesFor('controller/cli/hold/hold-command.ts'), ['cluster', 'command-tests', 'package']);
+  assert.deepEqual(stagesFor('controller/commands/cli/hold/hold-command.ts'), [
+    'cluster',
+    'command-tests',
+    'package',
+  ]);
   assert.deepEqual(stagesFor('deploy/helm/understudy/values.yaml'), ['helm', 'manifests', 'package']);
   assert.deepEqual(stagesFor('deploy/helm/understudy-redis/values.yaml'), [
     'manifests',

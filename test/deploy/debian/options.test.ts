@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeProgram } from '../../../controller/cli/program.ts';
-import { skippedLines } from '../../../controller/cli/run/environment-options.ts';
-import { processTerminal } from '../../../controller/cli/terminal.ts';
-import { parseEnvironmentFile } from '../../../controller/hosts/local/environment-file.ts';
+import { parseEnvironmentFile } from '../../../controller/adapters/hosts/local/environment-file.ts';
+import { describeProgram } from '../../../controller/commands/cli/program.ts';
+import { skippedLines } from '../../../controller/commands/cli/run/environment-options.ts';
+import { processTerminal } from '../../../controller/commands/cli/terminal.ts';
 import { source } from '../../../deploy/release/project.ts';
 
 const terminal = await processTerminal();

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, stat, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { it } from 'node:test';
-import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
+import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
 import { group } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 

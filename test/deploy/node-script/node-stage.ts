@@ -3,7 +3,7 @@ import { chmod, mkdir, mkdtemp, readdir, readFile, rename, rm, symlink, writeFil
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
+import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
 import { HeldNode } from './held-node.ts';
 import { stubCommands } from './stub-commands.ts';
 

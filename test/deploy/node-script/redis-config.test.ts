@@ -4,8 +4,8 @@ import { appendFile, chmod, chown, lchown, mkdir, rm, symlink, writeFile } from 
 import { dirname, join } from 'node:path';
 import { it, test } from 'node:test';
 import fc from 'fast-check';
-import { type RedisUnit, runReader } from '../../../controller/hosts/local/redis/redis-config.ts';
-import { decodedWord } from '../../../controller/hosts/ssh/config-report.ts';
+import { type RedisUnit, runReader } from '../../../controller/adapters/hosts/local/redis/redis-config.ts';
+import { decodedWord } from '../../../controller/adapters/hosts/ssh/config-report.ts';
 import { shippedFile } from '../../../controller/ports/shipped-files.ts';
 import { propertyRuns } from '../../properties/property-runs.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';

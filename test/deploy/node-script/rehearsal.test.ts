@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { rehearsedIn } from '../../../controller/hosts/ssh/script-reply.ts';
+import { rehearsedIn } from '../../../controller/adapters/hosts/ssh/script-reply.ts';
 import { group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 

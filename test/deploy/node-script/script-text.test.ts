@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
+import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
 
 for (const name of ['understudy-node', 'understudy-node-install', 'understudy-survey']) {
   test(`${name} fits into one argument, which Linux limits to 128 KiB`, async () => {

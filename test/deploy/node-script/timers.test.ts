@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rm, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { nodeLook } from '../../../controller/hosts/ssh/node-look.ts';
+import { nodeLook } from '../../../controller/adapters/hosts/ssh/node-look.ts';
 import { bootId, group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { nodeLook } from '../../../controller/hosts/ssh/node-look.ts';
+import { nodeLook } from '../../../controller/adapters/hosts/ssh/node-look.ts';
 import { unguardedUnits } from '../../../reconcilers/findings/unguarded-units.ts';
 import { groupOf, machine } from '../../reconcilers/group-of.ts';
 import { group } from './node-stage.ts';

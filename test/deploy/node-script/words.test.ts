@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { isPlainPath, isUnitName } from '../../../controller/hosts/ssh/script-words.ts';
+import { isPlainPath, isUnitName } from '../../../controller/adapters/hosts/ssh/script-words.ts';
 import { dnsSubdomain } from '../../../crd/field-formats.ts';
 import { bootId, group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';

@@ -18,7 +18,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { findProgram, foldersOnPath } from '../../../controller/backup/server-program.ts';
+import { findProgram, foldersOnPath } from '../../../controller/adapters/backup/server-program.ts';
 import { redisBinary } from '../../support/redis/redis-binary.ts';
 import type { TlsAuthority } from '../../support/redis/tls-authority.ts';
 import { until } from '../../support/redis/until.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { until } from '../../support/redis/until.ts';
 

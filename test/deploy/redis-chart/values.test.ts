@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { serviceNames } from '../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
+import { serviceNames } from '../../../controller/adapters/stores/kubernetes/endpoints/endpoint-objects.ts';
 import { repository } from '../../support/repository.ts';
 import { manifestsOf } from '../manifests.ts';
 import { helm, podOf, redisChart, render } from './helm.ts';

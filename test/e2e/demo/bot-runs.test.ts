@@ -7,7 +7,7 @@ import {
   ownStartMs,
   parseBotRun,
   unitsGap,
-} from '../../../controller/demo/bot-record.ts';
+} from '../../../controller/commands/demo/bot-record.ts';
 
 const always = { from: Number.NEGATIVE_INFINITY, to: Number.POSITIVE_INFINITY };
 

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
-import type { StepResult } from '../../../controller/demo/step-result.ts';
-import { faultsOf } from '../../../controller/demo/step-result.ts';
+import type { StepResult } from '../../../controller/commands/demo/step-result.ts';
+import { faultsOf } from '../../../controller/commands/demo/step-result.ts';
 import {
   frame,
   frameColumns,
   frameLines,
   type Scene,
   sparkline,
-} from '../../../controller/demo/view/frame.ts';
-import { resultLines } from '../../../controller/demo/view/result-lines.ts';
+} from '../../../controller/commands/demo/view/frame.ts';
+import { resultLines } from '../../../controller/commands/demo/view/result-lines.ts';
 
 const result: StepResult = {
   name: 'switchover',

@@ -1,4 +1,4 @@
-import { KubeAccess, type KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { KubeAccess, type KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import type { User } from './api-server.ts';
 
 /** Of a request that is about all namespaces. */

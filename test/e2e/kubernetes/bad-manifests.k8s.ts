@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { parse } from 'yaml';
-import { ApiFault } from '../../../controller/stores/kubernetes/api-fault.ts';
-import { readGroupObject } from '../../../controller/stores/kubernetes/group-object.ts';
-import { KubeAccess, type KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { ApiFault } from '../../../controller/adapters/stores/kubernetes/api-fault.ts';
+import { readGroupObject } from '../../../controller/adapters/stores/kubernetes/group-object.ts';
+import { KubeAccess, type KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { validateFailoverGroup } from '../../../crd/parse.ts';
 import type { Status } from '../../../crd/status.ts';
 import { goodGroup } from '../../crd/bad-groups.ts';

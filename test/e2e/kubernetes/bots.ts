@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
+import { LocalHost } from '../../../controller/adapters/hosts/local/local-host.ts';
 import type { RedisStage } from '../../support/redis/redis-stage.ts';
 
 export const botUnit = 'bot.service';

@@ -1,4 +1,4 @@
-import { KubeAccess, PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { KubeAccess, PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import type { Deploy } from '../../controller/access/deployment.ts';
 import { groupManifest } from '../../support/redis/group-manifest.ts';
 import type { ApiServer } from './api-server.ts';

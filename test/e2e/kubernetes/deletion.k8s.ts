@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { closeAdmin } from '../../../controller/demo/admin-connection.ts';
+import { closeAdmin } from '../../../controller/commands/demo/admin-connection.ts';
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { LogLine } from '../../support/controller/controller-log.ts';
 import { until } from '../../support/redis/until.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
-import { PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import type { Status } from '../../../crd/status.ts';
 import { webhook } from '../../controller/daemon/webhook.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';

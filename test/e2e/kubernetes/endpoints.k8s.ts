@@ -5,9 +5,9 @@ import {
   epochAnnotation,
   ownedObjects,
   serviceNames,
-} from '../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
-import { PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
-import { patchFor } from '../../../controller/stores/kubernetes/object-patch.ts';
+} from '../../../controller/adapters/stores/kubernetes/endpoints/endpoint-objects.ts';
+import { PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { patchFor } from '../../../controller/adapters/stores/kubernetes/object-patch.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { ApiServer } from './api-server.ts';
 import { endpointSliceApi } from './assets.ts';

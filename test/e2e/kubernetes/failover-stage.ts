@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
-import { ApiFault } from '../../../controller/stores/kubernetes/api-fault.ts';
+import { ApiFault } from '../../../controller/adapters/stores/kubernetes/api-fault.ts';
 import {
   type ApiCall,
   KubeAccess,
   type KubeObject,
   PatchType,
-} from '../../../controller/stores/kubernetes/kube-access.ts';
+} from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { ConditionType } from '../../../reconcilers/reasons.ts';
 import { countLostWrites } from '../../controller/traffic/lost-writes.ts';

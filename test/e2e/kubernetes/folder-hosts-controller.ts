@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { runInKubernetes } from '../../../controller/daemon/run-in-kubernetes.ts';
+import { runInKubernetes } from '../../../controller/commands/daemon/kubernetes/run-in-kubernetes.ts';
 
 /** `understudy run --kubernetes`, but nodes may have folders as their hosts: the tests' bots run there, without SSH. */
 const names = ['kubeconfig', 'identity', 'lease-namespace', 'namespace', 'http'] as const;

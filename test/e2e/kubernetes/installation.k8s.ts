@@ -1,7 +1,7 @@
 /** What deploy/kubernetes renders, at a real API server: taken as it is, unchanged by a second time, and for whom. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { KubeAccess, type KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { KubeAccess, type KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { may } from './access-review.ts';
 import { ApiServer } from './api-server.ts';
 import { Installation, type Overlay } from './installation.ts';

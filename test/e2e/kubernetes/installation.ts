@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
+import type { KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import type { ApiServer } from './api-server.ts';
 import type { ControllerTerms } from './cluster-controller.ts';
 

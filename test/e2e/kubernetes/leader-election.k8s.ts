@@ -1,8 +1,8 @@
 import { after, before, describe } from 'node:test';
-import type { LeaseRecord } from '../../../controller/leadership/lease-port.ts';
-import { ApiFault } from '../../../controller/stores/kubernetes/api-fault.ts';
-import { KubeAccess, PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
-import { LeaderElection } from '../../../controller/stores/kubernetes/leader-election.ts';
+import type { LeaseRecord } from '../../../controller/adapters/leadership/lease-port.ts';
+import { ApiFault } from '../../../controller/adapters/stores/kubernetes/api-fault.ts';
+import { KubeAccess, PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { LeaderElection } from '../../../controller/adapters/stores/kubernetes/leader-election.ts';
 import { electionSuite } from '../../controller/conformance/election.suite.ts';
 import { ApiServer } from './api-server.ts';
 

@@ -1,5 +1,9 @@
-import { ApiFault } from '../../../controller/stores/kubernetes/api-fault.ts';
-import { KubeAccess, type KubeObject, PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { ApiFault } from '../../../controller/adapters/stores/kubernetes/api-fault.ts';
+import {
+  KubeAccess,
+  type KubeObject,
+  PatchType,
+} from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import type { Status } from '../../../crd/status.ts';
 import { groupManifest } from '../../support/redis/group-manifest.ts';
 import { until } from '../../support/redis/until.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { closeAdmin, connectAdmin } from '../../../controller/demo/admin-connection.ts';
-import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
+import type { KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { closeAdmin, connectAdmin } from '../../../controller/commands/demo/admin-connection.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
 import { ClusterController, type ControllerTerms } from './cluster-controller.ts';

@@ -1,7 +1,7 @@
-import { closeAdmin } from '../../../controller/demo/admin-connection.ts';
-import { isTripwire } from '../../../controller/redis/controller-list.ts';
-import { CommandTrial } from '../../../controller/redis/probe/command-trial.ts';
-import { emptyWrite } from '../../../controller/redis/probe/write-trial.ts';
+import { isTripwire } from '../../../controller/adapters/redis/controller-list.ts';
+import { CommandTrial } from '../../../controller/adapters/redis/probe/command-trial.ts';
+import { emptyWrite } from '../../../controller/adapters/redis/probe/write-trial.ts';
+import { closeAdmin } from '../../../controller/commands/demo/admin-connection.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 
 /** A command that a server carried out and that changed something, or could have. */

@@ -1,11 +1,11 @@
 import { EventEmitter, once } from 'node:events';
-import type { ApiFault } from '../../../controller/stores/kubernetes/api-fault.ts';
+import type { ApiFault } from '../../../controller/adapters/stores/kubernetes/api-fault.ts';
 import type {
   ApiCall,
   KubeAccess,
   KubeObject,
   WatchEvent,
-} from '../../../controller/stores/kubernetes/kube-access.ts';
+} from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 
 /** An API server's one collection as a test plays it: lists answer what is there, a watch says what it is told to. */
 export class ScriptedApi {

@@ -1,7 +1,7 @@
 /** A GitOps tool applies the same manifest again and again. That must change nothing. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
-import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
+import type { KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { until } from '../../support/redis/until.ts';
 import { ApiServer } from './api-server.ts';
 import type { ClusterController } from './cluster-controller.ts';

@@ -2,10 +2,14 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { mayHaveLeader } from '../../../controller/access/cluster/cluster-access.ts';
-import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
-import { claimOn, holdMs } from '../../../controller/stores/kubernetes/shards/claim.ts';
-import { leaseName, shardedName, shardOf } from '../../../controller/stores/kubernetes/shards/shard.ts';
+import type { KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { claimOn, holdMs } from '../../../controller/adapters/stores/kubernetes/shards/claim.ts';
+import {
+  leaseName,
+  shardedName,
+  shardOf,
+} from '../../../controller/adapters/stores/kubernetes/shards/shard.ts';
+import { mayHaveLeader } from '../../../controller/commands/access/cluster/cluster-access.ts';
 import { manifest, run } from '../../../deploy/release/project.ts';
 import type { LogLine } from '../../support/controller/controller-log.ts';
 import { until } from '../../support/redis/until.ts';

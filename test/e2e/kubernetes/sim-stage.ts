@@ -1,13 +1,17 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
-import { Controller, type ControllerEvent } from '../../../controller/loop/controller.ts';
-import { EndpointPublisher } from '../../../controller/stores/kubernetes/endpoints/endpoint-publisher.ts';
-import type { Write } from '../../../controller/stores/kubernetes/endpoints/published-group.ts';
-import { EventRecorder } from '../../../controller/stores/kubernetes/events/event-recorder.ts';
-import { GroupEvents } from '../../../controller/stores/kubernetes/events/group-events.ts';
-import { KubeAccess, type KubeObject, PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
-import { KubernetesStore } from '../../../controller/stores/kubernetes/kubernetes-store.ts';
+import type { Write } from '../../../controller/adapters/stores/kubernetes/endpoints/published-group.ts';
+import { EventRecorder } from '../../../controller/adapters/stores/kubernetes/events/event-recorder.ts';
+import {
+  KubeAccess,
+  type KubeObject,
+  PatchType,
+} from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { KubernetesStore } from '../../../controller/adapters/stores/kubernetes/kubernetes-store.ts';
+import { Controller, type ControllerEvent } from '../../../controller/loop/pass/controller.ts';
+import { EndpointPublisher } from '../../../controller/serve/kubernetes/endpoint-publisher.ts';
+import { GroupEvents } from '../../../controller/serve/kubernetes/group-events.ts';
 import { until } from '../../support/redis/until.ts';
 import { simSpec, units } from '../../support/world/sim-group.ts';
 import { calm, simClock, simNodes } from '../../support/world/sim-ports.ts';

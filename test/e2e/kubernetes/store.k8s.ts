@@ -1,6 +1,6 @@
 import { after, before } from 'node:test';
-import { KubeAccess } from '../../../controller/stores/kubernetes/kube-access.ts';
-import { KubernetesStore } from '../../../controller/stores/kubernetes/kubernetes-store.ts';
+import { KubeAccess } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { KubernetesStore } from '../../../controller/adapters/stores/kubernetes/kubernetes-store.ts';
 import { storeSuite } from '../../controller/conformance/store.suite.ts';
 import { ApiServer } from './api-server.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
-import { PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { ApiServer } from './api-server.ts';

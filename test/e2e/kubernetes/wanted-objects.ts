@@ -5,8 +5,8 @@ import {
   ownedObjects,
   type Published,
   serviceNames,
-} from '../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
-import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
+} from '../../../controller/adapters/stores/kubernetes/endpoints/endpoint-objects.ts';
+import type { KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 
 const owner = { name: 'g', namespace: 'prod', uid: 'u-1' };
 

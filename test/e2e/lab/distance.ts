@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import { until } from '../../support/redis/until.ts';
 import { attempt, isInstalled, run } from './command.ts';
 import { installPackages } from './lab-needs.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
+import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
 import { until } from '../../support/redis/until.ts';
 import { Lab } from './lab.ts';
 import { LabPaths } from './lab-paths.ts';

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs
 import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { stringify } from 'yaml';
-import { ownVersion } from '../../../controller/cli/own-version.ts';
-import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
+import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
+import { ownVersion } from '../../../controller/commands/cli/own-version.ts';
 import { shippedFile } from '../../../controller/ports/shipped-files.ts';
 import { say } from '../../controller/hosts/ssh/ssh-server.ts';
 import { startServer } from '../../controller/hosts/ssh/ssh-stage.ts';

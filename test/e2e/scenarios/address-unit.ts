@@ -1,4 +1,4 @@
-import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
+import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
 import type { Lab } from '../lab/lab.ts';
 import { address, groupName, redisUnit } from './group-document.ts';
 

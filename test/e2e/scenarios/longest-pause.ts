@@ -1,4 +1,4 @@
-import { longestGap, type Window } from '../../../controller/demo/traffic/gap.ts';
+import { longestGap, type Window } from '../../../controller/commands/demo/traffic/gap.ts';
 import type { BotEventKind, BotRecord } from '../lab/bot-log.ts';
 
 /**

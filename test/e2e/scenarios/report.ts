@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Table from 'cli-table3';
-import { describeStatus } from '../../../controller/demo/status-watch.ts';
+import { describeStatus } from '../../../controller/commands/demo/status-watch.ts';
 import { percentile } from '../../bench/percentile.ts';
 import { nodeNames } from './group-document.ts';
 import type { Installation } from './installation.ts';

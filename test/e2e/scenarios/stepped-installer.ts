@@ -1,6 +1,6 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
+import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
 import { address, groupName, redisUnit, units } from './group-document.ts';
 import type { Stage } from './stage.ts';
 

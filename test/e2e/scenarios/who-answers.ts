@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import type { Lab } from '../lab/lab.ts';
 import { findNode } from '../lab/lab-nodes.ts';
 import type { AddressRecord } from './address-verdict.ts';

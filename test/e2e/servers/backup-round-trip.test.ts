@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { delimiter, dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
-import { inBlocks } from '../../../controller/backup/chunks.ts';
-import { inspectRdb } from '../../../controller/backup/rdb/read-rdb.ts';
+import { inBlocks } from '../../../controller/adapters/backup/chunks.ts';
+import { inspectRdb } from '../../../controller/adapters/backup/rdb/read-rdb.ts';
 import { BackupStage, setEnv } from '../../controller/backup/backup-stage.ts';
 import {
   dataSets,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { describe, type TestContext, test } from 'node:test';
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import type { WriteBlock } from '../../../reconcilers/facts/observation.ts';
 import { info } from '../../support/redis/info.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';

@@ -1,8 +1,8 @@
 /** Redis does not replicate users, so a move must check those of the connected clients. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withClientNeeds } from '../../../controller/loop/client-needs.ts';
-import { RedisNode } from '../../../controller/redis/redis-node.ts';
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
+import { withClientNeeds } from '../../../controller/loop/pass/client-needs.ts';
 import { userGaps } from '../../../reconcilers/facts/clients/locked-out.ts';
 import type { Observation, ServerView } from '../../../reconcilers/facts/observation.ts';
 import { RawClient } from '../../support/redis/raw-client.ts';

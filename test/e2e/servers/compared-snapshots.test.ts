@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { compareSnapshot } from '../../../controller/backup/keys/compare-snapshot.ts';
-import { connectGroups } from '../../../controller/connect-group.ts';
-import { FileSecrets } from '../../../controller/secrets/file-secrets.ts';
+import { compareSnapshot } from '../../../controller/adapters/backup/keys/compare-snapshot.ts';
+import { FileSecrets } from '../../../controller/adapters/secrets/file-secrets.ts';
+import { connectGroups } from '../../../controller/loop/connect/connect-group.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import { RealGroup } from './real-group.ts';
 

@@ -1,8 +1,8 @@
 /** Among many clients, a handover closes the idle ones only after the promotion. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { crowdSize } from '../../../controller/redis/clients/crowd.ts';
-import { RedisNode } from '../../../controller/redis/redis-node.ts';
+import { crowdSize } from '../../../controller/adapters/redis/clients/crowd.ts';
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { RawClient } from '../../support/redis/raw-client.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';

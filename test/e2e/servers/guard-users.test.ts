@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RedisNode } from '../../../controller/redis/redis-node.ts';
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { FaultProxy } from '../../support/network/fault-proxy.ts';
 import type { Passage } from '../../support/network/passage.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdir, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type NodeLook, nodeLook } from '../../../controller/hosts/ssh/node-look.ts';
+import { type NodeLook, nodeLook } from '../../../controller/adapters/hosts/ssh/node-look.ts';
 import { group, NodeStage } from '../../deploy/node-script/node-stage.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 

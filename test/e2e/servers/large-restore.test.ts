@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { writeDataSet } from '../../bench/sizes/data-set.ts';
 import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';

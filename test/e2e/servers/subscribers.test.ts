@@ -1,7 +1,7 @@
 /** What the subscribers of a primary get in a planned move. None of these clients reconnects. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { RedisNode } from '../../../controller/redis/redis-node.ts';
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { RawClient } from '../../support/redis/raw-client.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { type GroupOptions, RealGroup } from './real-group.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { askFences } from '../../../controller/operations/doctor/ask-fences.ts';
-import { accountOf } from '../../../controller/render/conditions.ts';
-import type { Look } from '../../../controller/render/look.ts';
+import { askFences } from '../../../controller/commands/operations/doctor/ask-fences.ts';
+import { accountOf } from '../../../controller/serve/render/conditions.ts';
+import type { Look } from '../../../controller/serve/render/look.ts';
 import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import { examine } from '../../../reconcilers/doctor/examine.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';

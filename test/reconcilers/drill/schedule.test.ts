@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DrillWatch } from '../../../controller/loop/watches/drill-watch.ts';
+import { DrillWatch } from '../../../controller/loop/pass/watches/drill-watch.ts';
 import { dueAt } from '../../../crd/spec/schedule-spec.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { simClock } from '../../support/world/sim-ports.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { usersIn } from '../../../controller/redis/probe/user-list.ts';
+import { usersIn } from '../../../controller/adapters/redis/probe/user-list.ts';
 import { type UsersOfServer, userGaps } from '../../../reconcilers/facts/clients/locked-out.ts';
 
 const server = (rules: string, more: UsersOfServer = {}): UsersOfServer => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { usersIn } from '../../../controller/redis/probe/user-list.ts';
+import { usersIn } from '../../../controller/adapters/redis/probe/user-list.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { currentStatus } from '../../../reconcilers/findings/current.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';

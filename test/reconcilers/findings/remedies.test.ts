@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { errnoOfErrorReply } from '../../../controller/redis/transport/classify-fault.ts';
+import { errnoOfErrorReply } from '../../../controller/adapters/redis/transport/classify-fault.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { operatorRequests } from '../../../reconcilers/findings/group-state.ts';
 import { whyNotWritten } from '../../../reconcilers/plan/settings/config-files.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { handOver } from '../../../controller/execute/hand-over.ts';
+import { handOver } from '../../../controller/loop/execute/hand-over.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { emptyData } from '../../support/node/history.ts';
 import type { Meddling } from '../../support/world/sim-ports.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { usersIn } from '../../../controller/redis/probe/user-list.ts';
+import { usersIn } from '../../../controller/adapters/redis/probe/user-list.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import { whyNotSwitchOver } from '../../../reconcilers/primary/guards.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { HeartbeatWatch } from '../../../controller/loop/watches/program-watch.ts';
+import { HeartbeatWatch } from '../../../controller/loop/pass/watches/program-watch.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { HeartbeatView } from '../../../reconcilers/facts/observation.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { usersIn } from '../../../controller/redis/probe/user-list.ts';
+import { usersIn } from '../../../controller/adapters/redis/probe/user-list.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';

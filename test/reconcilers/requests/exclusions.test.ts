@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { BackupWatch } from '../../../controller/loop/watches/backup-watch.ts';
+import { BackupWatch } from '../../../controller/loop/pass/watches/backup-watch.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { blocker } from '../../../reconcilers/requests/exclusions.ts';

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { replyKeys, unseal } from '../../../controller/tasks/sealed-reply.ts';
-import { TaskRunner } from '../../../controller/tasks/task-runner.ts';
+import { replyKeys, unseal } from '../../../controller/loop/tasks/sealed-reply.ts';
+import { TaskRunner } from '../../../controller/loop/tasks/task-runner.ts';
 import {
   drillAnnotation,
   newPasswordAnnotation,

@@ -1,4 +1,4 @@
-import type { PassEvent } from '../../../controller/loop/reconcile-pass.ts';
+import type { PassEvent } from '../../../controller/loop/pass/reconcile-pass.ts';
 import type { Action } from '../../../reconcilers/action.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 

@@ -1,6 +1,6 @@
-import type { LogFields } from '../../../controller/telemetry/log.ts';
+import type { LogFields } from '../../../controller/adapters/log/log.ts';
 
-/** One line of the log, as controller/telemetry/log.ts writes it. */
+/** One line of the log, as controller/adapters/log/log.ts writes it. */
 export interface LogLine extends LogFields {
   readonly level: number;
   readonly time: string;

@@ -1,7 +1,7 @@
+import type { Answers, Command } from '../../../controller/adapters/redis/answers.ts';
+import { failureOf } from '../../../controller/adapters/redis/epoch-claim.ts';
+import { pauseCommands } from '../../../controller/adapters/redis/role-change.ts';
 import type { Endpoint, Reply } from '../../../controller/ports/redis-node.ts';
-import type { Answers, Command } from '../../../controller/redis/answers.ts';
-import { failureOf } from '../../../controller/redis/epoch-claim.ts';
-import { pauseCommands } from '../../../controller/redis/role-change.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { restarted, saveBusy, saveFailed } from './redis-commands.ts';
 import { snapshotFile } from './server.ts';

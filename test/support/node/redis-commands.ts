@@ -1,5 +1,5 @@
+import type { Answer, Command } from '../../../controller/adapters/redis/answers.ts';
 import type { ReplicationPosition } from '../../../controller/ports/redis-node.ts';
-import type { Answer, Command } from '../../../controller/redis/answers.ts';
 import type {
   AttachedReplica,
   PrimaryView,

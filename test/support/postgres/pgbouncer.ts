@@ -4,7 +4,7 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import { freePort } from '../redis/free-port.ts';
 import { until } from '../redis/until.ts';
 import type { PostgresServer } from './postgres-server.ts';

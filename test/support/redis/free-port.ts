@@ -1,2 +1,2 @@
 /** As a restore chooses one for its own server. */
-export { freePort } from '../../../controller/backup/free-port.ts';
+export { freePort } from '../../../controller/adapters/backup/free-port.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { EndpointClient } from '../../../controller/demo/traffic/endpoint-client.ts';
+import { EndpointClient } from '../../../controller/commands/demo/traffic/endpoint-client.ts';
 import type { RedisPair } from './redis-pair.ts';
 
 const everyMs = 20;

@@ -1,5 +1,5 @@
 import { delimiter, join } from 'node:path';
-import { findProgram, foldersOnPath } from '../../../controller/backup/server-program.ts';
+import { findProgram, foldersOnPath } from '../../../controller/adapters/backup/server-program.ts';
 
 const downloads = join(import.meta.dirname, '../../../.cache/bin');
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile, stat } from 'node:fs/promises';
 import { test } from 'node:test';
-import { connectAdmin } from '../../../controller/demo/admin-connection.ts';
+import { connectAdmin } from '../../../controller/commands/demo/admin-connection.ts';
 import { info } from './info.ts';
 import { startPair } from './redis-pair.ts';
 import { RedisServer } from './redis-server.ts';

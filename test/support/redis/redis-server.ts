@@ -6,8 +6,12 @@ import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
-import { closeAdmin, connectAdmin, type RedisAddress } from '../../../controller/demo/admin-connection.ts';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import {
+  closeAdmin,
+  connectAdmin,
+  type RedisAddress,
+} from '../../../controller/commands/demo/admin-connection.ts';
+import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import { freePort } from './free-port.ts';
 import { info } from './info.ts';
 import { redisBinary } from './redis-binary.ts';

@@ -1,6 +1,6 @@
-import { holdingFolder } from '../../../controller/hosts/local/folder-lock.ts';
-import { UnitFolder } from '../../../controller/hosts/local/unit-folder.ts';
-import { stopProcesses, stopTermsOf } from '../../../controller/hosts/local/unit-stop.ts';
+import { holdingFolder } from '../../../controller/adapters/hosts/local/folder-lock.ts';
+import { UnitFolder } from '../../../controller/adapters/hosts/local/unit-folder.ts';
+import { stopProcesses, stopTermsOf } from '../../../controller/adapters/hosts/local/unit-stop.ts';
 
 /** Like `systemctl stop`: for a person, without an epoch. Resolves when no process is left; rejects with a HostFault. */
 export async function stopUnit(directory: string, name: string): Promise<void> {

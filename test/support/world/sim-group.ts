@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { Observer } from '../../../controller/loop/observe.ts';
-import type { PassEvent, PassResult } from '../../../controller/loop/reconcile-pass.ts';
-import { reconcilePass } from '../../../controller/loop/reconcile-pass.ts';
-import { FenceWatch } from '../../../controller/loop/watches/fence-watch.ts';
-import type { ProgramLook } from '../../../controller/loop/watches/program-watch.ts';
+import { Observer } from '../../../controller/loop/pass/observe.ts';
+import type { PassEvent, PassResult } from '../../../controller/loop/pass/reconcile-pass.ts';
+import { reconcilePass } from '../../../controller/loop/pass/reconcile-pass.ts';
+import { FenceWatch } from '../../../controller/loop/pass/watches/fence-watch.ts';
+import type { ProgramLook } from '../../../controller/loop/pass/watches/program-watch.ts';
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';

@@ -1,9 +1,9 @@
+import type { Command } from '../../../controller/adapters/redis/answers.ts';
 import type { Clock } from '../../../controller/ports/clock.ts';
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { LeaseTerms } from '../../../controller/ports/host.ts';
 import type { RedisNodePort, ReplicationPosition, Reply } from '../../../controller/ports/redis-node.ts';
-import type { Command } from '../../../controller/redis/answers.ts';
 import { type Failure, type Outcome, refused } from '../../../reconcilers/action.ts';
 import type { HostView, RedisView } from '../../../reconcilers/facts/observation.ts';
 import { HostCalls, type HostCommand } from '../node/host-calls.ts';

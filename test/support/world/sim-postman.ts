@@ -11,7 +11,7 @@ export interface Letter {
   readonly at: number;
 }
 
-/** Stands in for controller/notify: brings what is on record to sinks that are sometimes away. */
+/** Stands in for controller/adapters/notify: brings what is on record to sinks that are sometimes away. */
 export class SimPostman {
   readonly #group: SimGroup;
   readonly #away = new Set<string>();

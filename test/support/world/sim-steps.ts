@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { executeAction } from '../../../controller/execute/execute-action.ts';
+import { executeAction } from '../../../controller/loop/execute/execute-action.ts';
 import type { Effect, Outcome } from '../../../reconcilers/action.ts';
 import { type Server, startProcess } from '../node/server.ts';
 import { answerQuestions } from './operator.ts';

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The sidecar that keeps preserved snapshots on the pod's volume. The image has no other server than Redis, so a second one,
-# without data, passes on the requests of controller/backup/preserved/sidecar-store.ts.
+# without data, passes on the requests of controller/adapters/backup/preserved/sidecar-store.ts.
 set -uf
 # shellcheck source-path=SCRIPTDIR
 . "${0%/*}/common.sh"

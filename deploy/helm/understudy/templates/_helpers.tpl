@@ -9,7 +9,7 @@ work without any value that an earlier release lacks.
 {{- $file := printf "generated/%s.yaml" (last .) -}}
 {{- $text := $root.Files.Get $file | required (print "the chart lacks " $file ". Run: npm run generate") -}}
 {{- with $root.Values.selector -}}
-  {{- /* A shard has its own Lease and Secret, named as in controller/stores/kubernetes/shards/shard.ts. */ -}}
+  {{- /* A shard has its own Lease and Secret, named as in controller/adapters/stores/kubernetes/shards/shard.ts. */ -}}
   {{- $hash := sha256sum . | trunc 10 -}}
   {{- $text = $text | replace "[understudy-controller]" (printf "[understudy-controller-%s]" $hash) | replace "understudy-passwords" (print "understudy-passwords-" $hash) -}}
 {{- end -}}

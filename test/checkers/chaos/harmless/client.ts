@@ -1,4 +1,4 @@
-import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
+import { monotonicMs } from '../../../../controller/commands/demo/traffic/monotonic.ts';
 import type { ClientKind } from './client-kinds.ts';
 import { disconnected, Failure, Line } from './line.ts';
 import { type Harm, turnedAway } from './oracle.ts';

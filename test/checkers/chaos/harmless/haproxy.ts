@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { globSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { reapOnExit } from '../../../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../../../controller/commands/demo/reap-on-exit.ts';
 import { guide } from '../../../e2e/lab/page-blocks.ts';
 import { groupName } from './twin-stage.ts';
 

@@ -1,6 +1,6 @@
 import { runInThisContext } from 'node:vm';
 import { type ConnectionOptions, Queue, Worker } from 'bullmq';
-import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
+import { monotonicMs } from '../../../../controller/commands/demo/traffic/monotonic.ts';
 import { guide } from '../../../e2e/lab/page-blocks.ts';
 import { until } from '../../../support/redis/until.ts';
 import { type Annoyance, demand, last, onBothSides, type Scene } from './annoyance.ts';

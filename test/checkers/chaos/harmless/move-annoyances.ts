@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { ExitCode } from '../../../../controller/cli/exit-code.ts';
-import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
+import { ExitCode } from '../../../../controller/commands/cli/exit-code.ts';
+import { monotonicMs } from '../../../../controller/commands/demo/traffic/monotonic.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { type Ended, runCommand } from '../../../support/controller/controller-process.ts';
 import { until } from '../../../support/redis/until.ts';

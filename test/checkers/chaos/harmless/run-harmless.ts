@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
+import { monotonicMs } from '../../../../controller/commands/demo/traffic/monotonic.ts';
 import { Chance } from '../../simulator/chance.ts';
 import { ChaosController } from '../chaos-controller.ts';
 import {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
+import { monotonicMs } from '../../../../controller/commands/demo/traffic/monotonic.ts';
 import { until } from '../../../support/redis/until.ts';
 import { Client } from './client.ts';
 import { type ClientKind, clientKinds, isSubscriber } from './client-kinds.ts';

@@ -6,15 +6,15 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { oneChunk } from '../../../../controller/backup/chunks.ts';
-import { snapshotPlaces } from '../../../../controller/backup/preserved/snapshot-places.ts';
+import { oneChunk } from '../../../../controller/adapters/backup/chunks.ts';
+import { snapshotPlaces } from '../../../../controller/adapters/backup/preserved/snapshot-places.ts';
 import {
   type SnapshotPlace,
   StoredSnapshots,
-} from '../../../../controller/backup/preserved/stored-snapshots.ts';
+} from '../../../../controller/adapters/backup/preserved/stored-snapshots.ts';
+import { foldersIn } from '../../../../controller/adapters/stores/postgres/database-folder.ts';
 import type { OpenFolder } from '../../../../controller/ports/files/file-store.ts';
 import { Secret } from '../../../../controller/ports/secret.ts';
-import { foldersIn } from '../../../../controller/stores/postgres/database-folder.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { redisBinary } from '../../../support/redis/redis-binary.ts';

@@ -6,9 +6,9 @@ import {
   AgentFence,
   type AgentFenceOptions,
   agentFenceOf,
-} from '../../../../controller/hosts/agent/agent-fence.ts';
-import { livingProcess, processStat } from '../../../../controller/hosts/local/process-stat.ts';
-import { resolveSecret } from '../../../../controller/secrets/resolve-secret.ts';
+} from '../../../../controller/adapters/hosts/agent/agent-fence.ts';
+import { livingProcess, processStat } from '../../../../controller/adapters/hosts/local/process-stat.ts';
+import { resolveSecret } from '../../../../controller/adapters/secrets/resolve-secret.ts';
 import type { FailoverGroup, NodeSpec } from '../../../../crd/failover-group.ts';
 import { refused, unknown } from '../../../../reconcilers/action.ts';
 import { until } from '../../../support/redis/until.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { AgentFence } from '../../../../controller/hosts/agent/agent-fence.ts';
+import { AgentFence } from '../../../../controller/adapters/hosts/agent/agent-fence.ts';
 import { Secret } from '../../../../controller/ports/secret.ts';
 import { noPowerFences } from '../../../../crd/spec/fence-agent-rules.ts';
 import { fenceAgentSpec } from '../../../../crd/spec/fence-agent-spec.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { stat, truncate } from 'node:fs/promises';
 import { test } from 'node:test';
-import { haveSameAppends } from '../../../../controller/hosts/local/redis/append-only-proof.ts';
-import { InSyncProbes } from '../../../../controller/loop/watches/in-sync-probes.ts';
-import { directClient } from '../../../../controller/redis/direct-client.ts';
-import { RedisNode } from '../../../../controller/redis/redis-node.ts';
+import { haveSameAppends } from '../../../../controller/adapters/hosts/local/redis/append-only-proof.ts';
+import { directClient } from '../../../../controller/adapters/redis/direct-client.ts';
+import { RedisNode } from '../../../../controller/adapters/redis/redis-node.ts';
+import { InSyncProbes } from '../../../../controller/loop/pass/watches/in-sync-probes.ts';
 import { RedisServer } from '../../../support/redis/redis-server.ts';
 import { until } from '../../../support/redis/until.ts';
 

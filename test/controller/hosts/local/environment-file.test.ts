@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseEnvironmentFile } from '../../../../controller/hosts/local/environment-file.ts';
+import { parseEnvironmentFile } from '../../../../controller/adapters/hosts/local/environment-file.ts';
 
 for (const [written, value] of [
   [String.raw`a\\b\$c\n`, String.raw`a\b$cn`],

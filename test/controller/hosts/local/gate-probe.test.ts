@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { LocalHost } from '../../../../controller/hosts/local/local-host.ts';
+import { LocalHost } from '../../../../controller/adapters/hosts/local/local-host.ts';
 import { stopUnit } from '../../../support/redis/stop-unit.ts';
 import { until } from '../../../support/redis/until.ts';
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { livingProcess, processStat } from '../../../../controller/hosts/local/process-stat.ts';
+import { livingProcess, processStat } from '../../../../controller/adapters/hosts/local/process-stat.ts';
 import { killAndWait } from '../../../support/kill.ts';
 import { until } from '../../../support/redis/until.ts';
 import { UnitFolderStage } from './unit-folder-stage.ts';

@@ -15,9 +15,9 @@ import {
 } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { holdingFolder } from '../../../../controller/hosts/local/folder-lock.ts';
-import { LocalHost } from '../../../../controller/hosts/local/local-host.ts';
-import { startUnit } from '../../../../controller/hosts/local/unit-start.ts';
+import { holdingFolder } from '../../../../controller/adapters/hosts/local/folder-lock.ts';
+import { LocalHost } from '../../../../controller/adapters/hosts/local/local-host.ts';
+import { startUnit } from '../../../../controller/adapters/hosts/local/unit-start.ts';
 import type { HostView, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { stopUnit } from '../../../support/redis/stop-unit.ts';
 import { until } from '../../../support/redis/until.ts';
@@ -253,7 +253,7 @@ test('only one process at a time holds the folder, and its death releases it', a
   const held = join(stage.directory, '..', 'held');
   const code = `
     import { writeFileSync } from 'node:fs';
-    import { holdingFolder } from ${JSON.stringify(join(import.meta.dirname, '../../../../controller/hosts/local/folder-lock.ts'))};
+    import { holdingFolder } from ${JSON.stringify(join(import.meta.dirname, '../../../../controller/adapters/hosts/local/folder-lock.ts'))};
     await holdingFolder(${JSON.stringify(stage.directory)}, async () => {
       writeFileSync(${JSON.stringify(held)}, '');
       await new Promise((resolve) => setInterval(resolve, 1e6, 1e6));

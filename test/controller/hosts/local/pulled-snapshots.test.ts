@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { PulledSnapshots } from '../../../../controller/hosts/local/pulled-snapshots.ts';
+import { PulledSnapshots } from '../../../../controller/adapters/hosts/local/pulled-snapshots.ts';
 import { until } from '../../../support/redis/until.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 

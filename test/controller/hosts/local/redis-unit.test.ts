@@ -4,7 +4,7 @@ import { appendFile, mkdir, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { startUnit } from '../../../../controller/hosts/local/unit-start.ts';
+import { startUnit } from '../../../../controller/adapters/hosts/local/unit-start.ts';
 import { killAndWait } from '../../../support/kill.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { redisBinary } from '../../../support/redis/redis-binary.ts';

@@ -1,4 +1,4 @@
-import { LocalHost } from '../../../../controller/hosts/local/local-host.ts';
+import { LocalHost } from '../../../../controller/adapters/hosts/local/local-host.ts';
 
 const [directory = '', name = ''] = process.argv.slice(2);
 const host = new LocalHost({ directory, units: [name], redisUnit: 'redis.service' });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { splitWords } from '../../../../controller/hosts/local/split-words.ts';
-import { parseUnitFile, type UnitDefinition } from '../../../../controller/hosts/local/unit-file.ts';
-import { expandWords } from '../../../../controller/hosts/local/unit-start.ts';
-import { parseTimeSpan } from '../../../../controller/time/time-span.ts';
+import { splitWords } from '../../../../controller/adapters/hosts/local/split-words.ts';
+import { parseUnitFile, type UnitDefinition } from '../../../../controller/adapters/hosts/local/unit-file.ts';
+import { expandWords } from '../../../../controller/adapters/hosts/local/unit-start.ts';
+import { parseTimeSpan } from '../../../../controller/adapters/time/time-span.ts';
 
 const file = '/units/bot@equity.service';
 

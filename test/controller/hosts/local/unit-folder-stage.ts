@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { LocalHost } from '../../../../controller/hosts/local/local-host.ts';
+import { LocalHost } from '../../../../controller/adapters/hosts/local/local-host.ts';
 import { stopUnit } from '../../../support/redis/stop-unit.ts';
 
 /** A folder of unit files on this machine, whose processes are gone when it is struck. */

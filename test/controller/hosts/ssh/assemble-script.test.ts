@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NodeScript } from '../../../../controller/hosts/ssh/node-script.ts';
+import { NodeScript } from '../../../../controller/adapters/hosts/ssh/node-script.ts';
 
 test('every script fits into one argument of a Linux command, with room to spare', async () => {
   for (const name of ['understudy-node', 'understudy-node-install', 'understudy-survey'])

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
-import type { SshLogin } from '../../../../controller/hosts/ssh/transport/ssh-login.ts';
-import { supportedRoundTripMs } from '../../../../controller/redis/transport/round-trip.ts';
+import type { SshLogin } from '../../../../controller/adapters/hosts/ssh/transport/ssh-login.ts';
+import { supportedRoundTripMs } from '../../../../controller/adapters/redis/transport/round-trip.ts';
 import { FaultProxy } from '../../../support/network/fault-proxy.ts';
 import { until } from '../../../support/redis/until.ts';
 import { forcedNode } from './forced-node.ts';

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
-import type { SshHost } from '../../../../controller/hosts/ssh/ssh-host.ts';
+import type { SshHost } from '../../../../controller/adapters/hosts/ssh/ssh-host.ts';
 import { group, NodeStage } from '../../../deploy/node-script/node-stage.ts';
 import { isRunning, killAndWait } from '../../../support/kill.ts';
 import { until } from '../../../support/redis/until.ts';

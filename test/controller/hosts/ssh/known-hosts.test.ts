@@ -7,7 +7,7 @@ import {
   hostKeyAlgorithms,
   KnownHosts,
   keyType,
-} from '../../../../controller/hosts/ssh/transport/known-hosts.ts';
+} from '../../../../controller/adapters/hosts/ssh/transport/known-hosts.ts';
 import { newKey } from './ssh-server.ts';
 
 function keyed(type: 'ed25519' | 'ecdsa' = 'ed25519'): { line: string; bytes: Buffer } {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { NodeScript } from '../../../../controller/hosts/ssh/node-script.ts';
-import { SshHost } from '../../../../controller/hosts/ssh/ssh-host.ts';
+import { NodeScript } from '../../../../controller/adapters/hosts/ssh/node-script.ts';
+import { SshHost } from '../../../../controller/adapters/hosts/ssh/ssh-host.ts';
 import { Secret } from '../../../../controller/ports/secret.ts';
 import type { Lab } from '../../../e2e/lab/lab.ts';
 import { until } from '../../../support/redis/until.ts';

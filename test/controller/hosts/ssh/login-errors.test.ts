@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import ssh2 from 'ssh2';
-import { openSession } from '../../../../controller/hosts/ssh/transport/open-session.ts';
-import { publicKeyOf } from '../../../../controller/hosts/ssh/transport/private-key.ts';
+import { openSession } from '../../../../controller/adapters/hosts/ssh/transport/open-session.ts';
+import { publicKeyOf } from '../../../../controller/adapters/hosts/ssh/transport/private-key.ts';
 import { Secret } from '../../../../controller/ports/secret.ts';
 
 test('a PKCS#8 key is named as such, with the command that converts it', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import ssh2 from 'ssh2';
-import { publicKeyOf } from '../../../../controller/hosts/ssh/transport/private-key.ts';
+import { publicKeyOf } from '../../../../controller/adapters/hosts/ssh/transport/private-key.ts';
 import { Secret } from '../../../../controller/ports/secret.ts';
 import { newKey } from './ssh-server.ts';
 

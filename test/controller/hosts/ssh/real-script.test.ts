@@ -3,7 +3,7 @@ import { chmod, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
-import { NodeScript } from '../../../../controller/hosts/ssh/node-script.ts';
+import { NodeScript } from '../../../../controller/adapters/hosts/ssh/node-script.ts';
 import { Secret } from '../../../../controller/ports/secret.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { hostAt, startServer } from './ssh-stage.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodeLook } from '../../../../controller/hosts/ssh/node-look.ts';
-import { scriptReply } from '../../../../controller/hosts/ssh/script-reply.ts';
+import { nodeLook } from '../../../../controller/adapters/hosts/ssh/node-look.ts';
+import { scriptReply } from '../../../../controller/adapters/hosts/ssh/script-reply.ts';
 import { bootId, shown } from './forced-node.ts';
 
 const ended = (stdout: string, code = 0, stderr = '') =>

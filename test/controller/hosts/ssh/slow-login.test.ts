@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { SshHost } from '../../../../controller/hosts/ssh/ssh-host.ts';
+import type { SshHost } from '../../../../controller/adapters/hosts/ssh/ssh-host.ts';
 import { until } from '../../../support/redis/until.ts';
 import { forcedNode, healthy } from './forced-node.ts';
 import type { Answer, SshServerOptions } from './ssh-server.ts';

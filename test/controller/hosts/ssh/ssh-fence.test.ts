@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
-import { SshFence } from '../../../../controller/hosts/ssh/ssh-fence.ts';
+import { SshFence } from '../../../../controller/adapters/hosts/ssh/ssh-fence.ts';
 import { refused, unknown } from '../../../../reconcilers/action.ts';
 import { type Arrival, newKey, type SshServer, say } from './ssh-server.ts';
 import { startServer } from './ssh-stage.ts';

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { AddressInfo, Socket } from 'node:net';
 import ssh2, { type Connection, type ServerChannel } from 'ssh2';
-import type { SshLogin } from '../../../../controller/hosts/ssh/transport/ssh-login.ts';
+import type { SshLogin } from '../../../../controller/adapters/hosts/ssh/transport/ssh-login.ts';
 import { Secret } from '../../../../controller/ports/secret.ts';
 
 export interface KeyPair {

@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
-import { NodeScript } from '../../../../controller/hosts/ssh/node-script.ts';
-import { SshHost, type SshHostOptions } from '../../../../controller/hosts/ssh/ssh-host.ts';
-import type { SshLogin } from '../../../../controller/hosts/ssh/transport/ssh-login.ts';
+import { NodeScript } from '../../../../controller/adapters/hosts/ssh/node-script.ts';
+import { SshHost, type SshHostOptions } from '../../../../controller/adapters/hosts/ssh/ssh-host.ts';
+import type { SshLogin } from '../../../../controller/adapters/hosts/ssh/transport/ssh-login.ts';
 import { SshServer, type SshServerOptions } from './ssh-server.ts';
 
 /** A script that does as the protocol says and nothing else. */

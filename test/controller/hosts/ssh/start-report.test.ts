@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assignmentIn, journalIn } from '../../../../controller/hosts/ssh/start-report.ts';
+import { assignmentIn, journalIn } from '../../../../controller/adapters/hosts/ssh/start-report.ts';
 
 const id = 'a'.repeat(40);
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { unitView } from '../../../../controller/hosts/ssh/unit-show.ts';
+import { unitView } from '../../../../controller/adapters/hosts/ssh/unit-show.ts';
 import { shown } from './forced-node.ts';
 
 const view = (changes: Readonly<Record<string, string>>, uptime = 100) =>

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { LookupAddress } from 'node:dns';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { HostNames } from '../../../../controller/redis/transport/host-names.ts';
+import { HostNames } from '../../../../controller/adapters/redis/transport/host-names.ts';
 
 const [before, after] = [[{ address: '192.0.2.1', family: 4 }], [{ address: '192.0.2.2', family: 4 }]];
 

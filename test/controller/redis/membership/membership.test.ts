@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Membership } from '../../../../controller/redis/membership/membership.ts';
+import { Membership } from '../../../../controller/adapters/redis/membership/membership.ts';
 
 const at = (host: string) => ({ host, port: 6379 });
 const nodesAt = (...hosts: string[]) =>

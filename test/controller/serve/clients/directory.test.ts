@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { after, before, test } from 'node:test';
-import type { ControllerEvent } from '../../../../controller/loop/controller.ts';
+import type { ControllerEvent } from '../../../../controller/loop/pass/controller.ts';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
 import { Directory } from '../../../../controller/serve/clients/directory.ts';
 import { healthAnswer } from '../../../../controller/serve/clients/health.ts';

@@ -4,10 +4,14 @@ import { get, type IncomingMessage } from 'node:http';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { sentinelSide } from '../../../../controller/daemon/sentinel-side.ts';
+import { sentinelSide } from '../../../../controller/commands/daemon/sentinel-side.ts';
 import { limitConnections } from '../../../../controller/serve/clients/connection-limit.ts';
 import { Directory } from '../../../../controller/serve/clients/directory.ts';
-import { type HostPolicy, isAllowedHost, serveHttp } from '../../../../controller/telemetry/http-endpoint.ts';
+import {
+  type HostPolicy,
+  isAllowedHost,
+  serveHttp,
+} from '../../../../controller/serve/telemetry/http-endpoint.ts';
 import { until } from '../../../support/redis/until.ts';
 
 const host = '127.0.0.1';

@@ -4,8 +4,8 @@ import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { claimPath } from '../../../../controller/stores/file/exclusive.ts';
-import { FileStore } from '../../../../controller/stores/file/file-store.ts';
+import { claimPath } from '../../../../controller/adapters/stores/file/exclusive.ts';
+import { FileStore } from '../../../../controller/adapters/stores/file/file-store.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { group } from '../../conformance/store.suite.ts';
 import { textOf } from './file-stage.ts';

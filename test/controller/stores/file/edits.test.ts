@@ -14,7 +14,7 @@ import {
 } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { FileStore } from '../../../../controller/stores/file/file-store.ts';
+import { FileStore } from '../../../../controller/adapters/stores/file/file-store.ts';
 import { until } from '../../../support/redis/until.ts';
 import { Changes } from '../../conformance/changes.ts';
 import { group } from '../../conformance/store.suite.ts';

@@ -6,8 +6,8 @@ import { stat } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { isControllerRunning } from '../../../../controller/stores/file/announcement.ts';
-import { claimPath } from '../../../../controller/stores/file/exclusive.ts';
+import { isControllerRunning } from '../../../../controller/adapters/stores/file/announcement.ts';
+import { claimPath } from '../../../../controller/adapters/stores/file/exclusive.ts';
 import { folderStage } from './file-stage.ts';
 
 test('a path is given to one controller at a time', async () => {
@@ -35,7 +35,7 @@ test('another login cannot keep a controller from its files, whatever it listens
 
 test('a path is free again when its controller is killed', async () => {
   const { folder, dispose } = await folderStage();
-  const source = join(import.meta.dirname, '../../../../controller/stores/file/exclusive.ts');
+  const source = join(import.meta.dirname, '../../../../controller/adapters/stores/file/exclusive.ts');
   const code = `import { claimPath } from ${JSON.stringify(source)}; await claimPath(${JSON.stringify(folder)}); console.log('held');`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', code], {
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -2,7 +2,7 @@ import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { FileStore } from '../../../../controller/stores/file/file-store.ts';
+import { FileStore } from '../../../../controller/adapters/stores/file/file-store.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { StoreStage } from '../../conformance/store.suite.ts';
 

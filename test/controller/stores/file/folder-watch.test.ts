@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { FolderWatch } from '../../../../controller/stores/file/folder-watch.ts';
+import { FolderWatch } from '../../../../controller/adapters/stores/file/folder-watch.ts';
 import { until } from '../../../support/redis/until.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileStore } from '../../../../controller/stores/file/file-store.ts';
+import { FileStore } from '../../../../controller/adapters/stores/file/file-store.ts';
 
 /** Fills the disk that this folder is on, then has a group's status written there: full-disk.test.ts runs it. */
 const [, , folder = ''] = process.argv;

@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { readRecordedStatus } from '../../../../controller/access/file/file-access.ts';
-import { PreparedDrafts, preparedDraftOf } from '../../../../controller/stores/file/prepared-drafts.ts';
+import {
+  PreparedDrafts,
+  preparedDraftOf,
+} from '../../../../controller/adapters/stores/file/prepared-drafts.ts';
+import { readRecordedStatus } from '../../../../controller/commands/access/file/file-access.ts';
 import { group } from '../../conformance/store.suite.ts';
 import { folderStage } from './file-stage.ts';
 

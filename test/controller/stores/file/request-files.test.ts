@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { changeRequest } from '../../../../controller/stores/file/request-files.ts';
+import { changeRequest } from '../../../../controller/adapters/stores/file/request-files.ts';
 import { failbackAnnotation, holdAnnotation } from '../../../../crd/annotations.ts';
 import { until } from '../../../support/redis/until.ts';
 import { group } from '../../conformance/store.suite.ts';

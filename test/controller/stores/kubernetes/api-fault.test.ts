@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ApiFault, retryOnConflict } from '../../../../controller/stores/kubernetes/api-fault.ts';
+import { ApiFault, retryOnConflict } from '../../../../controller/adapters/stores/kubernetes/api-fault.ts';
 
 const conflict = new ApiFault('Conflict', 'changed');
 

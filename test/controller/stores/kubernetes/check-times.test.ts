@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import type { ControllerEvent } from '../../../../controller/loop/controller.ts';
+import type { ControllerEvent } from '../../../../controller/loop/pass/controller.ts';
 import {
   CheckTimes,
   checkPeriodMs,
   refreshPauseMs,
-} from '../../../../controller/stores/kubernetes/check-times.ts';
+} from '../../../../controller/serve/kubernetes/check-times.ts';
 import { type Outcome, unknown } from '../../../../reconcilers/action.ts';
 
 const start = Date.parse('2030-01-01T00:00:00Z');

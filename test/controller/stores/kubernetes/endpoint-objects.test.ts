@@ -5,7 +5,7 @@ import {
   epochOn,
   isPublishable,
   serviceNames,
-} from '../../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
+} from '../../../../controller/adapters/stores/kubernetes/endpoints/endpoint-objects.ts';
 import { live, named, objects } from '../../../e2e/kubernetes/wanted-objects.ts';
 
 test('the primary is one endpoint behind a Service without selector, owned by the group', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ApiFault } from '../../../../controller/stores/kubernetes/api-fault.ts';
-import type { KubeEvent } from '../../../../controller/stores/kubernetes/events/event-object.ts';
-import { EventRecorder } from '../../../../controller/stores/kubernetes/events/event-recorder.ts';
-import type { ApiCall, KubeAccess } from '../../../../controller/stores/kubernetes/kube-access.ts';
+import { ApiFault } from '../../../../controller/adapters/stores/kubernetes/api-fault.ts';
+import type { KubeEvent } from '../../../../controller/adapters/stores/kubernetes/events/event-object.ts';
+import { EventRecorder } from '../../../../controller/adapters/stores/kubernetes/events/event-recorder.ts';
+import type { ApiCall, KubeAccess } from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
 
 const ref = { namespace: 'prod', name: 'quantshift', uid: 'u-1' };
 const by = { component: 'understudy', instance: 'pod-1' };

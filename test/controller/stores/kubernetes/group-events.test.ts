@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ControllerEvent } from '../../../../controller/loop/controller.ts';
+import type { ControllerEvent } from '../../../../controller/loop/pass/controller.ts';
 import { UnderstudyError } from '../../../../controller/ports/understudy-error.ts';
-import { GroupEvents } from '../../../../controller/stores/kubernetes/events/group-events.ts';
+import { GroupEvents } from '../../../../controller/serve/kubernetes/group-events.ts';
 import type { GroupEvent } from '../../../../reconcilers/report/timeline/timeline.ts';
 import { endProcess } from '../../../support/node/server.ts';
 import { TimelineStage } from '../../loop/timeline-stage.ts';

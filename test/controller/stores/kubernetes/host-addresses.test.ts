@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HostAddresses } from '../../../../controller/stores/kubernetes/endpoints/host-addresses.ts';
+import { HostAddresses } from '../../../../controller/adapters/stores/kubernetes/endpoints/host-addresses.ts';
 
 test('an address stands for itself and a name is asked for once', async () => {
   const asked: string[] = [];

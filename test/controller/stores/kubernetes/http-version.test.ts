@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { KubeConfig } from '@kubernetes/client-node';
-import { KubeAccess } from '../../../../controller/stores/kubernetes/kube-access.ts';
+import { KubeAccess } from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { makeAuthority } from '../../../e2e/kubernetes/own-authority.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'understudy-http-'));

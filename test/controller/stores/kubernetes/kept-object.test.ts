@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import PQueue from 'p-queue';
-import { ApiFault } from '../../../../controller/stores/kubernetes/api-fault.ts';
+import { ApiFault } from '../../../../controller/adapters/stores/kubernetes/api-fault.ts';
 import {
   type OwnedObject,
   ownedObjects,
   serviceNames,
-} from '../../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
-import { type KeptEvent, KeptObject } from '../../../../controller/stores/kubernetes/kept-object.ts';
+} from '../../../../controller/adapters/stores/kubernetes/endpoints/endpoint-objects.ts';
+import { type KeptEvent, KeptObject } from '../../../../controller/adapters/stores/kubernetes/kept-object.ts';
 import type {
   ApiCall,
   KubeAccess,
   KubeObject,
-} from '../../../../controller/stores/kubernetes/kube-access.ts';
+} from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
 
 const uid = 'u-1';
 const path = '/apis/discovery.k8s.io/v1/namespaces/prod/endpointslices/g-primary-ipv4';

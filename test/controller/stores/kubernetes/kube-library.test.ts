@@ -14,7 +14,7 @@ registerHooks({
   },
 });
 const { HttpMethod, KubeConfig, RequestContext } = await import(
-  '../../../../controller/stores/kubernetes/kube-library.ts'
+  '../../../../controller/adapters/stores/kubernetes/kube-library.ts'
 );
 
 const folder = mkdtempSync(join(tmpdir(), 'understudy-logins-'));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ApiFault } from '../../../../controller/stores/kubernetes/api-fault.ts';
-import type { ApiCall, KubeAccess } from '../../../../controller/stores/kubernetes/kube-access.ts';
-import { KubernetesSecrets } from '../../../../controller/stores/kubernetes/kubernetes-secrets.ts';
+import { ApiFault } from '../../../../controller/adapters/stores/kubernetes/api-fault.ts';
+import type { ApiCall, KubeAccess } from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { KubernetesSecrets } from '../../../../controller/adapters/stores/kubernetes/kubernetes-secrets.ts';
 
 const source = { secret: { name: 'redis', key: 'password' } };
 

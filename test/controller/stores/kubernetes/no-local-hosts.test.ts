@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withoutLocalHosts } from '../../../../controller/stores/kubernetes/no-local-hosts.ts';
+import { withoutLocalHosts } from '../../../../controller/loop/connect/no-local-hosts.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { simSpec } from '../../../support/world/sim-group.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { OwnedObject } from '../../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
-import { patchFor } from '../../../../controller/stores/kubernetes/object-patch.ts';
+import type { OwnedObject } from '../../../../controller/adapters/stores/kubernetes/endpoints/endpoint-objects.ts';
+import { patchFor } from '../../../../controller/adapters/stores/kubernetes/object-patch.ts';
 import { live, named, objects } from '../../../e2e/kubernetes/wanted-objects.ts';
 
 test('an object that is as wanted gets no patch, whatever others add to it and whatever its epoch is', () => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { readRedisSecrets } from '../../../../controller/secrets/redis-secrets.ts';
-import { ApiFault } from '../../../../controller/stores/kubernetes/api-fault.ts';
-import type { ApiCall, KubeAccess } from '../../../../controller/stores/kubernetes/kube-access.ts';
-import { KubernetesSecrets } from '../../../../controller/stores/kubernetes/kubernetes-secrets.ts';
-import { PasswordStore } from '../../../../controller/stores/kubernetes/password-store.ts';
+import { readRedisSecrets } from '../../../../controller/adapters/secrets/redis-secrets.ts';
+import { ApiFault } from '../../../../controller/adapters/stores/kubernetes/api-fault.ts';
+import type { ApiCall, KubeAccess } from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { KubernetesSecrets } from '../../../../controller/adapters/stores/kubernetes/kubernetes-secrets.ts';
+import { PasswordStore } from '../../../../controller/adapters/stores/kubernetes/password-store.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { group } from '../../conformance/store.suite.ts';
 

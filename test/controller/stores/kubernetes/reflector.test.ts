@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { ApiFault } from '../../../../controller/stores/kubernetes/api-fault.ts';
-import { Reflector } from '../../../../controller/stores/kubernetes/reflector.ts';
+import { ApiFault } from '../../../../controller/adapters/stores/kubernetes/api-fault.ts';
+import { Reflector } from '../../../../controller/adapters/stores/kubernetes/reflector.ts';
 import { ScriptedApi } from '../../../e2e/kubernetes/scripted-api.ts';
 
 function stage(context: TestContext) {

@@ -6,14 +6,18 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { KubeConfig } from '@kubernetes/client-node';
-import { Masker } from '../../../../controller/ports/secret.ts';
 import type {
   ApiCall,
   KubeAccess,
   KubeObject,
-} from '../../../../controller/stores/kubernetes/kube-access.ts';
-import { isMirrorFresh, Replica, whyNotReady } from '../../../../controller/stores/kubernetes/replica.ts';
-import { Metrics } from '../../../../controller/telemetry/metrics.ts';
+} from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import {
+  isMirrorFresh,
+  Replica,
+  whyNotReady,
+} from '../../../../controller/commands/daemon/kubernetes/replica.ts';
+import { Masker } from '../../../../controller/ports/secret.ts';
+import { Metrics } from '../../../../controller/serve/telemetry/metrics.ts';
 import { ControllerProcess, mainFile } from '../../../support/controller/controller-process.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';

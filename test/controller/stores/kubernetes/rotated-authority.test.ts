@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { KubeConfig } from '@kubernetes/client-node';
-import { KubeAccess } from '../../../../controller/stores/kubernetes/kube-access.ts';
+import { KubeAccess } from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { makeAuthority } from '../../../e2e/kubernetes/own-authority.ts';
 import { until } from '../../../support/redis/until.ts';
 

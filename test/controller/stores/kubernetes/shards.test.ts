@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
-import type { KubeObject } from '../../../../controller/stores/kubernetes/kube-access.ts';
-import { KubernetesStore } from '../../../../controller/stores/kubernetes/kubernetes-store.ts';
+import { stderrLog } from '../../../../controller/adapters/log/log.ts';
+import type { KubeObject } from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { KubernetesStore } from '../../../../controller/adapters/stores/kubernetes/kubernetes-store.ts';
 import {
   type Claim,
   Contest,
   claimOn,
   holdMs,
   takeoverMs,
-} from '../../../../controller/stores/kubernetes/shards/claim.ts';
-import { shardedName, shardOf } from '../../../../controller/stores/kubernetes/shards/shard.ts';
-import { shardStore } from '../../../../controller/stores/kubernetes/shards/shard-store.ts';
-import { stderrLog } from '../../../../controller/telemetry/log.ts';
+} from '../../../../controller/adapters/stores/kubernetes/shards/claim.ts';
+import { shardedName, shardOf } from '../../../../controller/adapters/stores/kubernetes/shards/shard.ts';
+import { shardStore } from '../../../../controller/commands/daemon/kubernetes/shard-store.ts';
+import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import { ScriptedApi } from '../../../e2e/kubernetes/scripted-api.ts';
 import { group } from '../../conformance/store.suite.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { ApiFault } from '../../../../controller/stores/kubernetes/api-fault.ts';
-import type { ApiCall, KubeObject } from '../../../../controller/stores/kubernetes/kube-access.ts';
-import { KubernetesStore } from '../../../../controller/stores/kubernetes/kubernetes-store.ts';
+import { ApiFault } from '../../../../controller/adapters/stores/kubernetes/api-fault.ts';
+import type { ApiCall, KubeObject } from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { KubernetesStore } from '../../../../controller/adapters/stores/kubernetes/kubernetes-store.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { ScriptedApi } from '../../../e2e/kubernetes/scripted-api.ts';
 import { group } from '../../conformance/store.suite.ts';

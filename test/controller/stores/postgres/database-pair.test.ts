@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Database } from '../../../../controller/stores/postgres/database.ts';
+import { Database } from '../../../../controller/adapters/stores/postgres/database.ts';
 import { PostgresServer } from '../../../support/postgres/postgres-server.ts';
 import { until } from '../../../support/redis/until.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';

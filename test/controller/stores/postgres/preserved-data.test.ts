@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openGroup } from '../../../../controller/access/open-group.ts';
+import { openGroup } from '../../../../controller/commands/access/open-group.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { RealGroup } from '../../../e2e/servers/real-group.ts';
 import { runCommand } from '../../../support/controller/controller-process.ts';

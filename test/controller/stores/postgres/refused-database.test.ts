@@ -3,7 +3,7 @@ import dns from 'node:dns';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Database } from '../../../../controller/stores/postgres/database.ts';
+import { Database } from '../../../../controller/adapters/stores/postgres/database.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 

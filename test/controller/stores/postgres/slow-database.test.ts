@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { openGroup } from '../../../../controller/access/open-group.ts';
-import { PostgresStore } from '../../../../controller/stores/postgres/postgres-store.ts';
-import { RowLease } from '../../../../controller/stores/postgres/row-lease.ts';
+import { PostgresStore } from '../../../../controller/adapters/stores/postgres/postgres-store.ts';
+import { RowLease } from '../../../../controller/adapters/stores/postgres/row-lease.ts';
+import { openGroup } from '../../../../controller/commands/access/open-group.ts';
 import { until } from '../../../support/redis/until.ts';
 import { group } from '../../conformance/store.suite.ts';
 import { DatabaseStage, postgresForFile } from './database-stage.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { withTable } from '../../../../controller/access/database/database-view.ts';
-import { isDatabaseHere } from '../../../../controller/daemon/database/database-watch.ts';
-import { PostgresStore } from '../../../../controller/stores/postgres/postgres-store.ts';
-import { RowLease } from '../../../../controller/stores/postgres/row-lease.ts';
-import { deleteGroup } from '../../../../controller/stores/postgres/stored-groups.ts';
+import { PostgresStore } from '../../../../controller/adapters/stores/postgres/postgres-store.ts';
+import { RowLease } from '../../../../controller/adapters/stores/postgres/row-lease.ts';
+import { deleteGroup } from '../../../../controller/adapters/stores/postgres/stored-groups.ts';
+import { withTable } from '../../../../controller/commands/access/database/database-view.ts';
+import { isDatabaseHere } from '../../../../controller/commands/daemon/database/database-watch.ts';
 import { group } from '../../conformance/store.suite.ts';
 import { DatabaseStage, postgresForFile } from './database-stage.ts';
 

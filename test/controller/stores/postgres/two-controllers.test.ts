@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { openGroup } from '../../../../controller/access/open-group.ts';
+import { openGroup } from '../../../../controller/commands/access/open-group.ts';
 import type { RecordedStatus } from '../../../../controller/ports/group-access.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { freePort } from '../../../support/redis/free-port.ts';

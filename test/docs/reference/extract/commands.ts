@@ -14,7 +14,7 @@ interface ProgramModule {
 
 /** The root command and all subcommands. Not every release exports its definition, so it is taken from the parser call. */
 export async function commandsOf(root: string): Promise<NamedCommand[]> {
-  const { runProgram } = await importFrom<ProgramModule>(root, 'controller/cli/program.ts');
+  const { runProgram } = await importFrom<ProgramModule>(root, 'controller/commands/cli/program.ts');
   const parse = mock.method(Command.prototype, 'parseAsync', async () => undefined);
   try {
     await runProgram([], { columns: 100, masker: { addArguments: () => undefined } });

@@ -14,7 +14,7 @@ export interface Metric {
 export async function metricsOf(root: string): Promise<Metric[]> {
   const { Metrics } = await importFrom<{ Metrics: new () => unknown }>(
     root,
-    'controller/telemetry/metrics.ts',
+    'controller/serve/telemetry/metrics.ts',
   );
   const register = mock.method(Registry.prototype, 'registerMetric');
   try {

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { ExitCode } from '../../../../controller/cli/exit-code.ts';
-import { durationHelp } from '../../../../controller/cli/program-frame.ts';
+import { ExitCode } from '../../../../controller/commands/cli/exit-code.ts';
+import { durationHelp } from '../../../../controller/commands/cli/program-frame.ts';
 import { commandsOf, type NamedCommand } from '../extract/commands.ts';
 import { code, page, prose, sentence, table } from '../markdown.ts';
 

@@ -1,6 +1,6 @@
 /** The cluster's API, from inside its namespaces. Polling goes without kubectl, whose start costs 0.1 s of CPU. */
 import { readFileSync } from 'node:fs';
-import { type ApiCall, KubeAccess } from '../../../../controller/stores/kubernetes/kube-access.ts';
+import { type ApiCall, KubeAccess } from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { run } from '../../lab/command.ts';
 import { kubeconfig, pidFile } from './layout.ts';
 

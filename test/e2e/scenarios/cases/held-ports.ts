@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { reapOnExit } from '../../../../controller/demo/reap-on-exit.ts';
+import { reapOnExit } from '../../../../controller/commands/demo/reap-on-exit.ts';
 import { until } from '../../../support/redis/until.ts';
 import { repository } from '../../../support/repository.ts';
 import { run } from '../../lab/command.ts';

@@ -1,6 +1,6 @@
 /** Redis crashes and restarts under the start hook, while clients write and keys expire. */
 import assert from 'node:assert/strict';
-import { keysOf } from '../../../../controller/demo/traffic/acked-keys.ts';
+import { keysOf } from '../../../../controller/commands/demo/traffic/acked-keys.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { isPending } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import { until } from '../../../support/redis/until.ts';

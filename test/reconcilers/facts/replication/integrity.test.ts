@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { modulesIn } from '../../../../controller/redis/probe/info.ts';
+import { modulesIn } from '../../../../controller/adapters/redis/probe/info.ts';
 import type { PrimaryView, RedisView, ReplicaView } from '../../../../reconcilers/facts/observation.ts';
 import {
   integrityAfter,

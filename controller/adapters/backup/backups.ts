@@ -1,0 +1,128 @@
+import { createHash } from 'node:crypto';
+import { pipeline } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { createGunzip } from 'node:zlib';
+import { codeOf } from '../../ports/error-code.ts';
+import type { BackupStore } from './backup-store.ts';
+import { oneChunk, watched } from './chunks.ts';
+import { Damaged, failureAt } from './failures.ts';
+import {
+  type Backup,
+  dataName,
+  filesOf,
+  hasTwoParts,
+  manifestName,
+  partNames,
+  readManifest,
+  stampOf,
+  undoName,
+} from './manifest.ts';
+import { expired } from './retention.ts';
+
+const concurrentReads = 16;
+/** A partial file is abandoned after this long, in ms. */
+const abandonedMs = 86_400_000;
+
+/** The backups that are complete, the newest first. */
+export const backupsIn = (store: BackupStore): Promise<readonly Backup[]> =>
+  listed(store, (id, names) => names.has(manifestName(id)) || names.has(partNames(id).writes));
+
+/** Those that never got their second part. One that has lost it still holds most of the replaced data. */
+export const unfinishedIn = (store: BackupStore): Promise<readonly Backup[]> =>
+  listed(
+    store,
+    (id, names) => ![manifestName(id), partNames(id).writes, undoName(id)].some((name) => names.has(name)),
+  );
+
+async function listed(
+  store: BackupStore,
+  isWanted: (id: string, names: ReadonlySet<string>) => boolean,
+): Promise<readonly Backup[]> {
+  const names = new Set(await store.names());
+  const known = new Set([...names].flatMap((name) => /^(.*)\.(?:json|parts)$/.exec(name)?.[1] ?? []));
+  const ids = [...known].filter((id) => isWanted(id, names));
+  const read = async (id: string): Promise<Backup[]> => {
+    const file = names.has(manifestName(id)) ? manifestName(id) : partNames(id).manifest;
+    try {
+      const backup = readManifest(id, await text(await store.read(file)));
+      const canUndo = names.has(undoName(id));
+      return backup === undefined ? [] : [{ ...backup, ...(canUndo ? { canUndo } : {}) }];
+    } catch (cause) {
+      // Retention may have deleted it since the listing.
+      if (!(await store.names()).includes(file)) return [];
+      throw failureAt(store.place, cause);
+    }
+  };
+  const backups: Backup[] = [];
+  ids.sort().reverse();
+  while (ids.length > 0)
+    backups.push(...(await Promise.all(ids.splice(0, concurrentReads).map(read))).flat());
+  return backups;
+}
+
+/** The restore before which this backup was made has come to its end, so it can be undone. */
+export async function noteRestored(
+  store: BackupStore,
+  { id, before = '' }: Pick<Backup, 'id' | 'before'>,
+): Promise<void> {
+  await store.write(undoName(id), oneChunk(before));
+}
+
+export async function removeBackup(store: BackupStore, backup: Backup): Promise<void> {
+  const { id, canUndo } = backup;
+  if (canUndo === true) await store.remove(undoName(id));
+  if (backup.before !== undefined) await removeParts(store, id);
+  if (hasTwoParts(backup)) return;
+  await store.remove(manifestName(id));
+  await store.remove(dataName(id));
+}
+
+/** Also deletes the partial file of a join that was killed. */
+export async function removeParts(store: BackupStore, id: string): Promise<void> {
+  const names = await store.names();
+  for (const name of Object.values(partNames(id))) if (names.includes(name)) await store.remove(name);
+  for (const name of names)
+    if (name.startsWith(`${dataName(id)}.`) && name.endsWith('.part')) await store.remove(name);
+}
+
+/** Deletes expired backups, and the partial files of killed ones. */
+export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
+  for (const backup of expired(backups, keep)) await removeBackup(store, backup);
+  const cutoff = stampOf(Date.now() - abandonedMs);
+  for (const backup of await unfinishedIn(store)) if (backup.id < cutoff) await removeBackup(store, backup);
+  for (const name of await store.names())
+    if (/^\d{8}T\d{6}Z-.+\.part$/.test(name) && name < cutoff) await store.remove(name);
+}
+
+/** Streams a backup's RDB. Throws UnderstudyError; a wrong checksum shows only at the end. */
+export const readBackup = (
+  store: BackupStore,
+  backup: Pick<Backup, 'id' | 'format' | 'sha256'>,
+): AsyncGenerator<Buffer> => unpacked(store, filesOf(backup).data, backup.sha256);
+
+/** The same for its second part, which has only gzip's own checksum. */
+export const readLaterWrites = (store: BackupStore, { id }: Backup): AsyncGenerator<Buffer> =>
+  unpacked(store, partNames(id).writes);
+
+export async function* unpacked(
+  store: Pick<BackupStore, 'place' | 'read'>,
+  name: string,
+  sha256?: string,
+): AsyncGenerator<Buffer> {
+  const file = `${store.place.replace(/\/$/, '')}/${name}`;
+  let isEmpty = true;
+  const hash = createHash('sha256');
+  try {
+    const hashed = watched(await store.read(name), (chunk) => {
+      hash.update(chunk);
+      isEmpty = false;
+    });
+    yield* pipeline(hashed, createGunzip({ chunkSize: 262_144 }), () => undefined);
+  } catch (cause) {
+    const failure = failureAt(`${file} cannot be read`, cause);
+    throw String(codeOf(cause)).startsWith('Z_') ? new Damaged(failure.message) : failure;
+  }
+  if (isEmpty) throw new Damaged(`${file} is damaged: it is empty.`);
+  if (sha256 !== undefined && hash.digest('hex') !== sha256)
+    throw new Damaged(`${file} is damaged: its checksum differs from the one in its manifest.`);
+}

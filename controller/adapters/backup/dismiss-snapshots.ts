@@ -1,0 +1,52 @@
+import type { PreservedSnapshot } from '../../../crd/status.ts';
+import { printed } from '../../../reconcilers/facts/advice.ts';
+import { installNode } from '../../../reconcilers/facts/operator-command.ts';
+import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
+import { type GroupNode, holderOf } from '../../ports/group-nodes.ts';
+import type { TaskContext } from '../../ports/task.ts';
+
+export interface Dismissal {
+  readonly dismissed: readonly string[];
+  readonly failed: readonly { readonly id: string; readonly message: string }[];
+}
+
+type Node = Pick<GroupNode, 'name' | 'host' | 'pulled'>;
+
+interface Context extends Pick<TaskContext, 'status' | 'commandOptions'> {
+  readonly group?: TaskContext['group'];
+  readonly signal?: AbortSignal;
+  connect(): Promise<readonly Node[]>;
+}
+
+/** Deletes preserved snapshots by ID. Their paths come from status, so a request cannot name any other file. */
+export async function dismissSnapshots(context: Context, ids: readonly string[]): Promise<Dismissal> {
+  const nodes = await context.connect();
+  const dismissed: string[] = [];
+  const failed: { id: string; message: string }[] = [];
+  for (const id of ids) {
+    context.signal?.throwIfAborted();
+    const snapshot = context.status.preserved?.find((one) => keptId(one) === id);
+    const message =
+      snapshot === undefined ? 'Status no longer lists it.' : await remove(snapshot, nodes, context);
+    if (message === undefined) dismissed.push(id);
+    else failed.push({ id, message });
+  }
+  return { dismissed, failed };
+}
+
+/** Returns why it failed, if it did. */
+async function remove(
+  snapshot: PreservedSnapshot,
+  nodes: readonly Node[],
+  context: Context,
+): Promise<string | undefined> {
+  const { node, path, onController } = snapshot;
+  const outcome = await holderOf(nodes, snapshot)?.removeCopy?.(path);
+  if (outcome === undefined)
+    return `This group has no access to ${onController === true ? 'that state directory' : `the host of ${node}`}. Delete ${path} there yourself.`;
+  if (outcome.kind === 'done') return undefined;
+  const target = { commandOptions: context.commandOptions, spec: context.group?.spec };
+  return outcome.reason === 'NotSupported'
+    ? `The node script on ${node} is too old to delete snapshots. To update it, run: ${printed(installNode(target, node))}`
+    : outcome.message;
+}

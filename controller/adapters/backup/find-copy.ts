@@ -1,0 +1,121 @@
+import { didYouMean } from '../../../crd/nearest-name.ts';
+import type { PreservedSnapshot, Status } from '../../../crd/status.ts';
+import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { isDamagedFiles, keptId, placeOf } from '../../../reconcilers/facts/replication/kept-copies.ts';
+import { formatAge, formatBytes } from '../../../reconcilers/report/quantities.ts';
+import { type GroupNode, holderOf } from '../../ports/group-nodes.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { backupsIn, readBackup, readLaterWrites } from './backups.ts';
+import { failureAt } from './failures.ts';
+import { inStore, type StoreTerms, storeOf } from './in-store.ts';
+import { type Backup, hasTwoParts, isGood, isRestorable } from './manifest.ts';
+import type { Dataset } from './temporary-server.ts';
+
+/** A backup or a preserved snapshot. */
+export interface Copy extends Dataset {
+  readonly id: string;
+  /** Its age and size, for messages. */
+  readonly about: string;
+  readonly rdbBytes: number;
+  /** Its replication offset, if a manifest has it. */
+  readonly offset?: number;
+}
+
+interface Sources extends StoreTerms {
+  readonly nodes: readonly GroupNode[];
+  readonly commandOptions?: readonly string[] | undefined;
+}
+
+/** Assumed ratio of memory to file size, where no manifest has the figure. */
+const expansion = 5;
+
+/** The group's backups; none if no store is configured. */
+export async function knownBackups(
+  terms: StoreTerms,
+): Promise<{ readonly place?: string; readonly backups: readonly Backup[] }> {
+  if (terms.to === undefined && terms.group.spec.backup === undefined) return { backups: [] };
+  return inStore(terms, async (store) => ({ place: store.place, backups: await backupsIn(store) }));
+}
+
+/** Finds an ID, `latest` or `kept`; without a name, the backup that undoes the last restore. Throws UnderstudyError. */
+export async function findCopy(
+  sources: Sources,
+  { preserved = [], restores: { undo } = {} }: Status,
+  wanted: string | undefined,
+): Promise<Copy> {
+  const kept = preserved.find((copy) =>
+    wanted === 'kept' ? !isDamagedFiles(copy) : keptId(copy) === wanted,
+  );
+  if (kept !== undefined) return preservedCopy(sources, kept);
+  const { backups } = await knownBackups(sources);
+  const backup = backups.find((one) => {
+    // A store's own marker may be from an earlier restore. It counts only if status has no record.
+    if (wanted === undefined)
+      return (undo === undefined ? one.canUndo === true : one.id === undo.backup) && isRestorable(one);
+    // A backup made before a restore holds the data that the operator wanted to replace.
+    return wanted === 'latest' ? isRestorable(one) && one.before === undefined : one.id === wanted;
+  });
+  if (backup !== undefined) return storedCopy(sources, backup);
+  if (wanted === undefined && undo !== undefined)
+    throw new UnderstudyError(
+      'BadUsage',
+      `${undo.backup} undoes the last restore, but is not in this store. Unless it was moved or deleted, run: ${storeCommand(sources, undo.directory, 'restore', '--undo')}`,
+    );
+  if (wanted === undefined)
+    throw new UnderstudyError('BadUsage', 'Nothing was restored lately that could be undone.');
+  const ids = [...backups.map(({ id }) => id), ...preserved.map(keptId)];
+  throw new UnderstudyError(
+    'BadUsage',
+    `There is no backup ${wanted}.${didYouMean(wanted, ids)} To list them, run: ${storeCommand(sources, sources.to, 'backups')}`,
+  );
+}
+
+function storedCopy(terms: StoreTerms, backup: Backup): Copy {
+  const { id, time, keys = 'unknown', memoryBytes, rdbBytes } = backup;
+  async function* streamed(read: typeof readLaterWrites): AsyncGenerator<Buffer> {
+    const store = await storeOf(terms);
+    try {
+      yield* read(store, backup);
+    } finally {
+      store.close();
+    }
+  }
+  return {
+    id,
+    about: `${formatAge(time, Date.now())} old, ${keys} keys${isGood(backup) ? '' : ', not verified'}`,
+    memoryBytes,
+    rdbBytes,
+    offset: backup.offset,
+    open: () => streamed(readBackup),
+    ...(hasTwoParts(backup) && { laterWrites: () => streamed(readLaterWrites) }),
+  };
+}
+
+export function preservedCopy({ nodes }: Pick<Sources, 'nodes'>, kept: PreservedSnapshot): Copy {
+  if (isDamagedFiles(kept))
+    throw new UnderstudyError(
+      'NotSupported',
+      `${keptId(kept)} holds damaged files, which Redis cannot load. They are in ${kept.path} on ${kept.node}.`,
+    );
+  const holder = holderOf(nodes, kept);
+  const read = holder?.readCopy?.bind(holder);
+  const place = placeOf(kept);
+  if (read === undefined)
+    throw new UnderstudyError(
+      'NotSupported',
+      `${kept.path} is on ${place}, which this command cannot reach.`,
+    );
+  return {
+    id: keptId(kept),
+    about: `${formatBytes(kept.bytes)}, set aside on ${place}`,
+    memoryBytes: kept.bytes * expansion,
+    rdbBytes: kept.bytes,
+    async *open() {
+      try {
+        yield* await read(kept.path);
+      } catch (cause) {
+        throw failureAt(`${kept.path} on ${place} cannot be read`, cause);
+      }
+    },
+  };
+}

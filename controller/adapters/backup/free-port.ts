@@ -1,0 +1,24 @@
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { codeOf } from '../../ports/error-code.ts';
+
+/** The kernel gives outgoing connections ports from 32768 on: one of those could be taken while its server starts. */
+const [first, end] = [10_000, 32_768];
+
+/** A port that is free on that address now. Another process may take it before it is used, but that is unlikely. */
+export async function freePort(host = '127.0.0.1'): Promise<number> {
+  for (;;) {
+    const port = randomInt(first, end);
+    const server = createServer().listen(port, host);
+    try {
+      await once(server, 'listening');
+    } catch (cause) {
+      if (codeOf(cause) === 'EADDRINUSE') continue;
+      throw cause;
+    }
+    server.close();
+    await once(server, 'close');
+    return port;
+  }
+}

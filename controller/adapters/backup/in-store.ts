@@ -1,0 +1,66 @@
+import { join, resolve } from 'node:path';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import type { BackupSpec } from '../../../crd/spec/backup-spec.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { BackupStore } from './backup-store.ts';
+import { DirectoryStore } from './directory-store.ts';
+
+export interface StoreTerms {
+  readonly group: FailoverGroup;
+  readonly secrets: Pick<SecretsPort, 'read'>;
+  /** A folder on this machine; absent: where the spec says. */
+  readonly to?: string | undefined;
+  /** Within the group's folder. */
+  readonly subfolder?: string;
+  /** Give up within seconds, not minutes. */
+  readonly isProbe?: boolean;
+}
+
+/** Opens the place of the group's backups for as long as `work` needs it. Throws UnderstudyError. */
+export async function inStore<T>(terms: StoreTerms, work: (store: BackupStore) => Promise<T>): Promise<T> {
+  const store = await storeOf(terms);
+  try {
+    return await work(store);
+  } finally {
+    store.close();
+  }
+}
+
+/** Each group has a folder of its own. */
+export async function storeOf({ group, secrets, to, subfolder, isProbe }: StoreTerms): Promise<BackupStore> {
+  const target: BackupSpec['to'] | undefined = to === undefined ? group.spec.backup?.to : { directory: to };
+  const { name, namespace } = group.metadata;
+  const folder = join(namespace === undefined ? name : `${namespace}.${name}`, subfolder ?? '');
+  if (target?.directory !== undefined) {
+    const own = group.spec.backup?.to.directory;
+    const isShared = own !== undefined && resolve(own) === resolve(target.directory);
+    return new DirectoryStore(`${target.directory}/${folder}`, { isShared });
+  }
+  if (target?.ssh !== undefined) {
+    const { SshStore } = await import('./ssh-store.ts');
+    const { sshLogins } = await import('../hosts/ssh/transport/connect-ssh.ts');
+    return new SshStore(sshLogins(group, secrets)(target.ssh), `${target.ssh.directory}/${folder}`);
+  }
+  if (target?.s3 === undefined)
+    throw new UnderstudyError(
+      'BadUsage',
+      'Nobody says where backups are kept. Set spec.backup.to, or give a folder: --to /srv/backups',
+    );
+  const { endpoint, region, ...sources } = target.s3;
+  const read = async (field: 'accessKeyIdFrom' | 'secretAccessKeyFrom') => {
+    const at = { field: `spec.backup.to.s3.${field}`, namespace };
+    return (await secrets.read(sources[field], at)).current.reveal().trim();
+  };
+  const { S3Store } = await import('./s3-store.ts');
+  return new S3Store(
+    {
+      endpoint,
+      region,
+      accessKeyId: await read('accessKeyIdFrom'),
+      secretAccessKey: await read('secretAccessKeyFrom'),
+      prefix: `${folder}/`,
+    },
+    isProbe === true ? { silenceMs: 3_000, firstRetryMs: 100 } : {},
+  );
+}

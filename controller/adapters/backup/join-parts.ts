@@ -1,0 +1,86 @@
+/** Makes an ordinary backup of one in two parts (docs/design/restore.md#saving-ahead). */
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { join } from 'node:path';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { BackupStore } from './backup-store.ts';
+import { readBackup, readLaterWrites, removeParts, unpacked } from './backups.ts';
+import { oneChunk, watched } from './chunks.ts';
+import { Damaged } from './failures.ts';
+import { gzipped } from './gzip.ts';
+import { type Backup, dataName, type Manifest, manifestName, manifestText } from './manifest.ts';
+import { RdbReader } from './rdb/read-rdb.ts';
+import { hasServerLike } from './server-program.ts';
+import type { BackupTerms } from './take-backup.ts';
+import { withTemporaryServer } from './temporary-server.ts';
+
+type Terms = Pick<BackupTerms, 'store' | 'signal'>;
+
+/**
+ * Another process may join the same backup, or may have died doing so. So the first whole file stays, and the manifest
+ * describes what is read back. The parts go last. Throws UnderstudyError.
+ */
+export async function joinParts(terms: Terms, parts: Backup): Promise<void> {
+  const { store } = terms;
+  const [data, manifest] = [dataName(parts.id), manifestName(parts.id)];
+  await unlessStored(store, manifest, async () => {
+    await unlessStored(store, data, () => storeWhole(terms, parts));
+    const whole = await manifestOfWhole(terms, parts).catch(async (cause: unknown) => {
+      if (cause instanceof Damaged && !(await has(store, manifest))) await store.remove(data);
+      throw cause;
+    });
+    await store.write(manifest, oneChunk(manifestText(whole)));
+  });
+  // Credentials that cannot delete are enough for a restore.
+  await removeParts(store, parts.id).catch(() => undefined);
+}
+
+const has = async (store: BackupStore, name: string): Promise<boolean> =>
+  (await store.names()).includes(name);
+
+async function unlessStored(store: BackupStore, name: string, write: () => Promise<void>): Promise<void> {
+  if (await has(store, name)) return;
+  await write().catch(async (cause: unknown) => {
+    if (!(await has(store, name))) throw cause;
+  });
+}
+
+async function storeWhole({ store, signal }: Terms, parts: Backup): Promise<void> {
+  if (!(await hasServerLike(parts.server)))
+    throw new UnderstudyError('BackupFailed', `This machine has no server like ${parts.server}.`);
+  const name = dataName(parts.id);
+  async function* packed(folder: string): AsyncGenerator<Buffer> {
+    yield* gzipped(watched(createReadStream(join(folder, 'dump.rdb')), () => signal?.throwIfAborted()));
+    // S3 overwrites silently.
+    if (await has(store, name)) throw new UnderstudyError('BackupFailed', `${name} already exists.`);
+  }
+  const data = {
+    memoryBytes: parts.memoryBytes,
+    open: () => readBackup(store, parts),
+    laterWrites: () => readLaterWrites(store, parts),
+  };
+  await withTemporaryServer(
+    data,
+    async (redis, folder) => {
+      await redis.save();
+      await store.write(name, packed(folder));
+    },
+    { signal },
+  );
+}
+
+/** Throws Damaged. */
+async function manifestOfWhole({ store, signal }: Terms, parts: Backup): Promise<Manifest> {
+  const { id, canUndo: _, ...first } = parts;
+  const [hash, reader] = [createHash('sha256'), new RdbReader()];
+  let bytes = 0;
+  const read = async (name: string): Promise<AsyncIterable<Buffer>> =>
+    watched(await store.read(name), (chunk) => {
+      signal?.throwIfAborted();
+      hash.update(chunk);
+      bytes += chunk.length;
+    });
+  for await (const chunk of unpacked({ place: store.place, read }, dataName(id))) reader.feed(chunk);
+  const { bytes: rdbBytes, keys = first.keys } = reader.end();
+  return { ...first, format: 1, bytes, sha256: hash.digest('hex'), rdbBytes, keys };
+}

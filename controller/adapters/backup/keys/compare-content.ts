@@ -1,0 +1,71 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { ContentResult } from '../../../../reconcilers/lineage/content.ts';
+import type { BulkReply } from '../../../ports/direct-client.ts';
+import type { ComparisonOrder, GroupNode } from '../../../ports/group-nodes.ts';
+import { fromPayload, isSameValue } from '../rdb/stored-value.ts';
+import { LiveKeys } from './live-keys.ts';
+import { relativeSlackMs } from './live-primary.ts';
+
+/**
+ * Compares a disconnected replica with its primary, and stops at the first difference. It reads both with SCAN and DUMP, since
+ * such a replica refuses PSYNC. Memory holds one batch of values. Rejects if a server refuses a command or has restarted.
+ */
+export async function compareContent(
+  replicaNode: Pick<GroupNode, 'direct' | 'bulk'>,
+  primaryNode: GroupNode,
+  { replicaRunId, primaryRunId, isPromoted, signal }: ComparisonOrder,
+): Promise<ContentResult> {
+  const [replica, primary] = [new LiveKeys(replicaNode, signal), new LiveKeys(primaryNode, signal)];
+  try {
+    const counts = await Promise.all([replica.open(replicaRunId), primary.open(primaryRunId)]);
+    const isEqual = isPromoted !== true && haveSameCounts(...counts) && (await hasSameKeys(replica, primary));
+    if (!isEqual) return { state: 'different', isPrimaryUnchanged: !(await primary.hasRunWrites()) };
+    await Promise.all([replica.open(replicaRunId), primary.open(primaryRunId)]);
+    return { state: 'equal' };
+  } finally {
+    replica.close();
+    primary.close();
+  }
+}
+
+const haveSameCounts = (one: ReadonlyMap<number, number>, other: ReadonlyMap<number, number>): boolean =>
+  [...one.keys(), ...other.keys()].every(
+    (database) => (one.get(database) ?? 0) === (other.get(database) ?? 0),
+  );
+
+async function hasSameKeys(replica: LiveKeys, primary: LiveKeys): Promise<boolean> {
+  if (!isDeepStrictEqual(await replica.libraries(), await primary.libraries())) return false;
+  for (const database of new Set([...replica.databases, ...primary.databases])) {
+    await Promise.all([replica.select(database), primary.select(database)]);
+    for await (const keys of replica.scan()) if (!(await areEqual(keys, replica, primary))) return false;
+    // A key that only the primary has may be one whose deletion it has lost.
+    for await (const keys of primary.scan()) {
+      const found = await replica.read('EXISTS', keys);
+      const absent = keys.filter((_, at) => found[at] === ':0');
+      if (!(await areEqual(absent, replica, primary))) return false;
+    }
+  }
+  return true;
+}
+
+/** A key may expire between the two reads, so a difference counts only if it is still there at a second try. */
+async function areEqual(keys: readonly Buffer[], replica: LiveKeys, primary: LiveKeys): Promise<boolean> {
+  return (await differing(await differing(keys, replica, primary), replica, primary)).length === 0;
+}
+
+async function differing(keys: readonly Buffer[], replica: LiveKeys, primary: LiveKeys): Promise<Buffer[]> {
+  if (keys.length === 0) return [];
+  const [own, theirs] = await Promise.all([replica.values(keys), primary.values(keys)]);
+  const slackMs = own.isRelative || theirs.isRelative ? relativeSlackMs : 0;
+  const now = Date.now();
+  return keys.filter((_, at) => {
+    const [one = -1, other = -1] = [own.expiries[at], theirs.expiries[at]];
+    const hasSameExpiry = one < 0 || other < 0 ? one === other : Math.abs(one - other) <= slackMs;
+    return !hasSameExpiry || !isSamePayload(own.payloads[at], theirs.payloads[at], now);
+  });
+}
+
+function isSamePayload(one: BulkReply | undefined, other: BulkReply | undefined, now: number): boolean {
+  if (!(one instanceof Buffer && other instanceof Buffer)) return one === null && other === null;
+  return isSameValue(fromPayload(one), fromPayload(other), now);
+}

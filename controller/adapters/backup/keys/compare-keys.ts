@@ -1,0 +1,118 @@
+import { isUtf8 } from 'node:buffer';
+import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
+import { terminalText } from '../../../ports/terminal-text.ts';
+import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
+import { fromPayload, isSameLargeValue, isSameValue, sliceBytes } from '../rdb/stored-value.ts';
+import { type KeySelection, withKeySource } from './key-source.ts';
+import { isRefusal, type LivePrimary, relativeSlackMs } from './live-primary.ts';
+
+export interface Comparison {
+  readonly compared: number;
+  /** Keys of the copy that have expired, and are not compared. */
+  readonly expired: number;
+  readonly missing: KeyNames;
+  readonly otherValue: KeyNames;
+  /** The value is the same. */
+  readonly otherExpiry: KeyNames;
+}
+
+/** Compares a copy's keys with the primary's, and keeps up to `most` names of each kind. Throws UnderstudyError. */
+export function compareKeys(
+  selection: KeySelection,
+  primary: LivePrimary,
+  most: number,
+): Promise<Comparison> {
+  selection.progress.step(`comparing ${selection.copy.id} with ${primary.name}`);
+  return withKeySource(selection, (source) => compareBatches(source(), primary, most));
+}
+
+export async function compareBatches(
+  batches: AsyncIterable<readonly Entry[]>,
+  primary: LivePrimary,
+  most: number,
+): Promise<Comparison> {
+  const found = {
+    compared: 0,
+    expired: 0,
+    missing: new KeyNames(most),
+    otherValue: new KeyNames(most),
+    otherExpiry: new KeyNames(most),
+  };
+  let hasAbsoluteExpiry: boolean | undefined;
+  for await (const batch of batches) {
+    const payloads = await primary.read('DUMP', batch);
+    const now = primary.now();
+    const same: Entry[] = [];
+    for (const [index, entry] of batch.entries()) {
+      const payload = payloads[index];
+      if (hasExpired(entry, now)) {
+        found.expired += 1;
+        continue;
+      }
+      found.compared += 1;
+      if (!(payload instanceof Buffer)) {
+        found.missing.add(entry);
+        continue;
+      }
+      const value = fromPayload(payload);
+      const isLarge = entry.body.length + value.body.length > sliceBytes;
+      if (isLarge ? await isSameLargeValue(entry, value, now) : isSameValue(entry, value, now))
+        same.push(entry);
+      else found.otherValue.add(entry);
+    }
+    hasAbsoluteExpiry ??= !(await primary.each(batch.slice(0, 1), ({ key }) => ['PEXPIRETIME', key])).some(
+      isRefusal,
+    );
+    const changed = await (hasAbsoluteExpiry ? withOtherExpiry : withOtherTtl)(same, primary);
+    for (const entry of primary.unexpired(changed)) found.otherExpiry.add(entry);
+  }
+  return found;
+}
+
+async function withOtherExpiry(entries: readonly Entry[], primary: LivePrimary): Promise<Entry[]> {
+  const replies = await primary.read('PEXPIRETIME', entries);
+  return entries.filter(
+    ({ expiresAt }, index) => replies[index] !== (expiresAt === undefined ? ':-1' : `:${expiresAt}`),
+  );
+}
+
+async function withOtherTtl(entries: readonly Entry[], primary: LivePrimary): Promise<Entry[]> {
+  const asked = primary.now();
+  const replies = await primary.read('PTTL', entries);
+  const slack = relativeSlackMs + primary.now() - asked;
+  return entries.filter(({ expiresAt }, index) => {
+    const ttl = Number(String(replies[index]).slice(1));
+    return expiresAt === undefined
+      ? ttl !== -1
+      : ttl < 0 || Math.abs(asked + ttl - Number(expiresAt)) > slack;
+  });
+}
+
+const pageNames = 5_000;
+
+/** Counts keys, and keeps the first `most` names. Full pages are compressed, since `diff --json` may list millions. */
+export class KeyNames {
+  count = 0;
+  readonly #most: number;
+  readonly #full: Buffer[] = [];
+  readonly #last: string[] = [];
+
+  constructor(most: number) {
+    this.#most = most;
+  }
+
+  add({ database, key }: Entry): void {
+    this.count += 1;
+    if (this.count > this.#most) return;
+    this.#last.push(`${database === 0 ? '' : `[${database}] `}${isUtf8(key) ? key : terminalText(key)}`);
+    if (this.#last.length === pageNames)
+      this.#full.push(
+        deflateRawSync(JSON.stringify(this.#last.splice(0)), { level: constants.Z_BEST_SPEED }),
+      );
+  }
+
+  *pages(): Generator<readonly string[]> {
+    for (const page of this.#full) yield JSON.parse(inflateRawSync(page).toString()) as string[];
+    if (this.#last.length > 0) yield this.#last;
+  }
+}

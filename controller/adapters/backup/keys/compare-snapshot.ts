@@ -1,0 +1,64 @@
+import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
+import type { GroupNode, SnapshotOrder } from '../../../ports/group-nodes.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { preservedCopy } from '../find-copy.ts';
+import { type Entry, RdbReader } from '../rdb/read-rdb.ts';
+import { compareBatches } from './compare-keys.ts';
+import { batchesOf } from './key-source.ts';
+import { LiveKeys } from './live-keys.ts';
+import { LivePrimary } from './live-primary.ts';
+
+/** DUMP blocks the primary while it serializes a value, so larger ones than this are not compared. */
+const largestValueBytes = 16 * 1024 * 1024;
+
+/**
+ * Streams a preserved snapshot against the primary. Memory holds one batch of values. Rejects if the file is damaged, or if
+ * the primary refuses a command or has restarted.
+ */
+export async function compareSnapshot(
+  node: Pick<GroupNode, 'name' | 'direct' | 'bulk'>,
+  { snapshot, nodes, primaryRunId, signal }: SnapshotOrder,
+): Promise<Omit<SnapshotContent, 'time'>> {
+  const reader = new RdbReader(() => true);
+  let hasLargeValue = false;
+  async function* comparable(): AsyncGenerator<readonly Entry[]> {
+    for await (const batch of batchesOf(preservedCopy({ nodes }, snapshot).open(), reader)) {
+      signal.throwIfAborted();
+      const small = batch.filter(({ body }) => body.length <= largestValueBytes);
+      hasLargeValue ||= small.length < batch.length;
+      if (small.length > 0) yield small;
+    }
+  }
+  const [primary, server] = [new LivePrimary(node), new LiveKeys(node, signal)];
+  const close = (): void => primary.close();
+  signal.addEventListener('abort', close);
+  try {
+    await primary.connect();
+    const { compared, missing, otherValue, otherExpiry } = await compareBatches(comparable(), primary, 0);
+    const isKnownFormat = reader.end().keys !== undefined;
+    // This comes last, because it also proves that one process has answered throughout.
+    await server.open(primaryRunId);
+    const libraries = await server.libraries();
+    return {
+      keys: compared,
+      primaryKeys: server.keys,
+      missingKeys: missing.count,
+      changedKeys: otherValue.count + otherExpiry.count,
+      hasOtherFunctions: reader.libraries.some((code) => !libraries.includes(code)),
+      hasPrimaryMore: server.keys > compared - missing.count || libraries.length > reader.libraries.length,
+      isPrimaryUnchanged: !(await server.hasRunWrites()),
+      isIncomplete: !isKnownFormat || hasLargeValue || reader.hasModuleState,
+    };
+  } catch (cause) {
+    // That message is written for `diff`, which can log in as another user.
+    if (cause instanceof UnderstudyError && cause.code === 'BadUsage')
+      throw new Error("The controller's Redis user may not read every key. See docs/redis-acl.md.", {
+        cause,
+      });
+    throw cause;
+  } finally {
+    signal.removeEventListener('abort', close);
+    primary.close();
+    server.close();
+  }
+}

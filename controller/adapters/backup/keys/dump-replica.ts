@@ -1,0 +1,122 @@
+import type { GroupNode } from '../../../ports/group-nodes.ts';
+import type { RdbStream } from '../../../ports/rdb-stream.ts';
+import { parseInfo, positionOfInfo } from '../../redis/probe/info.ts';
+import { Opcode } from '../rdb/read-rdb.ts';
+import { footerBytes, fromPayload } from '../rdb/stored-value.ts';
+import { rdbDatabase, rdbEntry, rdbFile, rdbHeader } from '../rdb/write-rdb.ts';
+import { LiveKeys } from './live-keys.ts';
+
+/** Redis 6.2 has no FUNCTION DUMP that would name its RDB version. */
+const redis6Version = 9;
+/** What PTTL and PEXPIRETIME return. */
+const [noExpiry, noKey] = [-1, -2];
+/** SCAN repeats keys when the table shrinks, and only those of the bucket at its cursor, which it returned last. */
+const rememberedKeys = 4_096;
+
+interface State extends Omit<RdbStream, 'content'> {
+  /** The number of keys without a TTL, by database. */
+  readonly counts: ReadonlyMap<number, number>;
+}
+
+/**
+ * Assembles an RDB file from the keys of a replica without a link, which refuses PSYNC. Such a replica receives no writes, so
+ * the file is consistent; the stream fails at its end if the replica has changed after all. Memory holds one batch of values.
+ */
+export async function dumpReplica(
+  node: Pick<GroupNode, 'direct' | 'bulk'>,
+  { runId, signal }: { readonly runId: string; readonly signal: AbortSignal },
+): Promise<RdbStream> {
+  const keys = new LiveKeys(node, signal);
+  try {
+    const start = await stateOf(keys, runId);
+    const { replicationId, offset } = start;
+    return { replicationId, offset, content: rdbFile(partsOf(keys, runId, start)) };
+  } catch (cause) {
+    keys.close();
+    throw cause;
+  }
+}
+
+async function stateOf(keys: LiveKeys, runId: string): Promise<State> {
+  const counts = await keys.open(runId);
+  const position = positionOfInfo(parseInfo(String(await ask(keys, 'INFO', 'default'))));
+  if (position?.role !== 'replica') throw new Error('it is no longer a replica');
+  return { replicationId: position.replicationId, offset: position.offset, counts };
+}
+
+const summaryOf = ({ replicationId, offset, counts }: State): string =>
+  [replicationId, offset, ...[...counts].filter(([, count]) => count > 0)].join(' ');
+
+async function* partsOf(keys: LiveKeys, runId: string, start: State): AsyncGenerator<readonly Buffer[]> {
+  try {
+    yield await headerAndFunctions(keys);
+    for (const [database, count] of start.counts) {
+      await keys.select(database);
+      yield rdbDatabase(database);
+      const written = yield* entriesOf(keys);
+      // Redis refuses to load a file that has a key twice.
+      if (written !== count)
+        throw new Error(`database ${database} has ${count} keys, but ${written} were read`);
+    }
+    if (summaryOf(await stateOf(keys, runId)) !== summaryOf(start))
+      throw new Error('its data changed while it was read');
+  } finally {
+    keys.close();
+  }
+}
+
+async function headerAndFunctions(keys: LiveKeys): Promise<Buffer[]> {
+  const server = String(await ask(keys, 'INFO', 'server'));
+  const valkey = /^valkey_version:(\S+)/m.exec(server)?.[1];
+  const writer = valkey ?? /^redis_version:(\S+)/m.exec(server)?.[1] ?? '';
+  const flavor = valkey === undefined ? 'Redis' : 'Valkey';
+  if (writer.startsWith('6.')) return rdbHeader({ flavor, writer, version: redis6Version });
+  // This payload holds the libraries as an RDB file does.
+  const functions = await ask(keys, 'FUNCTION', 'DUMP');
+  const { version } = fromPayload(functions);
+  return [...rdbHeader({ flavor, writer, version }), functions.subarray(0, -footerBytes)];
+}
+
+/** The entries of the selected database. Returns how many have no TTL. */
+async function* entriesOf(keys: LiveKeys): AsyncGenerator<readonly Buffer[], number> {
+  let persistent = 0;
+  for await (const names of withoutRepeats(keys.scan())) {
+    const { payloads, expiries } = await keys.values(names);
+    yield names.flatMap((key, at) => {
+      const [payload, expiry = noKey] = [payloads[at], expiries[at]];
+      // The key has expired since the scan.
+      if (!(payload instanceof Buffer) || expiry === noKey) return [];
+      const { metadata, type, body } = fromPayload(payload);
+      if (type >= Opcode.lowest) throw new Error(`a value has the unknown format ${type}`);
+      if (expiry === noExpiry) persistent += 1;
+      return rdbEntry({
+        key,
+        metadata,
+        type,
+        body,
+        expiresAt: expiry === noExpiry ? undefined : BigInt(expiry),
+      });
+    });
+  }
+  return persistent;
+}
+
+async function* withoutRepeats(batches: AsyncIterable<readonly Buffer[]>): AsyncGenerator<Buffer[]> {
+  let [older, recent] = [new Set<string>(), new Set<string>()];
+  for await (const batch of batches) {
+    if (recent.size >= rememberedKeys) [older, recent] = [recent, new Set()];
+    const fresh = batch.filter((key) => {
+      const name = key.toString('latin1');
+      const isRepeat = recent.has(name) || older.has(name);
+      recent.add(name);
+      return !isRepeat;
+    });
+    if (fresh.length > 0) yield fresh;
+  }
+}
+
+async function ask(keys: LiveKeys, command: string, argument: string): Promise<Buffer> {
+  const [reply] = await keys.read(command, [Buffer.from(argument)]);
+  if (reply instanceof Buffer) return reply;
+  throw new Error(`${command} ${argument} gave an unexpected reply`);
+}

@@ -1,0 +1,129 @@
+import type { BulkClient, BulkReply, DirectClient } from '../../../ports/direct-client.ts';
+import type { GroupNode } from '../../../ports/group-nodes.ts';
+import { emptyWrite } from '../../redis/probe/write-trial.ts';
+import { isRefusal } from './live-primary.ts';
+
+/** A batch aims at this many bytes of values, and starts small because their sizes are unknown. */
+const batchBytes = 4_000_000;
+const [firstBatch, largestBatch] = [8, 2_000];
+
+/** The controller's own commands. Knowing them spares the permission for COMMAND INFO on a server that nobody else uses. */
+const ownCommands =
+  /^(acl|auth|client|command|config|hello|info|ping|p?sync|pubsub|replconf|replicaof|role|bgsave|script)(\||$)/;
+
+export interface Values {
+  readonly payloads: readonly BulkReply[];
+  /** Unix time in ms; negative without a TTL, or without the key. */
+  readonly expiries: readonly number[];
+  /** The expiries were computed from TTLs. */
+  readonly isRelative: boolean;
+}
+
+/** Reads all keys of one running server. Every method rejects on a refusal, a lost connection or an abort. */
+export class LiveKeys {
+  /** The databases that had keys when it was opened. */
+  databases: readonly number[] = [];
+  /** How many keys it had then. */
+  keys = 0;
+  readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;
+  readonly #signal: AbortSignal;
+  #direct: DirectClient | undefined;
+  #bulk: Promise<BulkClient> | undefined;
+  #isRelative = false;
+  #batch = firstBatch;
+
+  constructor(node: Pick<GroupNode, 'direct' | 'bulk'>, signal: AbortSignal) {
+    this.#node = node;
+    this.#signal = signal;
+  }
+
+  /** Checks that this process answers, and counts the keys without a TTL by database. Expired keys may linger on a replica. */
+  async open(runId: string): Promise<ReadonlyMap<number, number>> {
+    const info = String(await this.#call('INFO'));
+    if (!info.includes(`\nrun_id:${runId}\r`)) throw new Error('the server has restarted');
+    this.#isRelative = /^redis_version:6\./m.test(info);
+    const lines = [...info.matchAll(/^db(\d+):keys=(\d+),expires=(\d+)/gm)];
+    const counts = new Map(
+      lines.map(([, db, keys, expires]) => [Number(db), Number(keys) - Number(expires)]),
+    );
+    this.databases = [...counts.keys()];
+    this.keys = lines.reduce((sum, [, , keys]) => sum + Number(keys), 0);
+    return counts;
+  }
+
+  async select(database: number): Promise<void> {
+    await this.#call('SELECT', database);
+    await this.read('SELECT', [Buffer.from(String(database))]);
+  }
+
+  /** Every key of the selected database that exists throughout, at least once. */
+  async *scan(): AsyncGenerator<readonly Buffer[]> {
+    let cursor = '0';
+    do {
+      const [next, keys] = (await this.#call('SCAN', cursor, 'COUNT', this.#batch)) as [Buffer, Buffer[]];
+      cursor = String(next);
+      if (keys.length > 0) yield keys;
+    } while (cursor !== '0');
+  }
+
+  async values(keys: readonly Buffer[]): Promise<Values> {
+    const payloads = await this.read('DUMP', keys);
+    const isRelative = this.#isRelative;
+    const base = isRelative ? Date.now() : 0;
+    const times = await this.read(isRelative ? 'PTTL' : 'PEXPIRETIME', keys);
+    const expiries = times
+      .map((reply) => Number(String(reply).slice(1)))
+      .map((ms) => (ms < 0 ? ms : base + ms));
+    const bytes = payloads.reduce((sum, payload) => sum + (payload?.length ?? 0), 1);
+    this.#batch = Math.min(largestBatch, 2 * this.#batch, Math.ceil((batchBytes * keys.length) / bytes));
+    return { payloads, expiries, isRelative };
+  }
+
+  /** Sends the command once for each argument, in one round trip. */
+  async read(command: string, keys: readonly Buffer[]): Promise<BulkReply[]> {
+    this.#signal.throwIfAborted();
+    this.#bulk ??= this.#node.bulk?.();
+    const replies = await (await this.#bulk)?.send(keys.map((key) => [command, key]));
+    if (replies === undefined) throw new Error('no access to keys');
+    // The rest of a refusal may name a key.
+    const code = replies.find(isRefusal)?.toString().slice(1).split(' ')[0];
+    if (code !== undefined) throw new Error(`${command} was refused (${code})`);
+    return replies;
+  }
+
+  /** The code of its function libraries, which are replicated like keys. Redis 6.2 has none. */
+  async libraries(): Promise<string[]> {
+    if (this.#isRelative) return [];
+    const libraries = (await this.#call('FUNCTION', 'LIST', 'WITHCODE')) as Buffer[][];
+    return libraries.map((fields) => (fields.at(-1) as Buffer).toString('latin1')).sort();
+  }
+
+  /** Whether it may have run a write since its start. Loading an append-only file counts no commands. */
+  async hasRunWrites(): Promise<boolean> {
+    const stats = String(await this.#call('INFO', 'commandstats'));
+    const names = [...stats.matchAll(/^cmdstat_(\S+?):calls=[1-9]/gm)].map(([, name = '']) => name);
+    // CONFIG RESETSTAT counts itself, and erases the others.
+    if (names.includes('config|resetstat')) return true;
+    // Every primary runs the controller's trial of a write. A client that uses nothing else is overlooked: this is an estimate.
+    const others = names.filter((name) => !ownCommands.test(name) && name !== emptyWrite[0]);
+    if (others.length === 0) return false;
+    const described = await this.#call('COMMAND', 'INFO', ...others).catch(() => [null]);
+    return (described as ([Buffer, number, Buffer[]] | null)[]).some(
+      (command) => command === null || command[2].some((flag) => String(flag) === 'write'),
+    );
+  }
+
+  close(): void {
+    this.#direct?.disconnect();
+    this.#bulk?.then(
+      (client) => client.close(),
+      () => undefined,
+    );
+  }
+
+  #call(command: string, ...words: (string | number)[]): Promise<unknown> {
+    this.#signal.throwIfAborted();
+    this.#direct ??= this.#node.direct?.();
+    return this.#direct?.callBuffer(command, ...words) ?? Promise.reject(new Error('no access to keys'));
+  }
+}

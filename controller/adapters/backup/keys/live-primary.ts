@@ -1,0 +1,141 @@
+import type { BulkClient, BulkCommand, BulkReply, OtherLogin } from '../../../ports/direct-client.ts';
+import type { GroupNode } from '../../../ports/group-nodes.ts';
+import { terminalText } from '../../../ports/terminal-text.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { failureAt } from '../failures.ts';
+import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
+import { limitOf } from '../server-facts.ts';
+
+export const isRefusal = (reply: BulkReply | undefined): boolean =>
+  typeof reply === 'string' && reply[0] === '-';
+
+/** Redis 6.2 reports and replicates TTLs as relative times, so they match only to within this many ms. */
+export const relativeSlackMs = 1_000;
+
+/** A connection that has been idle for this long, in ms, may have been closed by the server's `timeout`. */
+const idleMs = 900;
+
+interface Session {
+  readonly client: BulkClient;
+  database: number;
+  usedAt: number;
+}
+
+function* commandsFor(
+  entries: readonly Entry[],
+  command: (entry: Entry) => BulkCommand,
+): Generator<BulkCommand> {
+  for (const entry of entries) yield command(entry);
+}
+
+/** The primary's keys, as the operator's user, and its state, as the controller's. Methods throw UnderstudyError. */
+export class LivePrimary {
+  readonly name: string;
+  readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;
+  readonly #login: OtherLogin | undefined;
+  readonly #sessions = new Map<OtherLogin | undefined, Session>();
+  #clockOffsetMs = 0;
+
+  constructor(node: Pick<GroupNode, 'name' | 'direct' | 'bulk'>, login?: OtherLogin) {
+    this.name = node.name;
+    this.#node = node;
+    this.#login = login;
+  }
+
+  async connect(): Promise<void> {
+    await this.#session(this.#login);
+    const micros = (await this.info())('server_time_usec');
+    if (micros > 0) this.#clockOffsetMs = Math.round(micros / 1000) - Date.now();
+  }
+
+  /** The primary's clock, which decides what has expired. */
+  now(): number {
+    return Date.now() + this.#clockOffsetMs;
+  }
+
+  unexpired(entries: readonly Entry[]): Entry[] {
+    const now = this.now();
+    return entries.filter((entry) => !hasExpired(entry, now));
+  }
+
+  /** Sends one command for each entry of a batch. Refusals are among the replies. */
+  async each(entries: readonly Entry[], command: (entry: Entry) => BulkCommand): Promise<BulkReply[]> {
+    const database = entries[0]?.database;
+    if (database === undefined) return [];
+    const session = await this.#session(this.#login);
+    // SELECT is not pipelined: if it were refused, the commands would run in the wrong database.
+    if (database !== session.database) {
+      const [reply] = await this.#send(session, [['SELECT', String(database)]]);
+      if (reply !== '+OK') throw this.refusal(`SELECT ${database}`, reply);
+      session.database = database;
+    }
+    return this.#send(session, commandsFor(entries, command));
+  }
+
+  /** Runs a read command for each key, and throws on a refusal. */
+  async read(command: string, entries: readonly Entry[]): Promise<BulkReply[]> {
+    const replies = await this.each(entries, ({ key }) => [command, key]);
+    const refused = replies.find(isRefusal);
+    if (refused !== undefined) throw this.refusal(command, refused);
+    return replies;
+  }
+
+  /** The numeric fields of INFO; 0 where the server has none. */
+  async info(): Promise<(field: string) => number> {
+    const [reply] = await this.#send(await this.#session(undefined), [['INFO']]);
+    if (isRefusal(reply)) throw this.refusal('INFO', reply);
+    return (field) => Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(String(reply))?.[1] ?? 0);
+  }
+
+  /** The size above which the server drops a client instead of reading its argument. */
+  async argumentLimit(): Promise<number> {
+    const client = this.#node.direct?.();
+    if (client === undefined) return Number.POSITIVE_INFINITY;
+    const limits = await Promise.all(
+      ['proto-max-bulk-len', 'client-query-buffer-limit'].map((name) => limitOf(client, name)),
+    );
+    client.disconnect();
+    return Math.min(...limits);
+  }
+
+  refusal(what: string, reply: BulkReply | undefined): UnderstudyError {
+    const why = terminalText(String(reply).replace(/^-|\.$/g, ''));
+    const message = `${this.name} refused ${what}: ${why}.`;
+    if (why.startsWith('NOPERM'))
+      return new UnderstudyError(
+        'BadUsage',
+        `${message} Pass a user with access to the keys, and its password in $REDISCLI_AUTH: --redis-user default`,
+      );
+    const advice = /payload version|Bad data format/.test(why)
+      ? ' It needs the server version and modules that wrote the backup.'
+      : '';
+    return new UnderstudyError('BackupFailed', message + advice);
+  }
+
+  close(): void {
+    for (const { client } of this.#sessions.values()) client.close();
+  }
+
+  async #session(login: OtherLogin | undefined): Promise<Session> {
+    const known = this.#sessions.get(login);
+    if (known !== undefined && performance.now() - known.usedAt < idleMs) return known;
+    known?.client.close();
+    const client = await this.#node.bulk?.(login).catch((cause: unknown) => {
+      throw failureAt(`Cannot connect to the primary ${this.name}`, cause);
+    });
+    if (client === undefined)
+      throw new UnderstudyError('NotSupported', `${this.name} gives no access to its keys.`);
+    const session = { client, database: 0, usedAt: performance.now() };
+    this.#sessions.set(login, session);
+    return session;
+  }
+
+  async #send(session: Session, commands: Iterable<BulkCommand>): Promise<BulkReply[]> {
+    session.usedAt = performance.now();
+    try {
+      return await session.client.send(commands);
+    } catch (cause) {
+      throw failureAt(`Lost the connection to ${this.name}`, cause);
+    }
+  }
+}

@@ -1,0 +1,157 @@
+import { formatBytes } from '../../../../reconcilers/report/quantities.ts';
+import { terminalText } from '../../../ports/terminal-text.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import type { Entry } from '../rdb/read-rdb.ts';
+import { toPayload } from '../rdb/stored-value.ts';
+import { type KeySelection, type KeySource, withKeySource } from './key-source.ts';
+import type { LivePrimary } from './live-primary.ts';
+
+export interface RestoredKeys {
+  restored: number;
+  /** Left unchanged, because the primary has them. */
+  kept: number;
+  expired: number;
+}
+
+interface Restore {
+  readonly primary: LivePrimary;
+  readonly replace: boolean;
+  /** Absent: the primary has no memory limit. */
+  readonly guard: MemoryGuard | undefined;
+  readonly counts: RestoredKeys;
+  /** Keys that were sent without a reply yet. */
+  inFlight: number;
+}
+
+/** Room for the rest of a RESTORE command. */
+const commandBytes = 128;
+
+/** Copies keys with their exact expiry while everything runs. Throws UnderstudyError, with the counts so far. */
+export async function restoreKeys(
+  selection: KeySelection,
+  primary: LivePrimary,
+  replace: boolean,
+): Promise<RestoredKeys> {
+  const guard = (await primary.info())('maxmemory') > 0 ? new MemoryGuard(primary) : undefined;
+  const restore: Restore = {
+    primary,
+    replace,
+    guard,
+    counts: { restored: 0, kept: 0, expired: 0 },
+    inFlight: 0,
+  };
+  let total = 0;
+  try {
+    await withKeySource(selection, async (source) => {
+      selection.progress.step(`checking ${selection.copy.id}`);
+      total = await check(restore, source);
+      if (total === 0) return;
+      selection.progress.step(`copying its keys to ${primary.name}`);
+      for await (const batch of source()) await write(restore, batch);
+      await guard?.require(0);
+    });
+    return restore.counts;
+  } catch (cause) {
+    if (!(cause instanceof UnderstudyError)) throw cause;
+    const { counts, inFlight } = restore;
+    const unknown = inFlight === 0 ? '' : `, and the outcome of ${inFlight} more is unknown`;
+    const state =
+      counts.restored + inFlight === 0
+        ? 'Nothing was changed.'
+        : `${counts.restored} of ${total} keys were copied to ${primary.name}${unknown}. The command can be repeated.`;
+    throw new UnderstudyError(cause.code, `${cause.message}\n${state}`, { cause });
+  }
+}
+
+/** Reads the whole copy, which verifies its checksums, and checks that the primary can take the keys. Returns their number. */
+async function check({ primary, replace, guard }: Restore, source: KeySource): Promise<number> {
+  const limit = await primary.argumentLimit();
+  let [total, growth, margin, database] = [0, 0, 0, -1];
+  for await (const batch of source()) {
+    total += batch.length;
+    // One key shows whether the database exists and the user has access.
+    if (batch[0]?.database !== database) await primary.read('EXISTS', batch.slice(0, 1));
+    database = batch[0]?.database ?? 0;
+    const live = primary.unexpired(batch);
+    const oversized = live.filter(({ key, body }) => key.length + body.length + commandBytes > limit);
+    const [tooLarge] = replace ? oversized : await absent(primary, oversized);
+    if (tooLarge !== undefined)
+      throw new UnderstudyError(
+        'BackupFailed',
+        `${terminalText(tooLarge.key)} has ${formatBytes(tooLarge.body.length)}, and ${primary.name} accepts at most ${formatBytes(limit)} in one command. Raise proto-max-bulk-len and client-query-buffer-limit on every node.`,
+      );
+    if (guard === undefined) continue;
+    const added = await absent(primary, live);
+    growth += memoryOf(added);
+    margin = Math.max(margin, marginOf(replace ? live : added));
+  }
+  await guard?.require(growth + margin);
+  return total;
+}
+
+async function absent(primary: LivePrimary, entries: readonly Entry[]): Promise<Entry[]> {
+  const replies = await primary.read('EXISTS', entries);
+  return entries.filter((_, index) => replies[index] === ':0');
+}
+
+async function write(restore: Restore, batch: readonly Entry[]): Promise<void> {
+  const { primary, replace, guard, counts } = restore;
+  // With REPLACE, restoring an expired key would delete the live one.
+  const live = primary.unexpired(batch);
+  const entries = replace ? live : await absent(primary, live);
+  counts.expired += batch.length - live.length;
+  counts.kept += live.length - entries.length;
+  await guard?.require(memoryOf(entries) + marginOf(entries));
+  restore.inFlight = entries.length;
+  const replies = await primary.each(entries, (entry) => {
+    const command = ['RESTORE', entry.key, String(entry.expiresAt ?? 0), toPayload(entry), 'ABSTTL'];
+    if (replace) command.push('REPLACE');
+    return command;
+  });
+  restore.inFlight = 0;
+  let failure: UnderstudyError | undefined;
+  entries.forEach(({ key }, index) => {
+    const reply = replies[index];
+    if (reply === '+OK') counts.restored += 1;
+    else if (String(reply).startsWith('-BUSYKEY')) counts.kept += 1;
+    else failure ??= primary.refusal(`the key ${terminalText(key)}`, reply);
+  });
+  if (failure !== undefined) throw failure;
+}
+
+const memoryOf = (entries: readonly Entry[]): number =>
+  entries.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0);
+
+/** What a batch needs while it is written, beyond its estimate: allocator rounding, the query buffer and the backlog. */
+const marginOf = (entries: readonly Entry[]): number =>
+  entries.reduce((sum, { memoryBytes, body }) => sum + memoryBytes / 2 + 2 * body.length, 0);
+
+/** Keeps a restore below `maxmemory`, where the primary would evict live keys or refuse the programs' writes. */
+class MemoryGuard {
+  readonly #primary: LivePrimary;
+  #evictedBefore: number | undefined;
+
+  constructor(primary: LivePrimary) {
+    this.#primary = primary;
+  }
+
+  /** Throws UnderstudyError if `bytes` more do not fit, or if keys were evicted since the first call. */
+  async require(bytes: number): Promise<void> {
+    const { name } = this.#primary;
+    const info = await this.#primary.info();
+    this.#evictedBefore ??= info('evicted_keys');
+    const evicted = info('evicted_keys') - this.#evictedBefore;
+    const free = Math.max(0, info('maxmemory') - info('used_memory') + info('mem_not_counted_for_evict'));
+    const advice = 'Raise maxmemory, or select fewer keys.';
+    if (evicted > 0)
+      throw new UnderstudyError(
+        'BackupFailed',
+        `${name} evicted ${evicted} keys during the restore. ${advice}`,
+      );
+    if (info('maxmemory') > 0 && bytes > free)
+      throw new UnderstudyError(
+        'BackupFailed',
+        `The keys need about ${formatBytes(Math.ceil(bytes))}, and ${name} has ${formatBytes(free)} left before it evicts keys or refuses writes. ${advice}`,
+      );
+  }
+}

@@ -1,0 +1,70 @@
+import type { RedisView } from '../../../reconcilers/facts/observation.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import { failureAt } from './failures.ts';
+import type { RdbSummary } from './rdb/read-rdb.ts';
+import { limitOf, modulesOf } from './server-facts.ts';
+
+/** The first release that reads each RDB version. Both products read everything up to 11. */
+const firstReaders: Readonly<Record<number, string>> = {
+  10: '7.0',
+  11: '7.2',
+  12: '7.4',
+  13: '8.6',
+  14: '8.8',
+  80: '9.0',
+};
+const lastSharedVersion = 11;
+
+/** The modules behind well-known types. For any other type, some module must be loaded. */
+const knownModules: Readonly<Record<string, readonly string[]>> = {
+  vectorset: ['vectorset'],
+  'ReJSON-RL': ['ReJSON', 'json'],
+  'TSDB-TYPE': ['timeseries'],
+  'MBbloom--': ['bf'],
+};
+const builtInModules = ['vectorset', 'lua'];
+
+/** Why a server such as "Redis 7.0.15" cannot read this RDB version. */
+function whyTooOld({ flavor, version, writer }: RdbSummary, server: string): string | undefined {
+  const [product, release = ''] = server.split(' ');
+  const first = version < 10 ? '0' : (firstReaders[version] ?? writer.split('.').slice(0, 2).join('.'));
+  const isSameProduct = version <= lastSharedVersion || product === flavor;
+  if (isSameProduct && release.localeCompare(first, 'en', { numeric: true }) >= 0) return undefined;
+  return `runs ${server}, but RDB version ${version} needs ${flavor} ${first} or later`;
+}
+
+const probes = 10;
+
+/** One timeout says nothing about the node. */
+async function patientView({ redis }: GroupNode): Promise<RedisView> {
+  for (let probe = 1; ; probe += 1) {
+    const view = await redis.observe();
+    if (view.state !== 'silent' || probe === probes) return view;
+  }
+}
+
+/** Why the node would reject this RDB file. Throws UnderstudyError. */
+export async function whyNotLoadable(summary: RdbSummary, node: GroupNode): Promise<string | undefined> {
+  const view = await patientView(node);
+  if (view.state !== 'answers') return `Redis on ${node.name} is unavailable.`;
+  const tooOld = view.version === undefined ? undefined : whyTooOld(summary, view.version);
+  if (tooOld !== undefined) return `${node.name} ${tooOld}.`;
+  const client = node.direct?.();
+  if (client === undefined) return undefined;
+  try {
+    const databases = await limitOf(client, 'databases');
+    if (databases < summary.databases)
+      return `${node.name} has ${databases} databases, but the data needs ${summary.databases}. Raise "databases" in its redis.conf.`;
+    const loaded = await modulesOf(client);
+    const missing = summary.modules.filter(
+      (type) => !loaded.some((name) => knownModules[type]?.includes(name) ?? !builtInModules.includes(name)),
+    );
+    return missing.length === 0
+      ? undefined
+      : `${node.name} has not loaded the module for ${missing.join(', ')}.`;
+  } catch (cause) {
+    throw failureAt(`Cannot read the settings of ${node.name}`, cause);
+  } finally {
+    client.disconnect();
+  }
+}

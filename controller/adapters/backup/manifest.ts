@@ -1,0 +1,77 @@
+import { z } from 'zod';
+import { attempt } from '../../ports/error-code.ts';
+
+const count = z.int().min(0);
+
+/** What is known of a backup. It is written last: without it, a backup is a half one. */
+const manifestSchema = z.object({
+  /** 2: it is still in two parts, of which the second has the writes after `offset`. */
+  format: z.literal([1, 2]),
+  group: z.string(),
+  /** The node that it was taken from. */
+  node: z.string(),
+  time: z.string(),
+  replicationId: z.string(),
+  offset: count,
+  /** The server and its version. */
+  server: z.string(),
+  memoryBytes: count,
+  rdbBytes: count,
+  /** Of the file as it is kept. */
+  bytes: count,
+  sha256: z.string(),
+  /** The number of keys in it. Absent: unknown. */
+  keys: count.optional(),
+  /** Why it is not proved to be good. */
+  problem: z.string().optional(),
+  /** Set beside `problem`. False: verification could not finish, and the backup can still be restored. */
+  damaged: z.boolean().optional(),
+  /** Why it was verified without a temporary server. */
+  notLoaded: z.string().optional(),
+  /** It was made before that backup was restored, and can undo that. */
+  before: z.string().optional(),
+});
+
+export type Manifest = z.infer<typeof manifestSchema>;
+
+export interface Backup extends Manifest {
+  readonly id: string;
+  /** The restore before which it was made came to its end. */
+  readonly canUndo?: true;
+}
+
+export const dataName = (id: string): string => `${id}.rdb.gz`;
+export const hasTwoParts = ({ format }: Pick<Manifest, 'format'>): boolean => format === 2;
+/** A file beside it, as the manifest cannot be changed. */
+export const undoName = (id: string): string => `${id}.undo`;
+export const manifestName = (id: string): string => `${id}.json`;
+
+type Files = Readonly<Record<'manifest' | 'data', string>>;
+
+/** Parts have names of their own, so that no script or earlier release takes the first for all of the data. */
+export const partNames = (id: string): Files & { readonly writes: string } => ({
+  manifest: `${id}.parts`,
+  data: `${id}.base.gz`,
+  writes: `${id}.aof.gz`,
+});
+
+export const filesOf = (backup: Pick<Backup, 'id' | 'format'>): Files =>
+  hasTwoParts(backup)
+    ? partNames(backup.id)
+    : { manifest: manifestName(backup.id), data: dataName(backup.id) };
+
+export const isGood = ({ keys, problem }: Manifest): boolean => keys !== undefined && problem === undefined;
+
+/** Manifests of version 0.2 have no `damaged` field, and record damage only in these words. */
+export const isRestorable = ({ damaged, problem = '' }: Manifest): boolean =>
+  !(damaged ?? /is damaged|cannot be read/.test(problem));
+
+/** The time as it appears in an ID, which sorts by it. */
+export const stampOf = (at: number): string => new Date(at).toISOString().replaceAll(/[-:]|\.\d+/g, '');
+
+export const manifestText = (manifest: Manifest): string => `${JSON.stringify(manifest, undefined, 2)}\n`;
+
+/** undefined: it is none, or one of a later version. */
+export function readManifest(id: string, text: string): Backup | undefined {
+  return attempt(() => ({ ...manifestSchema.parse(JSON.parse(text)), id }));
+}

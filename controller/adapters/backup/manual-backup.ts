@@ -1,0 +1,66 @@
+import { wordsOf } from '../../ports/error-code.ts';
+import type { TaskContext } from '../../ports/task.ts';
+import type { BackupStore } from './backup-store.ts';
+import { backupsIn } from './backups.ts';
+import { inStore } from './in-store.ts';
+import { joinParts } from './join-parts.ts';
+import { type Backup, hasTwoParts } from './manifest.ts';
+import { takeBackup } from './take-backup.ts';
+
+export interface BackupChoice {
+  /** A local directory; absent: spec.backup.to. */
+  readonly to?: string | undefined;
+  /** The node to take it from; absent: a standby. */
+  readonly from?: string | undefined;
+}
+
+export interface BackupResult {
+  readonly place: string;
+  readonly backup: Backup;
+  readonly warnings: readonly string[];
+}
+
+/** The work of `understudy backup`. Throws UnderstudyError. */
+export async function manualBackup(
+  context: Pick<TaskContext, 'group' | 'secrets' | 'connect' | 'say' | 'signal'>,
+  { from, to }: BackupChoice,
+): Promise<BackupResult> {
+  const { group, secrets, signal } = context;
+  const warnings: string[] = [];
+  return inStore({ group, secrets, to }, async (store) => {
+    const backup = await takeBackup({
+      group: group.metadata.name,
+      nodes: await context.connect(),
+      keep: to === undefined ? group.spec.backup?.keep : undefined,
+      say: (step) => context.say(step),
+      warn: (warning) => warnings.push(warning),
+      store,
+      from,
+      signal,
+    });
+    warnings.push(...(await joinAll(context, store)));
+    return { place: store.place, backup, warnings };
+  });
+}
+
+type JoinContext = Pick<TaskContext, 'group' | 'secrets' | 'say'> & { readonly signal?: AbortSignal };
+
+export async function joinBackups(
+  context: JoinContext,
+  to: string | undefined,
+): Promise<Pick<BackupResult, 'warnings'>> {
+  const { group, secrets } = context;
+  return { warnings: await inStore({ group, secrets, to }, (store) => joinAll(context, store)) };
+}
+
+/** A backup that stays in two parts can still be restored, so a failure is only a warning. */
+async function joinAll(context: JoinContext, store: BackupStore): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const parts of (await backupsIn(store).catch(() => [])).filter(hasTwoParts)) {
+    context.say(`joining the two parts of ${parts.id}`);
+    await joinParts({ store, signal: context.signal }, parts).catch((cause: unknown) =>
+      warnings.push(`${parts.id} can be restored, but stays in two parts. ${wordsOf(cause)}`),
+    );
+  }
+  return warnings;
+}

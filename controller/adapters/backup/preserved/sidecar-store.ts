@@ -1,0 +1,70 @@
+import { createHash, randomUUID } from 'node:crypto';
+import type { DirectClient } from '../../../ports/direct-client.ts';
+import type { FileStore } from '../../../ports/files/file-store.ts';
+import { terminalText } from '../../../ports/terminal-text.ts';
+import { inBlocks } from '../chunks.ts';
+
+const blockBytes = 4_194_304;
+/** Below the client's own limit for a command. */
+const replySeconds = 50;
+
+/** A folder on a pod's volume. The chart's snapshots.sh serves it through a small Redis of its own. */
+export class SidecarStore implements FileStore {
+  readonly #client: DirectClient;
+
+  constructor(client: DirectClient) {
+    this.#client = client;
+  }
+
+  async names(): Promise<readonly string[]> {
+    return String(await this.#ask('list'))
+      .split('\n')
+      .filter(Boolean);
+  }
+
+  async freeBytes(): Promise<number> {
+    return Number(String(await this.#ask('free')));
+  }
+
+  async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
+    const digest = createHash('sha256');
+    await this.#ask(`begin ${name}`);
+    for await (const block of inBlocks(content, blockBytes)) {
+      digest.update(block);
+      await this.#ask(`append ${name} ${block.length}`, block);
+    }
+    await this.#ask(`commit ${name} ${digest.digest('hex')}`);
+  }
+
+  async read(name: string): Promise<AsyncIterable<Buffer>> {
+    return this.#blocksOf(name);
+  }
+
+  async remove(name: string): Promise<void> {
+    await this.#ask(`remove ${name}`);
+  }
+
+  close(): void {
+    this.#client.disconnect();
+  }
+
+  async *#blocksOf(name: string): AsyncGenerator<Buffer> {
+    for (let index = 0; ; index += 1) {
+      const block = await this.#ask(`read ${name} ${index}`);
+      yield block;
+      if (block.length < blockBytes) return;
+    }
+  }
+
+  /** A reply is the request's output, followed by + or by -. */
+  async #ask(request: string, input?: Buffer): Promise<Buffer> {
+    const id = randomUUID();
+    if (input !== undefined) await this.#client.callBuffer('SET', `input:${id}`, input, 'EX', replySeconds);
+    await this.#client.callBuffer('RPUSH', 'requests', `${id} ${request}`);
+    const popped = (await this.#client.callBuffer('BLPOP', `reply:${id}`, replySeconds)) as Buffer[] | null;
+    const reply = popped?.[1];
+    if (reply === undefined) throw new Error(`its sidecar did not reply within ${replySeconds} s`);
+    if (String(reply.subarray(-1)) === '+') return reply.subarray(0, -1);
+    throw new Error(terminalText(String(reply.subarray(-300, -1)).trim()));
+  }
+}

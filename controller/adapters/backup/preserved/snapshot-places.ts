@@ -1,0 +1,61 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FileStore, OpenFolder } from '../../../ports/files/file-store.ts';
+import { directClient } from '../../redis/direct-client.ts';
+import type { RedisNodeOptions } from '../../redis/options.ts';
+import { type StoreTerms, storeOf } from '../in-store.ts';
+import { SidecarStore } from './sidecar-store.ts';
+import type { SnapshotPlace } from './stored-snapshots.ts';
+
+export interface PlaceTerms extends Pick<StoreTerms, 'group' | 'secrets'> {
+  readonly node: string;
+  /** Leads to the node's own pod, whatever DNS says by then. */
+  readonly checkedOptions: () => Promise<RedisNodeOptions>;
+  readonly databaseFolder?: OpenFolder | undefined;
+}
+
+/** A pod's sidecar starts a moment after its Redis. */
+const sidecarAttempts = 10;
+const sidecarPauseMs = 500;
+
+/** Where the snapshots of a node without a host can be, if any of several controllers may lead. The best comes first. */
+export function snapshotPlaces({
+  group,
+  secrets,
+  node,
+  checkedOptions,
+  databaseFolder,
+}: PlaceTerms): SnapshotPlace[] {
+  const { divergedData, backup } = group.spec;
+  const port = divergedData?.sidecarPort;
+  const places: SnapshotPlace[] = [];
+  if (port !== undefined)
+    places.push({
+      folder: 'volume:/data/preserved',
+      getsDamagedFiles: true,
+      open: async () => openSidecar({ ...(await checkedOptions()), port }),
+    });
+  // Controllers that share a database run on different machines, each with a directory of its own.
+  if (backup !== undefined && (databaseFolder === undefined || backup.to.directory === undefined)) {
+    const subfolder = `preserved/${node}`;
+    places.push({ folder: `backups:${subfolder}`, open: () => storeOf({ group, secrets, subfolder }) });
+  }
+  const folder = `${group.metadata.name}/${node}`;
+  if (databaseFolder !== undefined)
+    places.push({ folder: `database:${folder}`, open: async () => databaseFolder(folder) });
+  return places;
+}
+
+/** The sidecar has only the default user, and learns of a new password a few seconds after Redis. */
+async function openSidecar({ username: _, ...options }: RedisNodeOptions): Promise<FileStore> {
+  const passwords = [options.password, ...(options.formerPasswords ?? [])];
+  for (let attempt = 0; attempt < sidecarAttempts; attempt += 1) {
+    const password = passwords[attempt % passwords.length];
+    const client = directClient({ ...options, ...(password && { password }) });
+    if (await client.callBuffer('PING').then(Boolean, () => false)) return new SidecarStore(client);
+    client.disconnect();
+    await delay(sidecarPauseMs);
+  }
+  throw new Error(
+    `no sidecar accepts the group's password on port ${options.port}. Check the pod's container snapshots, and the network policy`,
+  );
+}

@@ -1,0 +1,198 @@
+import { basename, dirname } from 'node:path';
+import { type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
+import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
+import { wordsOf } from '../../../ports/error-code.ts';
+import { divide, listedCopies } from '../../../ports/files/copy-index.ts';
+import type { FileStore } from '../../../ports/files/file-store.ts';
+import type { PulledSnapshotsPort, PullOrder } from '../../../ports/host.ts';
+import type { RdbStream } from '../../../ports/rdb-stream.ts';
+import { oneChunk, watched } from '../chunks.ts';
+
+/** A store that every controller of the group can reach. */
+export interface SnapshotPlace {
+  /** How the paths of its snapshots begin, such as `volume:/data/preserved`. */
+  readonly folder: string;
+  /** The node itself sets damaged files aside there, before its Redis starts. */
+  readonly getsDamagedFiles?: boolean;
+  open(): Promise<FileStore>;
+}
+
+interface StoredOptions {
+  /** New snapshots go to the first. */
+  readonly places: readonly [SnapshotPlace, ...SnapshotPlace[]];
+  /** This node's snapshots in status. They stand until their store has answered. */
+  readonly recorded: readonly Pick<HostCopy, 'path' | 'bytes' | 'epoch'>[];
+  readonly open: (order: PullOrder, signal: AbortSignal) => Promise<RdbStream>;
+  /** A command exits before a listing would be of use. */
+  readonly isWatching: boolean;
+}
+
+/** How often (ms) a store with snapshots is listed, in case somebody has deleted one there. */
+const listingMs = 30_000;
+
+/** A snapshot counts once its label exists: a file whose name says what the snapshot holds. */
+const labelOf = ({ path, bytes, replicationId, offset }: HostCopy): string =>
+  `${basename(path)}_${bytes}_${replicationId}_${offset}`;
+
+function labelled(folder: string, label: string): HostCopy | undefined {
+  const [, damaged, size] = /^([\dT-]+Z-damaged)_(\d+)$/.exec(label) ?? [];
+  if (damaged !== undefined)
+    return { path: `${folder}/${damaged}`, epoch: 0, bytes: Number(size), offset: 0 };
+  const [, name, day, hour = '', epoch, bytes, replicationId, offset] =
+    /^(([\d-]+)T([\d.-]+)Z-epoch(\d+)-dump\.rdb)_(\d+)_([0-9a-f]{40})_(\d+)$/.exec(label) ?? [];
+  if (replicationId === undefined) return undefined;
+  const time = `${day}T${hour.replaceAll('-', ':')}Z`;
+  return {
+    path: `${folder}/${name}`,
+    time,
+    epoch: Number(epoch),
+    bytes: Number(bytes),
+    replicationId,
+    offset: Number(offset),
+  };
+}
+
+/** Streams snapshots of one node into a store. A node without snapshots costs no access to it between its restarts. */
+export class StoredSnapshots implements PulledSnapshotsPort {
+  readonly #options: StoredOptions;
+  readonly #closed = new AbortController();
+  #copies: readonly HostCopy[];
+  #freeBytes: number | undefined;
+  #copying: SnapshotDisk['copying'];
+  #listingDueAt = 0;
+  #runId: string | undefined;
+  /** The Redis process after whose start damaged files were last looked for. */
+  #listedRunId: string | undefined;
+  /** By folder: the latest listing, so that a slow one cannot replace it. */
+  readonly #listings = new Map<string, object>();
+
+  constructor(options: StoredOptions) {
+    this.#options = options;
+    this.#copies = options.recorded
+      .filter(({ path }) => this.#placeOf(path) !== undefined)
+      .map(({ path, bytes, epoch }) => ({ path, bytes, epoch, offset: 0 }));
+  }
+
+  view(runId = this.#runId): SnapshotDisk {
+    if (runId !== this.#runId) [this.#runId, this.#listingDueAt] = [runId, 0];
+    const hasCopies = this.#copies.length > 0;
+    if (this.#options.isWatching && performance.now() >= this.#listingDueAt) void this.refresh();
+    return {
+      ...listedCopies(this.#copies),
+      ...(this.#copying && { copying: this.#copying }),
+      ...(hasCopies && this.#freeBytes !== undefined && { freeDiskBytes: this.#freeBytes }),
+    };
+  }
+
+  async refresh(): Promise<void> {
+    this.#listingDueAt = performance.now() + listingMs;
+    if (this.#copying?.state === 'running') return;
+    const used = this.#options.places.filter(
+      (place) =>
+        (place.getsDamagedFiles === true && this.#listedRunId !== this.#runId) ||
+        this.#copies.some(({ path }) => this.#placeOf(path) === place),
+    );
+    await Promise.allSettled(used.map((place) => this.#at(place, async () => undefined)));
+  }
+
+  async pull(order: PullOrder): Promise<Outcome> {
+    if (this.#copying?.state === 'running')
+      return refused('HostBusy', 'Another snapshot is still being stored.');
+    const [place] = this.#options.places;
+    this.#copying = { state: 'running' };
+    this.#at(place, (store) => this.#store(place, store, order)).then(
+      () => {
+        this.#copying = undefined;
+      },
+      (cause) => {
+        this.#copying = { state: 'failed', message: `${place.folder}: ${wordsOf(cause)}` };
+      },
+    );
+    return { kind: 'done' };
+  }
+
+  async readCopy(path: string): Promise<AsyncIterable<Buffer>> {
+    return this.#read(path);
+  }
+
+  async removeCopy(path: string): Promise<Outcome> {
+    const place = this.#placeOf(path);
+    if (place === undefined) return refused('NoSuchCopy', `The spec no longer names the store of ${path}.`);
+    return this.#at(place, (store) => removeFrom(store, path)).then(
+      () => ({ kind: 'done' }),
+      (cause) => unknown(`${path}: ${wordsOf(cause)}`),
+    );
+  }
+
+  close(): void {
+    this.#closed.abort();
+  }
+
+  #placeOf(path: string): SnapshotPlace | undefined {
+    return this.#options.places.find(({ folder }) => folder === dirname(path));
+  }
+
+  async *#read(path: string): AsyncGenerator<Buffer> {
+    const place = this.#placeOf(path);
+    if (place === undefined) throw new Error('the spec no longer names its store');
+    const store = await place.open();
+    try {
+      // The verdict on a comparison needs the snapshot's history, which status does not have.
+      await this.#list(place, store);
+      yield* await store.read(basename(path));
+    } finally {
+      store.close();
+    }
+  }
+
+  /** Does some work in a store, and then lists it. */
+  async #at(place: SnapshotPlace, work: (store: FileStore) => Promise<void>): Promise<void> {
+    const store = await place.open();
+    try {
+      await work(store);
+      await this.#list(place, store);
+    } finally {
+      store.close();
+    }
+  }
+
+  async #list(place: SnapshotPlace, store: FileStore): Promise<void> {
+    const [{ folder }, listing, runId] = [place, {}, this.#runId];
+    this.#listings.set(folder, listing);
+    const found = (await store.names()).flatMap((name) => labelled(folder, name) ?? []);
+    if (place === this.#options.places[0]) this.#freeBytes = await store.freeBytes?.();
+    if (this.#listings.get(folder) !== listing) return;
+    if (place.getsDamagedFiles === true) this.#listedRunId = runId;
+    const others = this.#copies.filter(({ path }) => dirname(path) !== folder);
+    this.#copies = [...found, ...others].sort((one, other) =>
+      basename(other.path).localeCompare(basename(one.path)),
+    );
+  }
+
+  async #store({ folder }: SnapshotPlace, store: FileStore, order: PullOrder): Promise<void> {
+    const [{ epoch, keep }, { signal }] = [order, this.#closed];
+    const name = `${new Date().toISOString().replaceAll(':', '-')}-epoch${epoch}-dump.rdb`;
+    const made = { path: `${folder}/${name}`, bytes: 0, epoch, replicationId: '', offset: 0 };
+    const { open } = this.#options;
+    // Redis forks only once the store is ready for the data.
+    async function* content(): AsyncGenerator<Buffer> {
+      const { content: chunks, ...position } = await open(order, signal);
+      Object.assign(made, position);
+      yield* watched(chunks, ({ length }) => {
+        signal.throwIfAborted();
+        made.bytes += length;
+      });
+    }
+    await store.write(name, content());
+    await store.write(labelOf(made), oneChunk('\n'));
+    const older = this.#copies.filter(({ path }) => path !== made.path);
+    for (const { path } of divide(made, older, keep).surplus)
+      if (dirname(path) === folder) await removeFrom(store, path);
+  }
+}
+
+/** The label goes first: one without its snapshot would allow a resync. */
+async function removeFrom(store: FileStore, path: string): Promise<void> {
+  const own = (await store.names()).filter((name) => name.split('_')[0] === basename(path));
+  for (const name of own.sort().reverse()) await store.remove(name);
+}

@@ -1,0 +1,143 @@
+import { createHash, hash } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
+import { attempt } from '../../../ports/error-code.ts';
+import { Crc64 } from './crc64.ts';
+import { type Grammar, Scanner, Token } from './scanner.ts';
+import { keyMetadata, keyMetadataOpcode, typeOf, ValueType, type Visit, value } from './value-grammar.ts';
+
+/** A serialized value. RDB files, DUMP and RESTORE share this form. */
+export interface StoredValue {
+  /** What modules have attached to the key, with its opcode. */
+  readonly metadata?: Buffer | undefined;
+  readonly type: number;
+  readonly body: Buffer;
+  /** The RDB version. */
+  readonly version: number;
+}
+
+/** A payload ends with the RDB version and a checksum. */
+export const footerBytes = 10;
+
+const none: Buffer = Buffer.alloc(0);
+
+export function fromPayload(payload: Buffer): StoredValue {
+  const metadata = payload[0] === keyMetadataOpcode ? attempt(() => metadataOf(payload)) : undefined;
+  const at = metadata?.length ?? 0;
+  return {
+    metadata,
+    type: payload.readUInt8(at),
+    body: payload.subarray(at + 1, -footerBytes),
+    version: payload.readUInt16LE(payload.length - footerBytes),
+  };
+}
+
+function metadataOf(payload: Buffer): Buffer | undefined {
+  const scanner = new Scanner(keyMetadata);
+  scanner.feed(payload.subarray(1));
+  return scanner.pendingBytes > footerBytes ? payload.subarray(0, -scanner.pendingBytes) : undefined;
+}
+
+export function toPayload({ metadata = none, type, body, version }: StoredValue): Buffer {
+  const payload = Buffer.allocUnsafe(metadata.length + 1 + body.length + footerBytes);
+  payload.set(metadata);
+  payload[metadata.length] = type;
+  payload.set(body, metadata.length + 1);
+  payload.writeUInt16LE(version, payload.length - footerBytes);
+  return new Crc64().update(payload, payload.length - 8).seal(payload);
+}
+
+/** Ignores encodings, and hash fields that have expired by `now`. Module data and unknown types are compared by their bytes. */
+export function isSameValue(one: StoredValue, other: StoredValue, now: number): boolean {
+  return finished(comparing(one, other, now));
+}
+
+/** The same, but the event loop runs between slices: decoding a million elements takes seconds. */
+export async function isSameLargeValue(one: StoredValue, other: StoredValue, now: number): Promise<boolean> {
+  const steps = comparing(one, other, now);
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done === true) return step.value;
+    await setImmediate();
+  }
+}
+
+/** Decoding this much of a value takes a few ms. */
+export const sliceBytes = 16_384;
+
+/** Work that pauses after each slice. */
+type Steps<T> = Generator<void, T, void>;
+
+function finished<T>(steps: Steps<T>): T {
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+}
+
+function* comparing(one: StoredValue, other: StoredValue, now: number): Steps<boolean> {
+  if (one.metadata !== other.metadata && !one.metadata?.equals(other.metadata ?? none)) return false;
+  if (one.type === other.type && one.body.equals(other.body)) return true;
+  // The largest Redis string, such as a full bitmap, does not fit in a JavaScript string.
+  if (one.type === ValueType.string || other.type === ValueType.string)
+    return one.type === other.type && bytesOf(one).equals(bytesOf(other));
+  const digest = yield* digestOf(one, now);
+  return digest !== undefined && digest === (yield* digestOf(other, now));
+}
+
+const typesWithFieldTtls: readonly number[] = [
+  ValueType.hashWithTtls,
+  ValueType.hashListpackWithTtls,
+  ValueType.valkeyHashWithTtls,
+];
+
+const isExpiredField = ([, , expiry]: readonly string[], now: number): boolean =>
+  expiry !== '0' && Number(expiry) <= now;
+
+/** A server deletes such a hash, although the key has no TTL. */
+export function hasOnlyExpiredFields(stored: StoredValue, now: number): boolean {
+  if (!typesWithFieldTtls.includes(typeOf(stored.type, stored.version))) return false;
+  let hasLiveField = false;
+  const steps = visitAll(stored, (_, field) => {
+    hasLiveField ||= !isExpiredField(field, now);
+  });
+  let step = steps.next();
+  while (step.done !== true && !hasLiveField) step = steps.next();
+  return step.value === true && !hasLiveField;
+}
+
+function* oneString(): Grammar {
+  yield Token.string;
+}
+
+function bytesOf({ body }: StoredValue): Buffer {
+  const scanner = new Scanner(oneString);
+  scanner.feed(body);
+  return scanner.bytes;
+}
+
+function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> {
+  const ordered = createHash('sha256');
+  let unordered = 0n;
+  const visit: Visit = (kind, parts) => {
+    if (kind === 'hash' && isExpiredField(parts, now)) return;
+    const element = parts.reduce((text, part) => `${text} ${part.length}:${part}`, kind);
+    if (kind === 'set' || kind === 'zset' || kind === 'hash')
+      unordered ^= BigInt(`0x${hash('sha256', element)}`);
+    else ordered.update(element, 'latin1');
+  };
+  return (yield* visitAll(stored, visit)) ? `${ordered.digest('hex')} ${unordered}` : undefined;
+}
+
+/** Returns false if the format is unknown. */
+function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<boolean> {
+  const scanner = new Scanner((input) => value(input, typeOf(type, version), visit));
+  try {
+    for (let at = 0; at < body.length; ) {
+      // The scanner joins the slices of an unfinished string again and again, so slices grow with it.
+      const end = at + Math.max(sliceBytes, scanner.pendingBytes);
+      scanner.feed(body.subarray(at, end));
+      at = end;
+      yield;
+    }
+  } catch (cause) {
+    if (cause instanceof RangeError) return false;
+    throw cause;
+  }
+  return scanner.isComplete;
+}

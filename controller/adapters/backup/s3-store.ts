@@ -1,0 +1,247 @@
+import { createHash } from 'node:crypto';
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
+import { S3mini } from 's3mini';
+import { backoffMs } from '../../../reconcilers/backoff.ts';
+import { attempt } from '../../ports/error-code.ts';
+import { redactReply } from '../../ports/secret.ts';
+import { terminalText } from '../../ports/terminal-text.ts';
+import type { BackupStore } from './backup-store.ts';
+import { inBlocks } from './chunks.ts';
+import { failureAt } from './failures.ts';
+
+/** Bytes of one part, which is in memory while it is sent. A file may have 10,000 of them. */
+const partBytes = 16 * 1_048_576;
+const retries = 3;
+const fileType = 'application/octet-stream';
+
+export interface S3Terms {
+  readonly endpoint: string;
+  readonly region: string;
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  /** What the names begin with, such as `quantshift/`. */
+  readonly prefix: string;
+}
+
+/** fetch wraps the real reason in "fetch failed", and a proxy's refusal also in "Request was cancelled". */
+const rootCause = (error: Error): Error => (error.cause instanceof Error ? rootCause(error.cause) : error);
+
+/** A bucket, by the S3 protocol. */
+export class S3Store implements BackupStore {
+  readonly place: string;
+  readonly #bucket: S3mini;
+  readonly #prefix: string;
+  readonly #firstRetryMs: number;
+
+  constructor({ prefix, ...terms }: S3Terms, { silenceMs = 60_000, firstRetryMs = 1_000 } = {}) {
+    this.#bucket = new S3mini({
+      ...terms,
+      fetch: s3Fetch(silenceMs, [terms.accessKeyId, terms.secretAccessKey]),
+    });
+    this.#firstRetryMs = firstRetryMs;
+    this.#prefix = prefix;
+    this.place = `${terms.endpoint.replace(/\/$/, '')}/${prefix}`;
+  }
+
+  async names(): Promise<readonly string[]> {
+    const found = await this.#retried(() => this.#bucket.listObjects('/', this.#prefix));
+    return (found ?? []).map(({ Key: key }) => key.slice(key.lastIndexOf('/') + 1));
+  }
+
+  async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
+    // Some stores, such as R2, require parts of equal size.
+    const parts = inBlocks(content, partBytes);
+    try {
+      // If the host name has no bucket after all, the store would take the group's name for one.
+      if (this.#bucket.endpoint.pathname === '/') await this.names();
+      await this.#send(this.#prefix + name, parts);
+    } catch (cause) {
+      throw failureAt(this.place, cause);
+    } finally {
+      // Where it failed, the rest is not read any more.
+      await parts.return(undefined).catch(() => undefined);
+    }
+  }
+
+  async #send(key: string, parts: AsyncGenerator<Buffer>): Promise<void> {
+    const first = await parts.next();
+    const second = await parts.next();
+    if (second.done === true) {
+      const whole = first.value ?? Buffer.alloc(0);
+      await this.#retried(async () =>
+        this.#bucket.putObject(key, whole, fileType, undefined, await checksumOf(whole)),
+      );
+      return;
+    }
+    const upload = await this.#retried(() => this.#bucket.getMultipartUploadId(key, fileType));
+    try {
+      const send = (part: Buffer, number: number) =>
+        this.#retried(async () =>
+          this.#bucket.uploadPart(key, upload, part, number, {}, undefined, await checksumOf(part)),
+        );
+      const sent = [await send(first.value ?? Buffer.alloc(0), 1), await send(second.value, 2)];
+      for await (const part of parts) sent.push(await send(part, sent.length + 1));
+      await this.#retried(() => this.#bucket.completeMultipartUpload(key, upload, sent));
+    } catch (cause) {
+      await this.#bucket.abortMultipartUpload(key, upload).catch(() => undefined);
+      throw cause;
+    }
+  }
+
+  async read(name: string): Promise<AsyncIterable<Buffer>> {
+    return this.#download(name);
+  }
+
+  async remove(name: string): Promise<void> {
+    await this.#retried(() =>
+      this.#bucket.deleteObject(this.#prefix + name).catch((cause: unknown) => {
+        if (!(cause instanceof S3Refusal && cause.s3Code === 'NoSuchKey')) throw cause;
+      }),
+    );
+  }
+
+  close(): void {}
+
+  /** Resumes where a broken download stopped. */
+  async *#download(name: string): AsyncGenerator<Buffer> {
+    let delivered = 0;
+    for (let failures = 1; ; failures += 1)
+      try {
+        const { status, body } = await this.#bucket.getObjectRaw(
+          this.#prefix + name,
+          delivered === 0,
+          delivered,
+        );
+        // A store that ignores the range starts from the beginning.
+        let position = status === 206 ? delivered : 0;
+        for await (const bytes of body ?? []) {
+          const chunk = Buffer.from(bytes);
+          if (position === 0 && isErrorDocument(chunk.toString()))
+            throw new S3Refusal(status, chunk.toString());
+          const fresh = chunk.subarray(delivered - position);
+          position += chunk.length;
+          if (fresh.length === 0) continue;
+          [delivered, failures] = [position, 1];
+          yield fresh;
+        }
+        return;
+      } catch (cause) {
+        await this.#backOff(cause, failures, name);
+      }
+  }
+
+  async #retried<T>(request: () => Promise<T>): Promise<T> {
+    for (let failures = 1; ; failures += 1)
+      try {
+        return await request();
+      } catch (cause) {
+        await this.#backOff(cause, failures);
+      }
+  }
+
+  /** Waits for the next attempt, or throws UnderstudyError. */
+  async #backOff(cause: unknown, failures: number, name = ''): Promise<void> {
+    if (failures > retries || (cause instanceof S3Refusal && !cause.isTransient))
+      throw failureAt(this.place + name, cause instanceof TypeError ? rootCause(cause) : cause);
+    await delay(backoffMs(failures, this.#firstRetryMs, Number.POSITIVE_INFINITY));
+  }
+}
+
+/** Hashing this much holds up the event loop for about 2 ms. */
+const hashedBytes = 1_048_576;
+
+/** A bucket with Object Lock refuses an upload without this header. */
+async function checksumOf(body: Buffer): Promise<Record<string, string>> {
+  // In FIPS mode there is no MD5.
+  const hash = attempt(() => createHash('md5'));
+  if (hash === undefined) return {};
+  for (let at = 0; at < body.length; at += hashedBytes)
+    await nextTurn(hash.update(body.subarray(at, at + hashedBytes)));
+  return { 'content-md5': hash.digest('base64') };
+}
+
+/** An error that the store reported. */
+class S3Refusal extends Error {
+  readonly status: number;
+  readonly s3Code: string;
+
+  constructor(status: number, body: string, keys: readonly string[] = []) {
+    const field = (name: string, text = body): string =>
+      terminalText(new RegExp(`<${name}>([^<]{0,300})`).exec(text)?.[1] ?? '');
+    super(
+      [`status ${status}`, field('Code'), field('Message', redactReply(body, keys))]
+        .filter(Boolean)
+        .join(', '),
+    );
+    this.status = status;
+    this.s3Code = field('Code');
+  }
+
+  get isTransient(): boolean {
+    return this.status >= 500 || [200, 408, 429].includes(this.status) || this.s3Code === 'RequestTimeout';
+  }
+}
+
+/** S3 may send status 200 first and fail afterwards. */
+const isErrorDocument = (body: string): boolean => /^\s*(?:<\?xml[^>]*>\s*)?<Error[\s>]/.test(body);
+
+const noBucket =
+  '<Code>NoSuchBucket</Code><Message>the endpoint names no bucket. Add /BUCKET to it</Message>';
+
+const uploadBlockBytes = 65_536;
+
+/** A fetch for the S3 library that throws on every error reply, and times out only when no byte moves for `silenceMs`. */
+const s3Fetch =
+  (silenceMs: number, keys: readonly string[]): typeof fetch =>
+  async (url, init = {}) => {
+    const response = await fetchUntilSilent(url, init, silenceMs);
+    const isDownload = init.method === 'GET' && !String(url).includes('?');
+    if (response.ok && isDownload) return response;
+    const body = await response.text();
+    if (!response.ok || isErrorDocument(body)) throw new S3Refusal(response.status, body, keys);
+    if (body.includes('<ListAllMyBucketsResult')) throw new S3Refusal(404, noBucket);
+    return new Response(body === '' ? null : body, response);
+  };
+
+async function fetchUntilSilent(
+  url: Parameters<typeof fetch>[0],
+  init: RequestInit,
+  silenceMs: number,
+): Promise<Response> {
+  const abort = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  // The timer runs only while we wait for the store, not while the reader is busy.
+  const timed = <T>(waiting: Promise<T>): Promise<T> => {
+    timer = setTimeout(
+      () => abort.abort(new Error(`timed out after ${silenceMs / 1000} s without data`)),
+      silenceMs,
+    );
+    return waiting.finally(() => clearTimeout(timer));
+  };
+  async function* sending(bytes: Uint8Array): AsyncGenerator<Buffer> {
+    for await (const block of inBlocks(
+      [Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)],
+      uploadBlockBytes,
+    )) {
+      timer?.refresh();
+      yield block;
+    }
+  }
+  // To be able to follow a redirect, fetch would buffer the whole body.
+  const upload: RequestInit =
+    init.body instanceof Uint8Array && init.body.length > uploadBlockBytes
+      ? { body: sending(init.body), duplex: 'half', redirect: 'error' }
+      : {};
+  const response = await timed(fetch(url, { ...init, ...upload, signal: abort.signal }));
+  const reader = response.body?.getReader();
+  if (reader === undefined) return response;
+  const body = new ReadableStream({
+    async pull(stream) {
+      const { done, value } = await timed(reader.read());
+      if (done) stream.close();
+      else stream.enqueue(value);
+    },
+    cancel: () => reader.cancel(),
+  });
+  return new Response(body, response);
+}

@@ -1,0 +1,43 @@
+import { execFile } from 'node:child_process';
+import { accessSync, constants } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+
+export const foldersOnPath = (): string[] => (process.env.PATH ?? '').split(delimiter);
+
+/** The first program with one of these names in one of these folders. */
+export const findProgram = (folders: readonly string[], names: readonly string[]): string | undefined =>
+  folders.flatMap((folder) => names.map((name) => join(folder, name))).find(isProgram);
+
+function isProgram(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The Redis server on this machine. Throws UnderstudyError when there is none. */
+export function serverProgram(): string {
+  // Services often have a short PATH.
+  const folders = [...foldersOnPath(), '/usr/local/bin', '/usr/bin'];
+  const found = findProgram(folders, ['redis-server', 'valkey-server']);
+  if (found !== undefined) return found;
+  throw new UnderstudyError(
+    'BackupFailed',
+    'This machine has no redis-server to load it with. Run here: apt-get install redis-server && systemctl disable --now redis-server',
+  );
+}
+
+/** Whether it is of the same series as `server`, such as "Redis 7.0.15", which can then load what it saves. */
+export async function hasServerLike(server: string): Promise<boolean> {
+  try {
+    const { stdout } = await promisify(execFile)(serverProgram(), ['--version']);
+    const [, name, series] = /^(\w+) server v=(\d+\.\d+\.)/.exec(stdout) ?? [];
+    return server.startsWith(`${name} ${series}`);
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,194 @@
+import { randomUUID } from 'node:crypto';
+import { posix } from 'node:path';
+import { promisify } from 'node:util';
+import type { SFTPWrapper } from 'ssh2';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { openSession } from '../hosts/ssh/transport/open-session.ts';
+import { loginName, type SshLogin } from '../hosts/ssh/transport/ssh-login.ts';
+import { SshSession } from '../hosts/ssh/transport/ssh-session.ts';
+import type { BackupStore } from './backup-store.ts';
+import { inBlocks } from './chunks.ts';
+import { failureAt } from './failures.ts';
+
+const connectMs = 10_000;
+/** SFTP has no code for "it is there already": both may mean it. */
+const noSuchFile = 2;
+
+/** A folder on another machine, by SFTP. */
+export class SshStore implements BackupStore {
+  readonly place: string;
+  readonly #login: SshLogin;
+  readonly #directory: string;
+  #session: SshSession | undefined;
+  #files: SFTPWrapper | undefined;
+
+  constructor(login: SshLogin, directory: string) {
+    this.#login = login;
+    this.#directory = directory;
+    this.place = `${loginName(login)}:${directory}`;
+  }
+
+  async names(): Promise<readonly string[]> {
+    const files = await this.#open();
+    try {
+      return (await answered(promisify(files.readdir.bind(files))(this.#directory))).map(
+        ({ filename }) => filename,
+      );
+    } catch (cause) {
+      if ((cause as { code?: number }).code === noSuchFile) return [];
+      throw failureAt(this.place, cause);
+    }
+  }
+
+  async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
+    const files = await this.#open();
+    const target = posix.join(this.#directory, name);
+    const part = `${target}.${randomUUID().slice(0, 8)}.part`;
+    try {
+      await this.#makeFolder(files);
+      await upload(files, part, content);
+      // Of SFTP's own: it refuses to replace a file.
+      await this.#done((end) => files.rename(part, target, end));
+    } catch (cause) {
+      files.unlink(part, () => undefined);
+      throw failureAt(this.place, cause);
+    }
+  }
+
+  async read(name: string): Promise<AsyncIterable<Buffer>> {
+    return download(await this.#open(), posix.join(this.#directory, name));
+  }
+
+  async remove(name: string): Promise<void> {
+    const files = await this.#open();
+    await this.#done((end) => files.unlink(posix.join(this.#directory, name), end));
+  }
+
+  close(): void {
+    this.#session?.close();
+  }
+
+  async #open(): Promise<SFTPWrapper> {
+    if (this.#files !== undefined && this.#session?.isOpen === true) return this.#files;
+    const session = await openSession(this.#login, connectMs);
+    if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);
+    this.#session = session;
+    try {
+      this.#files = await answered(session.files());
+    } catch (cause) {
+      throw failureAt(this.place, cause);
+    }
+    return this.#files;
+  }
+
+  async #makeFolder(files: SFTPWrapper): Promise<void> {
+    const parts = this.#directory.split('/').filter(Boolean);
+    const paths = parts.map((_, depth) => `/${parts.slice(0, depth + 1).join('/')}`);
+    const exists = await this.#done((end) => files.stat(this.#directory, end)).then(
+      () => true,
+      () => false,
+    );
+    // Most of them exist already.
+    if (!exists)
+      for (const path of paths)
+        await this.#done((end) => files.mkdir(path, { mode: 0o700 }, end)).catch(() => undefined);
+  }
+
+  async #done(begin: (end: (cause?: Error | null) => void) => void): Promise<void> {
+    await answered(promisify(begin)()).catch((cause: unknown) => {
+      throw failureAt(this.place, cause);
+    });
+  }
+}
+
+/** For servers other than OpenSSH, ssh2 splits a larger request and sends the parts one by one. */
+const blockBytes = 31_744;
+const mostRequests = 128;
+/** A request that takes longer, in ms, is queueing on the link, where it would delay the session's keepalives. */
+const congestedMs = 500;
+
+/** Keeps many requests in flight, since ssh2's own streams wait a round trip for each block. Results come in order. */
+async function* pipelined<T, R>(
+  items: AsyncIterable<T> | Iterable<T>,
+  request: (item: T) => Promise<R>,
+): AsyncGenerator<R> {
+  const pending: Promise<R>[] = [];
+  let window = 1;
+  for await (const item of items) {
+    const sentAt = performance.now();
+    const reply = request(item);
+    reply.then(
+      () => {
+        const step = Math.floor(Math.log2(congestedMs / (performance.now() - sentAt)));
+        window = Math.max(1, Math.min(mostRequests, window + step));
+      },
+      // It is thrown below, in its turn.
+      () => undefined,
+    );
+    pending.push(reply);
+    while (pending.length >= window) yield await (pending.shift() as Promise<R>);
+  }
+  for (const reply of pending) yield await reply;
+}
+
+const silenceMs = 60_000;
+
+/** ssh2 never answers a request that is made after the connection has closed. */
+function answered<T>(request: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error(`no reply for ${silenceMs / 1000} s`)), silenceMs);
+    void request.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+/** Creates a read-only file. */
+export async function upload(
+  files: SFTPWrapper,
+  path: string,
+  content: AsyncIterable<Buffer>,
+): Promise<void> {
+  const file = await open(files, path, 'w');
+  const write = promisify(files.write.bind(files));
+  let position = 0;
+  const send = (block: Buffer): Promise<void> => {
+    position += block.length;
+    return answered(write(file, block, 0, block.length, position - block.length));
+  };
+  for await (const _written of pipelined(inBlocks(content, blockBytes), send));
+  await answered(
+    Promise.all([promisify(files.fchmod.bind(files))(file, 0o400), promisify(files.close.bind(files))(file)]),
+  );
+}
+
+export async function* download(files: SFTPWrapper, path: string): AsyncGenerator<Buffer> {
+  const [file, { size }] = await Promise.all([
+    open(files, path, 'r'),
+    answered(promisify(files.stat.bind(files))(path)),
+  ]);
+  const read = promisify(files.read.bind(files));
+  const blockAt = async (position: number): Promise<Buffer> => {
+    const block = Buffer.allocUnsafe(Math.min(blockBytes, size - position));
+    // A server may return less than was requested.
+    for (let filled = 0; filled < block.length; ) {
+      const count = await answered(read(file, block, filled, block.length - filled, position + filled));
+      if (count === 0) throw new Error('the file was truncated during the download');
+      filled += count;
+    }
+    return block;
+  };
+  try {
+    yield* pipelined(
+      Array.from({ length: Math.ceil(size / blockBytes) }, (_, index) => index * blockBytes),
+      blockAt,
+    );
+  } finally {
+    files.close(file, () => undefined);
+  }
+}
+
+const open = (files: SFTPWrapper, path: string, flag: 'r' | 'w'): Promise<Buffer> =>
+  answered(
+    new Promise((resolve, reject) =>
+      files.open(path, flag, { mode: 0o600 }, (cause, file) => (cause ? reject(cause) : resolve(file))),
+    ),
+  );

@@ -1,0 +1,207 @@
+import { createHash } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
+import type { ServerView } from '../../../reconcilers/facts/observation.ts';
+import { formatBytes } from '../../../reconcilers/report/quantities.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { RdbStream } from '../../ports/rdb-stream.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { BackupStore } from './backup-store.ts';
+import { backupsIn, readBackup, removeOld } from './backups.ts';
+import { byteCount, oneChunk, watched } from './chunks.ts';
+import { Damaged, failureAt } from './failures.ts';
+import { gzipped } from './gzip.ts';
+import { type Backup, filesOf, isRestorable, type Manifest, manifestText, stampOf } from './manifest.ts';
+import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
+import { hasShrunk } from './retention.ts';
+import { keyspaceOf } from './server-facts.ts';
+import { type Dataset, withTemporaryServer } from './temporary-server.ts';
+
+export interface BackupTerms {
+  readonly group: string;
+  readonly nodes: Iterable<GroupNode>;
+  readonly store: BackupStore;
+  /** Take it from this node, whatever its role. */
+  readonly from?: string | undefined;
+  /** It is made before that backup is restored. */
+  readonly before?: string;
+  /** It is complete only once the later writes are stored beside it. */
+  readonly isFirstPart?: boolean;
+  /** So many good backups are kept; absent: all. */
+  readonly keep?: number | undefined;
+  readonly say?: (step: string) => void;
+  /** Receives what the operator should know about a backup that succeeded. */
+  readonly warn?: (warning: string) => void;
+  /** Called before retention, which may still fail. */
+  readonly onStored?: (id: string) => void;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Copies a standby's data to the store, verifies it and applies retention. Throws UnderstudyError. */
+export async function takeBackup(terms: BackupTerms): Promise<Backup> {
+  const { group, store, before, signal, say, isFirstPart = false } = terms;
+  const { node, view } = await sourceOf(terms);
+  if (node.snapshot === undefined)
+    throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
+  const at = await unusedSecond(store);
+  const id = `${stampOf(at)}-${node.name}`;
+  const format = isFirstPart ? 2 : 1;
+  const files = filesOf({ id, format });
+  say?.(`copying the data of ${node.name} to ${store.place}`);
+  const stream = await node.snapshot();
+  const { replicationId, offset } = stream;
+  const { summary, bytes, sha256 } = await upload(terms, files.data, stream);
+  say?.('reading it back to verify it');
+  const memoryBytes = view.usedMemoryBytes;
+  const open = (): AsyncIterable<Buffer> =>
+    watched(readBackup(store, { id, format, sha256 }), () => signal?.throwIfAborted());
+  const manifest: Manifest = {
+    format,
+    group,
+    node: node.name,
+    time: wholeSecond(at),
+    replicationId,
+    offset,
+    server: view.version ?? 'Redis',
+    memoryBytes,
+    rdbBytes: summary.bytes,
+    bytes,
+    sha256,
+    ...(before === undefined ? {} : { before }),
+    ...(await verify({ memoryBytes, open }, summary, {
+      isUrgent: before !== undefined && !isFirstPart,
+      signal,
+    })),
+  };
+  await store.write(files.manifest, oneChunk(manifestText(manifest)));
+  const backup = { ...manifest, id };
+  terms.onStored?.(id);
+  await applyRetention(terms, backup);
+  return backup;
+}
+
+/** IDs have a resolution of one second, and S3 overwrites silently. */
+async function unusedSecond(store: BackupStore): Promise<number> {
+  const names = await store.names();
+  for (;;) {
+    const now = Date.now();
+    if (!names.some((name) => name.startsWith(stampOf(now)))) return now;
+    await delay(1_000 - (now % 1_000));
+  }
+}
+
+/** Checks the RDB while it packs and stores it. */
+async function upload(
+  { store, signal }: Pick<BackupTerms, 'store' | 'signal'>,
+  name: string,
+  { content, close }: Pick<RdbStream, 'content' | 'close'>,
+): Promise<Pick<Manifest, 'bytes' | 'sha256'> & { readonly summary: RdbSummary }> {
+  const reader = new RdbReader();
+  const hash = createHash('sha256');
+  let bytes = 0;
+  const parsed = watched(content, (chunk) => {
+    signal?.throwIfAborted();
+    reader.feed(chunk);
+  });
+  const hashed = watched(gzipped(parsed), (chunk) => {
+    hash.update(chunk);
+    bytes += chunk.length;
+  });
+  await store.write(name, hashed).finally(close);
+  try {
+    return { summary: reader.end(), bytes, sha256: hash.digest('hex') };
+  } catch (cause) {
+    await store.remove(name);
+    throw cause;
+  }
+}
+
+async function applyRetention({ store, keep, warn }: BackupTerms, backup: Backup): Promise<void> {
+  if (keep === undefined) return;
+  const size = ({ keys, rdbBytes }: Backup): string => `${keys ?? 'unknown'} keys (${formatBytes(rdbBytes)})`;
+  try {
+    const backups = await backupsIn(store);
+    const previous = backups.find(
+      (one) => one.id < backup.id && one.before === undefined && isRestorable(one),
+    );
+    if (previous !== undefined && hasShrunk(previous, backup))
+      warn?.(
+        `The data has shrunk from ${size(previous)} to ${size(backup)}. ${previous.id} is retained until it grows back.`,
+      );
+    await removeOld(store, backups, keep);
+  } catch (cause) {
+    const { message } = failureAt(store.place, cause);
+    throw new UnderstudyError(
+      'BackupFailed',
+      `${backup.id} was stored, but old backups cannot be deleted: ${message}`,
+    );
+  }
+}
+
+interface Source {
+  readonly node: GroupNode;
+  readonly view: ServerView;
+}
+
+/** A standby that follows its primary; without one, the primary itself. */
+async function sourceOf({ nodes, from }: BackupTerms): Promise<Source> {
+  const looks = await Promise.all(
+    [...nodes].map(async (node) => ({ node, view: await node.redis.observe() })),
+  );
+  const answering = looks.flatMap(({ node, view }) => (view.state === 'answers' ? [{ node, view }] : []));
+  const found =
+    from === undefined
+      ? (answering.find(({ view }) => view.role === 'replica' && view.link === 'up') ??
+        answering.find(({ view }) => view.role === 'primary'))
+      : answering.find(({ node }) => node.name === from);
+  if (found !== undefined) return found;
+  throw new UnderstudyError(
+    'BackupFailed',
+    `No Redis ${from === undefined ? 'of the group' : `on ${from}`} answers.`,
+  );
+}
+
+type Verdict = Pick<Manifest, 'keys' | 'problem' | 'damaged' | 'notLoaded'>;
+
+interface Options {
+  /** The programs are stopped for this backup, so loading it would add to their downtime. */
+  readonly isUrgent: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+/**
+ * Reads a stored backup back, and loads it if this machine's server can. It is verified if its checksums match and either the
+ * RDB reader or that server got through every key. Live data is no reference, since it changes and expires meanwhile.
+ */
+async function verify(
+  stored: Dataset,
+  { keys, databases }: RdbSummary,
+  { isUrgent, signal }: Options,
+): Promise<Verdict> {
+  let isReadBack = false;
+  async function* open(): AsyncGenerator<Buffer> {
+    yield* stored.open();
+    isReadBack = true;
+  }
+  try {
+    const loaded = isUrgent
+      ? 'It was made during a restore.'
+      : await withTemporaryServer({ ...stored, open }, keyspaceOf, { databases, signal }).catch(
+          (cause: unknown) => {
+            if (cause instanceof Damaged) throw cause;
+            return failureAt('It cannot be loaded', cause).message;
+          },
+        );
+    if (typeof loaded !== 'string')
+      return { keys: keys ?? [...loaded.values()].reduce((sum, count) => sum + count, 0) };
+    if (!isReadBack) await byteCount(open());
+    if (keys !== undefined) return { keys, notLoaded: loaded };
+    return {
+      damaged: false,
+      problem: `Its checksums match, but its format is new to this version of Understudy. ${loaded}`,
+    };
+  } catch (cause) {
+    const problem = failureAt('It cannot be read back', cause).message;
+    return { ...(keys === undefined ? {} : { keys }), damaged: cause instanceof Damaged, problem };
+  }
+}

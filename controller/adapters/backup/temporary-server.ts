@@ -1,0 +1,166 @@
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { type FileHandle, open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Duplex } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Redis } from 'ioredis';
+import { attempt } from '../../ports/error-code.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { Damaged, failureAt } from './failures.ts';
+import { serverProgram } from './server-program.ts';
+
+export interface Dataset {
+  /** The memory that the data took on its node. */
+  readonly memoryBytes: number;
+  /** Streams the RDB. Throws UnderstudyError; a wrong checksum shows only at the end. */
+  open(): AsyncIterable<Buffer>;
+  /** The commands that follow the RDB, if the data has any. Together they are an AOF. */
+  laterWrites?(): AsyncIterable<Buffer>;
+}
+
+interface LoadOptions {
+  readonly databases?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+const pollMs = 50;
+const logCharacters = 8_000;
+const leastDatabases = 256;
+
+/**
+ * Runs the server until stdin closes, as it does when this process dies. The data is on descriptor 3, so no signal can leave
+ * it behind: an RDB as a stream, which is loaded while it is unpacked, and an AOF as an unlinked file.
+ * $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases, $4: whether it is an AOF.
+ */
+const supervisor = `
+trap '' PIPE TERM HUP
+mkdir -m 700 -- "$1" 2>&1 || exit
+ln -s /dev/stdin "$1/dump.rdb"
+ln -s /dev/fd/3 "$1/appendonly.aof"
+ulimit -c 0
+ulimit -v "$2" 2>/dev/null
+exec 4<&0
+cat <&3 | "$0" --port 0 --unixsocket "$1/redis.sock" --dir "$1" --save '' --databases "$3" --appendonly "$4" 2>&1 &
+server=$!
+(read -r _ <&4; kill -9 "$server") >/dev/null &
+watch=$!
+wait "$server"
+kill -9 "$watch"
+rm -rf -- "$1"`;
+
+/** Loads the data into this machine's redis-server for as long as `work` takes. Throws UnderstudyError. */
+export async function withTemporaryServer<T>(
+  data: Dataset,
+  work: (redis: Redis, folder: string) => Promise<T>,
+  { databases = 0, signal }: LoadOptions = {},
+): Promise<T> {
+  const program = programFor(data.memoryBytes);
+  const folder = join(tmpdir(), `understudy-scratch-${randomUUID().slice(0, 8)}`);
+  const file = data.laterWrites && (await unlinkedFile(`${folder}.aof`, data));
+  const limits = [Math.ceil((data.memoryBytes * 3) / 1024) + 1_048_576, Math.max(databases, leastDatabases)];
+  const child = spawn(
+    'sh',
+    ['-c', supervisor, program, folder, ...limits.map(String), data.laterWrites ? 'yes' : 'no'],
+    {
+      stdio: ['pipe', 'pipe', 'ignore', file?.fd ?? 'pipe'],
+      detached: true,
+    },
+  );
+  let log = '';
+  let hasExited = false;
+  const exited = new Promise((resolve) => child.once('close', resolve).once('error', resolve)).then(() => {
+    hasExited = true;
+  });
+  child.stdout?.on('data', (chunk: Buffer) => {
+    log = `${log}${chunk}`.slice(-logCharacters);
+  });
+  child.stdin?.on('error', () => undefined);
+  const redis = new Redis({
+    path: join(folder, 'redis.sock'),
+    lazyConnect: true,
+    enableReadyCheck: false,
+    stringNumbers: true,
+    retryStrategy: () => null,
+  }).on('error', () => undefined);
+  try {
+    if (file === undefined) await feed(child.stdio[3] as Duplex, data);
+    while (!(await hasLoaded(redis))) {
+      if (hasExited) throw loadFailure(program, log);
+      await delay(pollMs, undefined, { signal });
+    }
+    return await work(redis, folder);
+  } catch (cause) {
+    throw failureAt('The temporary server failed', cause);
+  } finally {
+    if (redis.status !== 'end') redis.disconnect();
+    child.stdin?.end();
+    await exited;
+    await file?.close();
+  }
+}
+
+export const canLoad = (memoryBytes: number): boolean => attempt(() => programFor(memoryBytes)) !== undefined;
+
+/** Counts a container's limit too: exceeding it would kill the controller. */
+function programFor(bytes: number): string {
+  const program = serverProgram();
+  const free = process.availableMemory();
+  const megabytes = (count: number): string => `${Math.ceil(count / 1_048_576)} MB`;
+  if (bytes * 1.5 > free)
+    throw new UnderstudyError(
+      'BackupFailed',
+      `Loading it takes up to ${megabytes(bytes * 1.5)} of memory, and ${megabytes(free)} are free on this machine.`,
+    );
+  return program;
+}
+
+/** Stops early if the server has exited, whose log then has the reason. */
+async function feed(input: Duplex, data: Dataset): Promise<void> {
+  input.on('error', () => undefined);
+  try {
+    for await (const chunk of data.open()) if (await new Promise((done) => input.write(chunk, done))) return;
+  } finally {
+    input.destroy();
+  }
+}
+
+async function unlinkedFile(path: string, data: Dataset): Promise<FileHandle> {
+  let writer: FileHandle | undefined;
+  let reader: FileHandle | undefined;
+  try {
+    writer = await open(path, 'wx', 0o600);
+    reader = await open(path);
+    await rm(path);
+    for await (const chunk of data.open()) await writer.writeFile(chunk);
+    for await (const chunk of data.laterWrites?.() ?? []) await writer.writeFile(chunk);
+    return reader;
+  } catch (cause) {
+    await reader?.close();
+    throw failureAt(`Cannot unpack it in ${tmpdir()}`, cause);
+  } finally {
+    await writer?.close();
+  }
+}
+
+async function hasLoaded(redis: Redis): Promise<boolean> {
+  try {
+    if (redis.status !== 'ready') await redis.connect();
+    return /^loading:0/m.test(await redis.info('persistence'));
+  } catch {
+    return false;
+  }
+}
+
+/** Only corruption condemns the file. Another version or a missing module says nothing about it. */
+function loadFailure(program: string, log: string): UnderstudyError {
+  const lines = log.split('\n').filter((line) => line.trim() !== '' && !/warning/i.test(line));
+  const line =
+    lines.find((one) => /rror|annot|an't|ailed|rong|duplicate|Out Of Memory/.test(one)) ?? lines.at(-1);
+  const why = (line ?? 'it exited').replace(/^\S+ \d+ \S+ \d+ \S+ \S |\.$/g, '');
+  const message = `${program} cannot load it: ${why}.`;
+  return /integrity check failed|duplicate/i.test(why)
+    ? new Damaged(message)
+    : new UnderstudyError('BackupFailed', message);
+}

@@ -1,0 +1,220 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ClientBase, Pool, PoolClient } from 'pg';
+import { firstError, wordsOf } from '../../ports/error-code.ts';
+import type { Reply } from '../../ports/redis-node.ts';
+import type { Secret } from '../../ports/secret.ts';
+import { type SignOfLife, unreadable } from '../../ports/sign-of-life.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { remoteText } from '../hosts/ssh/remote-text.ts';
+import { connectPostgres } from '../postgres/connect.ts';
+import { sqlStateOf } from '../postgres/sql-state.ts';
+
+/** However many groups ask one database. */
+const mostConnections = 4;
+/** Neither a connection nor a query may take longer (ms). */
+const limitMs = 5_000;
+/** Queries this close together (ms) share one question about the server's state. */
+const stateMs = 1_000;
+
+/** Connections to the databases that hold heartbeats: a few for each, shared by all groups. They can only read. */
+export class PostgresPools {
+  readonly #pools = new Map<string, Promise<Pool>>();
+  readonly #states = new WeakMap<
+    Promise<Pool>,
+    { readonly at: number; readonly state: Promise<ServerState> }
+  >();
+
+  /** The first row of the query: an age in seconds, and perhaps the name of a node. */
+  async ask(connection: Secret, query: string): Promise<Reply<SignOfLife>> {
+    try {
+      return await this.#read(connection.reveal(), query);
+    } catch (cause) {
+      if (cause instanceof UnderstudyError) return unreadable(cause.message);
+      return unreadable(`the database says: ${plain(connection.redact(wordsOf(firstError(cause))))}`);
+    }
+  }
+
+  async close(): Promise<void> {
+    const pools = await Promise.allSettled(this.#pools.values());
+    this.#pools.clear();
+    await Promise.allSettled(
+      pools.map((pool) => (pool.status === 'fulfilled' ? pool.value.end() : undefined)),
+    );
+  }
+
+  async #read(connection: string, query: string): Promise<Reply<SignOfLife>> {
+    const pool = this.#pool(connection);
+    const client = await pool
+      .then((opened) => opened.connect())
+      .catch((cause: unknown) => {
+        this.#discard(connection, pool);
+        throw cause;
+      });
+    let fault: Error | undefined;
+    try {
+      // First, so that the row is at least as new as this says.
+      const state = await this.#stateOf(pool, client);
+      if (state.hindrance !== undefined) this.#discard(connection, pool);
+      await client.query('BEGIN READ ONLY');
+      await client.query(`SET LOCAL statement_timeout = ${limitMs}`);
+      // Extended: the server refuses a text with several statements, which could end the read-only transaction.
+      const { rows } = await client.query({ text: query, rowMode: 'array', queryMode: 'extended' } as {
+        text: string;
+        rowMode: 'array';
+      });
+      const reply = signIn(rows[0] as readonly unknown[] | undefined);
+      return reply.kind === 'done' ? { ...reply, value: { ...reply.value, ...state } } : reply;
+    } finally {
+      await client.query('ROLLBACK').catch((cause: Error) => {
+        fault = cause;
+      });
+      // One that cannot even roll back is closed.
+      client.release(fault);
+      if (fault !== undefined) this.#discard(connection, pool);
+    }
+  }
+
+  #stateOf(pool: Promise<Pool>, client: PoolClient): Promise<ServerState> {
+    const known = this.#states.get(pool);
+    if (known !== undefined && performance.now() - known.at < stateMs) return known.state;
+    const state = serverState(client);
+    this.#states.set(pool, { at: performance.now(), state });
+    return state;
+  }
+
+  #pool(connectionString: string): Promise<Pool> {
+    const known = this.#pools.get(connectionString);
+    if (known !== undefined) return known;
+    const made: Promise<Pool> = this.#open(connectionString, () => this.#discard(connectionString, made));
+    this.#pools.set(connectionString, made);
+    return made;
+  }
+
+  /** The next query chooses host and transport again, since either may have changed. */
+  #discard(connectionString: string, pool: Promise<Pool>): void {
+    if (this.#pools.get(connectionString) !== pool) return;
+    this.#pools.delete(connectionString);
+    pool.then(endWhenServed).catch(() => undefined);
+  }
+
+  /** The library is loaded only by who needs it. */
+  async #open(connectionString: string, onLost: () => void): Promise<Pool> {
+    const { default: pg } = await import('pg');
+    const { client: first, config } = await connectPostgres(connectionString, limitMs, { onlyReads: true });
+    void first.end().catch(() => undefined);
+    const pool = new pg.Pool({
+      ...config,
+      max: mostConnections,
+      query_timeout: limitMs + 1_000,
+      idleTimeoutMillis: 60_000,
+      allowExitOnIdle: true,
+    });
+    // An idle connection that ends is no fault: the next question opens another.
+    pool.on('error', onLost);
+    // Nor is one that ends in the middle of a question: that is answered, and an event that nobody hears would end the process.
+    pool.on('connect', (client) => void client.on('error', () => undefined));
+    return pool;
+  }
+}
+
+/** A pool that has ended would never answer those who still wait for a connection. */
+async function endWhenServed(pool: Pool): Promise<void> {
+  while (pool.waitingCount > 0) await delay(100);
+  await pool.end();
+}
+
+/** Ten years: beyond that it is a Unix time. */
+const longestAgeSeconds = 315_360_000;
+
+function signIn(row: readonly unknown[] | undefined): Reply<SignOfLife> {
+  if (row === undefined) return unreadable('the query gives no row. Is the name of the program in it right?');
+  const [age, node] = row;
+  // numeric comes as text, so that no digit is lost.
+  const isNumber = typeof age === 'number' || (typeof age === 'string' && /^-?\d+(\.\d+)?$/.test(age));
+  const ageSeconds = isNumber ? Number(age) : Number.NaN;
+  if (!Number.isFinite(ageSeconds))
+    return unreadable('the first column of the query is no number of seconds.');
+  if (Math.abs(ageSeconds) > longestAgeSeconds)
+    return unreadable('the first column of the query is a time, not an age. Subtract it from now().');
+  // Only what may be the name of a node: it is shown to people, beside commands.
+  const from = typeof node === 'string' && /^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/.test(node) ? { node } : {};
+  return { kind: 'done', value: { ageSeconds, ...from } };
+}
+
+const longest = 200;
+/** One line that does not fill the status. */
+const plain = (text: string): string => remoteText(text).slice(0, longest);
+
+type ServerState = Pick<SignOfLife, 'hindrance' | 'lagSeconds'>;
+
+/** A standby that has had changes to replay for this long (s) is stalled. */
+const longestReplaySeconds = 10;
+
+/** A reader's own role is often read-only, which does not hinder the program. Any role may ask all of this. */
+const aboutServer = `SELECT pg_is_in_recovery() AS "isStandby",
+  EXISTS (SELECT FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on'
+    AND source IN ('configuration file', 'command line'))
+  OR EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) AS setting
+    WHERE setrole = 0 AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+    AND setting ~* '^default_transaction_read_only=(on|t|y|1)') AS "isReadOnly",
+  CASE WHEN current_setting('synchronous_standby_names') = '' OR current_setting('synchronous_commit') IN ('off', 'local')
+    THEN false ELSE NOT EXISTS (SELECT FROM pg_stat_replication) END AS "lacksStandby"`;
+
+/** Only privileged roles see when the receiver last heard its primary. Others know that it ends after its timeout. */
+const aboutStandby = `SELECT EXISTS (SELECT FROM pg_stat_wal_receiver) AS "isReceiving",
+  pg_is_wal_replay_paused() AS "isPaused",
+  pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn() AS "isBehind",
+  extract(epoch FROM now() - pg_last_xact_replay_timestamp())::float8 AS "sinceCommit",
+  coalesce((SELECT extract(epoch FROM now() - last_msg_receipt_time) FROM pg_stat_wal_receiver),
+    nullif(extract(epoch FROM current_setting('wal_receiver_timeout')::interval), 0))::float8 AS "sinceHeard"`;
+
+interface Server {
+  readonly isStandby: boolean;
+  readonly isReadOnly: boolean;
+  readonly lacksStandby: boolean;
+}
+
+interface Standby {
+  readonly isReceiving: boolean;
+  readonly isPaused: boolean;
+  readonly isBehind: boolean | null;
+  readonly sinceCommit: number | null;
+  readonly sinceHeard: number | null;
+}
+
+/** Whether a program's writes would show on this server, and how late. Rejects if the connection fails. */
+async function serverState(client: ClientBase): Promise<ServerState> {
+  const server = await rowIfAllowed<Server>(client, aboutServer);
+  if (server?.isStandby === true) return standbyState(await rowIfAllowed<Standby>(client, aboutStandby));
+  if (server?.isReadOnly === true)
+    return { hindrance: 'the database is read-only (default_transaction_read_only).' };
+  return server?.lacksStandby === true
+    ? { hindrance: 'commits in the database wait for a synchronous standby, and none is connected.' }
+    : {};
+}
+
+function standbyState(standby: Standby | undefined): ServerState {
+  const stalled = (why: string): ServerState => ({
+    hindrance: `the database is a standby that ${why}. Repair its replication, or add its primary to the connection string.`,
+  });
+  const unknown = stalled('does not say how far behind it is');
+  if (standby === undefined) return unknown;
+  const { isReceiving, isPaused, isBehind, sinceCommit, sinceHeard } = standby;
+  if (!isReceiving) return stalled('is not connected to its primary');
+  if (isPaused) return stalled('has paused its replay');
+  const never = Number.POSITIVE_INFINITY;
+  if (isBehind === true && (sinceCommit ?? never) > longestReplaySeconds)
+    return stalled('has not replayed what it received');
+  const lagSeconds = Math.min(sinceCommit ?? never, isBehind === true ? never : (sinceHeard ?? never));
+  return lagSeconds === never ? unknown : { lagSeconds: Math.max(0, lagSeconds) };
+}
+
+/** undefined: the server refuses the question, as some hosted ones do. */
+async function rowIfAllowed<Row>(client: ClientBase, text: string): Promise<Row | undefined> {
+  try {
+    return (await client.query(text)).rows[0];
+  } catch (cause) {
+    if (sqlStateOf(cause) !== undefined) return undefined;
+    throw cause;
+  }
+}

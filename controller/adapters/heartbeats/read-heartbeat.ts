@@ -1,0 +1,54 @@
+import type { FailoverGroup, HeartbeatSpec } from '../../../crd/failover-group.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { ReadHeartbeat } from '../../ports/heartbeat.ts';
+import type { Reply } from '../../ports/redis-node.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import { type SignOfLife, unreadable } from '../../ports/sign-of-life.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { PostgresPools } from './postgres-pools.ts';
+
+export interface Heartbeats {
+  readonly read: ReadHeartbeat;
+  close(): Promise<void>;
+}
+
+/** Reads the heartbeats of all groups, each from its own source. */
+export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
+  const pools = new PostgresPools();
+  const inDatabase = async (
+    { metadata: { namespace } }: FailoverGroup,
+    { connectionFrom, query }: NonNullable<HeartbeatSpec['postgres']>,
+  ): Promise<Reply<SignOfLife>> => {
+    const place = { field: 'heartbeat.postgres.connectionFrom', isPassword: true, namespace };
+    const { current } = await secrets.read(connectionFrom, place);
+    return pools.ask(current, query);
+  };
+  return {
+    read: async (group, { heartbeat }, primary) => {
+      try {
+        if (heartbeat?.postgres !== undefined) return await inDatabase(group, heartbeat.postgres);
+        return await besidePrimary(heartbeat, primary);
+      } catch (cause) {
+        if (cause instanceof UnderstudyError) return unreadable(cause.message);
+        throw cause;
+      }
+    },
+    close: () => pools.close(),
+  };
+}
+
+async function besidePrimary(
+  heartbeat: HeartbeatSpec | undefined,
+  { name, redis, host }: GroupNode,
+): Promise<Reply<SignOfLife>> {
+  const { redis: inRedis, file, http } = heartbeat ?? {};
+  const reply =
+    inRedis !== undefined
+      ? redis.signOfLife?.(inRedis.key)
+      : file !== undefined
+        ? host?.signOfLife?.({ kind: 'file', path: file.path })
+        : http !== undefined
+          ? host?.signOfLife?.({ kind: 'http', url: http.url })
+          : undefined;
+  return (await reply) ?? unreadable(`${name} cannot be asked for it.`);
+}

@@ -1,0 +1,170 @@
+import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../crd/failover-group.ts';
+import { switches, valueFault } from '../../../../crd/spec/fence-agent-rules.ts';
+import type { FenceAgentSpec } from '../../../../crd/spec/fence-agent-spec.ts';
+import { fenceLimitMs } from '../../../../crd/spec/fence-spec.ts';
+import { type Failure, type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
+import type { FencePort } from '../../../ports/fence.ts';
+import { redactReply, type Secret } from '../../../ports/secret.ts';
+import type { SecretsPort } from '../../../ports/secrets.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { CappedDeadline, Deadline } from '../../redis/transport/deadline.ts';
+import { remoteText } from '../ssh/remote-text.ts';
+import { type AgentRun, findAgent, notInstalled, runAgent } from './run-agent.ts';
+
+export interface AgentFenceOptions {
+  readonly agent: FenceAgentSpec;
+  /** The place of `agent` in the spec, for messages. */
+  readonly field: string;
+  /** Rejects with an UnderstudyError that names the field. */
+  readonly readSecret: (source: SecretSource, field: string) => Promise<Secret>;
+  /** Each call ends within this (ms). */
+  readonly limitMs: number;
+  /** Absent: the system's folders. */
+  readonly folders?: readonly string[];
+}
+
+/** What one call gives to the agent. */
+interface Call {
+  readonly path: string;
+  readonly lines: readonly string[];
+  readonly secrets: readonly string[];
+  readonly deadline: Deadline;
+}
+
+const done: Outcome = { kind: 'done' };
+const unusable = (message: string): Failure => refused('FenceUnusable', message);
+
+/** The fence of a node that names an agent. Nothing is read or started before its first call. */
+export function agentFenceOf(
+  { spec, metadata: { namespace } }: FailoverGroup,
+  node: NodeSpec,
+  secrets: Pick<SecretsPort, 'read'>,
+): AgentFence | undefined {
+  if (node.fence?.agent === undefined) return undefined;
+  return new AgentFence({
+    agent: node.fence.agent,
+    field: `spec.nodes[${spec.nodes.indexOf(node)}].fence.agent`,
+    readSecret: async (source, field) => (await secrets.read(source, { field, namespace })).current,
+    limitMs: fenceLimitMs(node.fence),
+  });
+}
+
+/** Runs a standard fence agent on this machine, with its parameters on stdin (ClusterLabs' FenceAgentAPI). */
+export class AgentFence implements FencePort {
+  readonly #options: AgentFenceOptions;
+  readonly #closed = new AbortController();
+
+  constructor(options: AgentFenceOptions) {
+    this.#options = options;
+  }
+
+  async powerOff(leftMs?: () => number): Promise<Outcome> {
+    const { agent, limitMs } = this.#options;
+    const call = await this.#prepare();
+    if ('kind' in call) return call;
+    // A failed `off` does not tell whether the order was sent. After a failed `status`, none has been.
+    const before = await this.#status(call);
+    if (before.kind === 'done') return done;
+    if (before.reason !== 'FenceNotConfirmed') return unusable(before.message);
+    // The agent may send the order at any moment, so it must not outlive the term.
+    const sending = new CappedDeadline(call.deadline, leftMs);
+    if (sending.left === 0) return unusable(`${agent.name} status: it answered too late to send the order.`);
+    const run = await this.#run(call, 'off', sending);
+    if (run.kind === 'unstarted') return unusable(this.#failure(call, 'off', run));
+    if (run.kind === 'exited') return run.code === 0 ? done : unknown(this.#failure(call, 'off', run));
+    const said = complaintIn(run.stderr, call.secrets);
+    return unknown(`${agent.name} off: not confirmed within ${limitMs / 1_000} s${said && `: ${said}`}.`);
+  }
+
+  async isOff(): Promise<Outcome> {
+    const call = await this.#prepare();
+    return 'kind' in call ? call : this.#status(call);
+  }
+
+  async powerOn(): Promise<Outcome> {
+    const call = await this.#prepare();
+    if ('kind' in call) return call;
+    const run = await this.#run(call, 'on');
+    if (run.kind === 'exited' && run.code === 0) return done;
+    const message = this.#failure(call, 'on', run);
+    return run.kind === 'killed' ? unknown(message) : refused('PowerOnFailed', message);
+  }
+
+  close(): void {
+    this.#closed.abort();
+  }
+
+  /** The exit code alone is not enough: 2 also stands for bad arguments, or a script that Python cannot open. */
+  async #status(call: Call): Promise<Outcome> {
+    const run = await this.#run(call, 'status');
+    if (run.kind === 'exited' && run.code === 2 && /^Status: OFF$/m.test(run.stdout)) return done;
+    if (run.kind === 'exited' && run.code === 0 && /^Status: ON$/m.test(run.stdout))
+      return refused('FenceNotConfirmed', `${this.#options.agent.name} reports that the machine is on.`);
+    const message = this.#failure(call, 'status', run);
+    return run.kind === 'killed' ? unknown(message) : unusable(message);
+  }
+
+  #run({ path, lines, deadline }: Call, action: string, limit = deadline): Promise<AgentRun> {
+    return runAgent(path, [...lines, `action=${action}`, ''].join('\n'), limit, this.#closed.signal);
+  }
+
+  #failure({ secrets }: Call, action: string, run: AgentRun): string {
+    const { agent, limitMs } = this.#options;
+    const subject = `${agent.name} ${action}`;
+    if (run.kind === 'unstarted') return `${subject}: the agent cannot be started (${run.code}).`;
+    if (run.kind === 'killed') return `${subject}: no answer within ${limitMs / 1_000} s.`;
+    return `${subject}: ${complaintIn(run.stderr, secrets) || `no usable answer (exit code ${run.code})`}.`;
+  }
+
+  async #prepare(): Promise<Call | Failure> {
+    const { agent, field, limitMs, folders } = this.#options;
+    const deadline = new Deadline(limitMs);
+    const path = findAgent(agent.name, folders);
+    if (path === undefined) return unusable(notInstalled(agent.name));
+    try {
+      const secrets = await deadline.race(this.#readSecrets(), undefined);
+      if (secrets === undefined) return unusable(`${field}.parametersFrom could not be read in time.`);
+      const lines = [...Object.entries(agent.parameters ?? {}), ...secrets].flatMap(lineOf);
+      return { path, lines, secrets: secrets.map(([, value]) => value), deadline };
+    } catch (cause) {
+      if (cause instanceof UnderstudyError) return unusable(cause.message);
+      throw cause;
+    }
+  }
+
+  #readSecrets(): Promise<(readonly [string, string])[]> {
+    const { agent, field, readSecret } = this.#options;
+    const reads = Object.entries(agent.parametersFrom ?? {}).map(async ([name, source]) => {
+      const place = `${field}.parametersFrom.${name}`;
+      const value = (await readSecret(source, place)).reveal();
+      const fault = valueFault(name, value);
+      if (fault !== undefined)
+        throw new UnderstudyError('SecretUnavailable', `${place}: its value ${fault}.`);
+      return [name, value] as const;
+    });
+    return Promise.all(reads);
+  }
+}
+
+function lineOf([name, value]: readonly [string, string]): string[] {
+  if (switches.includes(name) && /^(0|no|off|false)$/i.test(value)) return [];
+  // Agents strip white space and one pair of quotes.
+  return [/^["\s]|\s$/.test(value) ? `${name}="${value}"` : `${name}=${value}`];
+}
+
+/** The agent's last errors, without what changes from run to run: timestamps, durations and Python's object addresses. */
+function complaintIn(stderr: string, secrets: readonly string[]): string {
+  const lines = redactReply(stderr, secrets)
+    // Python warns of the agent's own code, and quotes the line.
+    .replace(/^\S+:\d+: \w+Warning: .*(\n {2}.*)?/gm, '')
+    .split('\n')
+    .map((line) =>
+      line
+        .replace(/^\d{4}-\d\d-\d\d [\d:,]+ [A-Z]+: |^[A-Z]+:root:/, '')
+        .replace(/ after \d+ (ms|milliseconds)| at 0x[\da-f]+/g, '')
+        .trim(),
+    )
+    .filter((line) => line !== '' && !line.startsWith("Please use '-h'"));
+  const count = lines.some((line) => line.startsWith('Traceback ')) ? 1 : 2;
+  return remoteText([...new Set(lines)].slice(-count).join('; ')).replace(/\.$/, '');
+}

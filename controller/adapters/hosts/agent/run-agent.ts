@@ -1,0 +1,61 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { attempt, codeOf } from '../../../ports/error-code.ts';
+import type { Deadline } from '../../redis/transport/deadline.ts';
+
+/** Where agents are installed. PATH does not count, since only root can write to these. */
+export const agentFolders: readonly string[] = ['/usr/local/sbin', '/usr/sbin'];
+/** Nothing of the controller's environment, which may hold secrets. */
+const environment = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C.UTF-8', PYTHONNOUSERSITE: '1' };
+const mostOutputCharacters = 65_536;
+
+/** `killed`: at the limit, on request, or by a signal from elsewhere. */
+export type AgentRun =
+  | { readonly kind: 'exited'; readonly code: number; readonly stdout: string; readonly stderr: string }
+  | { readonly kind: 'killed'; readonly stderr: string }
+  | { readonly kind: 'unstarted'; readonly code: string };
+
+/** The path of an agent, if it is installed. */
+export const findAgent = (name: string, folders = agentFolders): string | undefined =>
+  folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
+
+export const notInstalled = (name: string): string =>
+  `${name} is not installed on the controller's machine. Check the name, or run there: apt-get install fence-agents`;
+
+/** Runs an agent without arguments. No process of its group outlives the call. Never rejects. */
+export async function runAgent(
+  path: string,
+  stdin: string,
+  deadline: Deadline,
+  signal: AbortSignal,
+): Promise<AgentRun> {
+  if (signal.aborted) return { kind: 'unstarted', code: 'ECANCELED' };
+  let child: ChildProcessWithoutNullStreams;
+  try {
+    child = spawn(path, [], { cwd: '/', env: environment, detached: true });
+    await once(child, 'spawn');
+  } catch (cause) {
+    return { kind: 'unstarted', code: codeOf(cause) };
+  }
+  const output = { stdout: '', stderr: '' };
+  for (const name of ['stdout', 'stderr'] as const)
+    child[name].setEncoding('utf8').on('data', (text: string) => {
+      output[name] = (output[name] + text).slice(-mostOutputCharacters);
+    });
+  child.stdin.on('error', () => undefined).end(stdin);
+  const killGroup = (): void => void attempt(() => process.kill(-Number(child.pid), 'SIGKILL'));
+  const kill = (): void => {
+    if (child.exitCode === null && child.signalCode === null) killGroup();
+    for (const stream of child.stdio) stream?.destroy();
+  };
+  child.on('exit', killGroup);
+  // At once, since the controller may be about to exit.
+  signal.addEventListener('abort', kill);
+  if (signal.aborted) kill();
+  const code = await deadline.race(new Promise<number | null>((resolve) => child.on('close', resolve)), null);
+  signal.removeEventListener('abort', kill);
+  kill();
+  return code === null ? { kind: 'killed', stderr: output.stderr } : { kind: 'exited', code, ...output };
+}

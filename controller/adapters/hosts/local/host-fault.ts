@@ -1,0 +1,34 @@
+import { type Failure, refused, unknown } from '../../../../reconcilers/action.ts';
+import { wordsOf } from '../../../ports/error-code.ts';
+
+/** Why the local host did not do something. */
+export type HostFaultCode =
+  /** The folder, or what is kept in it, cannot be used. */
+  | 'HostUnusable'
+  /** Another process holds the folder's lock and does not release it. */
+  | 'HostBusy'
+  | 'EpochTooOld'
+  | 'UnknownUnit'
+  /** The unit file cannot be understood, or asks for what is not supported here. */
+  | 'UnitInvalid'
+  | 'UnitDoesNotStart'
+  | 'UnitDoesNotStop'
+  | 'RedisAnswers'
+  | 'PreserveImpossible'
+  | 'NoSuchCopy'
+  /** It may have happened or not. */
+  | 'OutcomeUnknown';
+
+export class HostFault extends Error {
+  readonly code: HostFaultCode;
+  constructor(code: HostFaultCode, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.name = 'HostFault';
+    this.code = code;
+  }
+}
+
+export function failureOf(cause: unknown): Failure {
+  if (!(cause instanceof HostFault) || cause.code === 'OutcomeUnknown') return unknown(wordsOf(cause));
+  return refused(cause.code, cause.message);
+}

@@ -1,0 +1,164 @@
+import { randomUUID } from 'node:crypto';
+import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
+import { copyFile, mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
+import { wordsOf } from '../../../ports/error-code.ts';
+import { copyOfLine, divide, listedCopies } from '../../../ports/files/copy-index.ts';
+import type { CopiedFile, CopyOrder } from '../../../ports/host.ts';
+import { Deadline } from '../../redis/transport/deadline.ts';
+import { HostFault } from './host-fault.ts';
+
+/** A copy that takes longer than this (ms) goes on in the background. */
+const patienceMs = 1_000;
+
+export type Position = Pick<CopyOrder, 'replicationId' | 'offset'>;
+type Terms = Pick<CopyOrder, 'epoch' | 'keep'>;
+
+interface Source {
+  /** Names the snapshot, and appears in messages. */
+  readonly path: string;
+  /** Writes the data to a new file, and returns its replication position. */
+  write(target: string): Promise<Position>;
+}
+
+/**
+ * The copies of diverged data in one folder, `<date>-epoch<N>-<name>`, and an index of them. Only one copy is made at a
+ * time. If this process ends during a copy, the next process has to start it again.
+ */
+export class KeptCopies {
+  #running: Promise<CopiedFile> | undefined;
+  #failure: string | undefined;
+
+  /** Begins a copy. Throws PreserveImpossible when it fails at once. A failed copy leaves no partial file. */
+  async begin(folder: string, order: CopyOrder): Promise<CopiedFile | 'underway'> {
+    const { path, replicationId, offset } = order;
+    const write = (target: string) => copyWhole(path, target).then(() => ({ replicationId, offset }));
+    return new Deadline(patienceMs).race(this.start(folder, order, { path, write }), 'underway' as const);
+  }
+
+  /** Throws HostBusy at once if another copy is running. */
+  start(folder: string, terms: Terms, source: Source): Promise<CopiedFile> {
+    if (this.#running !== undefined)
+      throw new HostFault('HostBusy', `${folder}: another copy is still being made.`);
+    this.#failure = undefined;
+    this.#running = copyInto(folder, terms, source)
+      .catch((cause) => {
+        this.#failure = wordsOf(cause);
+        throw cause;
+      })
+      .finally(() => {
+        this.#running = undefined;
+      });
+    return this.#running;
+  }
+
+  /** The index is left to the next copy, which may be running in another process; a probe skips entries without a file. */
+  async remove(folder: string, path: string): Promise<void> {
+    if (dirname(path) !== folder || !snapshotName.test(basename(path)))
+      throw new HostFault('NoSuchCopy', `${path} is not a preserved snapshot.`);
+    await rm(path, { force: true });
+  }
+
+  view(folder: string): SnapshotDisk {
+    const index = indexed(folder);
+    return {
+      ...(index === undefined ? {} : listedCopies(existing(index, folder))),
+      ...(this.#running === undefined ? {} : { copying: { state: 'running' } }),
+      ...(this.#failure === undefined ? {} : { copying: { state: 'failed', message: this.#failure } }),
+    };
+  }
+}
+
+const snapshotName = /^\d{4}-[\dT.-]+Z-epoch\d+-/;
+
+const indexIn = (folder: string): string => join(folder, 'index');
+
+function indexed(folder: string): HostCopy[] | undefined {
+  if (statSync(indexIn(folder), { throwIfNoEntry: false }) === undefined) return undefined;
+  const lines = readFileSync(indexIn(folder), 'utf8').split('\n');
+  return lines.map((line) => copyOfLine(line, folder)).filter((copy) => copy !== undefined);
+}
+
+function existing(index: readonly HostCopy[], folder: string): HostCopy[] {
+  const names = new Set(readdirSync(folder));
+  return index.filter(({ path }) => names.has(basename(path)));
+}
+
+async function copyInto(folder: string, { epoch, keep }: Terms, source: Source): Promise<CopiedFile> {
+  const time = new Date().toISOString();
+  const path = join(folder, `${time.replaceAll(':', '-')}-epoch${epoch}-${basename(source.path)}`);
+  const partial = join(folder, `.partial-${randomUUID()}`);
+  try {
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    // A killed controller leaves its partial file behind.
+    for (const name of await readdir(folder))
+      if (name.startsWith('.partial-')) await rm(join(folder, name), { force: true });
+    const { replicationId, offset } = await source.write(partial);
+    const bytes = await flushed(partial);
+    const made = { path, bytes, epoch, replicationId, offset, time };
+    const { kept, surplus } = divide(made, await copiesIn(folder), keep);
+    // The index comes first: a look ignores entries whose file does not exist yet.
+    await writeIndex(folder, kept);
+    await rename(partial, path);
+    await flushed(folder);
+    for (const old of surplus) await rm(old.path, { force: true });
+    return { path, bytes };
+  } catch (cause) {
+    await rm(partial, { force: true }).catch(() => undefined);
+    const message = `${source.path} could not be copied to ${folder}: ${wordsOf(cause)}`;
+    throw new HostFault('PreserveImpossible', message, { cause });
+  }
+}
+
+/** Shares the file's blocks if the file system can. Otherwise it copies the data, but only if the disk has room for it. */
+async function copyWhole(source: string, target: string): Promise<void> {
+  try {
+    return await copyFile(source, target, constants.COPYFILE_FICLONE_FORCE);
+  } catch {
+    await rm(target, { force: true });
+  }
+  const { size } = await stat(source);
+  const { bavail, bsize } = await statfs(join(target, '..'));
+  if (bavail * bsize < size) throw new Error(`it takes ${size} bytes, and ${bavail * bsize} are free`);
+  await copyFile(source, target);
+}
+
+/** Calls fsync on the file and gives its size. */
+async function flushed(path: string): Promise<number> {
+  const file = await open(path, 'r');
+  try {
+    await file.sync();
+    return (await file.stat()).size;
+  } finally {
+    await file.close();
+  }
+}
+
+/** The copies on the disk, the newest first. Older versions wrote no index, so some copies may not be in it. */
+async function copiesIn(folder: string): Promise<HostCopy[]> {
+  const known = indexed(folder) ?? [];
+  const names = (await readdir(folder)).filter((name) => snapshotName.test(name));
+  const found = names.toSorted().reverse();
+  return Promise.all(
+    found.map(async (name) => {
+      const path = join(folder, name);
+      const epoch = Number(/-epoch(\d+)-/.exec(name)?.[1]);
+      return (
+        known.find((copy) => copy.path === path) ?? { path, bytes: await sizeOf(path), epoch, offset: 0 }
+      );
+    }),
+  );
+}
+
+const sizeOf = async (path: string): Promise<number> => (await stat(path)).size;
+
+async function writeIndex(folder: string, copies: readonly HostCopy[]): Promise<void> {
+  const lines = copies.map(({ path, bytes, epoch, replicationId = '-', offset, time = '-' }) =>
+    [bytes, epoch, replicationId, offset, time, basename(path)].join(' '),
+  );
+  const draft = join(folder, '.index');
+  await writeFile(draft, `${lines.join('\n')}\n`, { mode: 0o600 });
+  await flushed(draft);
+  await rename(draft, indexIn(folder));
+}

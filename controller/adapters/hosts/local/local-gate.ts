@@ -1,0 +1,104 @@
+import { execFileSync } from 'node:child_process';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
+
+/** How long (ms) and how often who waits is woken: a program may have been about to open the gate. */
+const wakesMs = 10_000;
+const wakeEveryMs = 50;
+
+/**
+ * The gate of a unit, as deploy/understudy-node has it: while it is a FIFO, a program that reads it waits. It is shut only
+ * while the unit is down.
+ */
+export class LocalGate {
+  readonly #file: string;
+
+  constructor(file: string) {
+    this.#file = file;
+  }
+
+  get isShut(): boolean {
+    return statSync(this.#file, { throwIfNoEntry: false })?.isFIFO() === true;
+  }
+
+  shut(): void {
+    mkdirSync(dirname(this.#file), { recursive: true });
+    const made = `${this.#file}.new`;
+    rmSync(made, { force: true });
+    execFileSync('mkfifo', ['-m', '600', made]);
+    renameSync(made, this.#file);
+  }
+
+  /** A plain file takes the place of the FIFO in one step. Then who waits there is woken, for a while again and again. */
+  open(epoch: number): void {
+    if (this.#isOpenFor(epoch)) return;
+    const old = `${this.#file}.was`;
+    mkdirSync(dirname(this.#file), { recursive: true });
+    rmSync(old, { force: true });
+    const wasShut = this.isShut;
+    if (wasShut) linkSync(this.#file, old);
+    writeFileSync(`${this.#file}.new`, `${epoch}\n`);
+    renameSync(`${this.#file}.new`, this.#file);
+    if (!wasShut) return;
+    wake(old);
+    const again = setInterval(() => {
+      if (!wake(old)) clearInterval(again);
+    }, wakeEveryMs).unref();
+    setTimeout(() => rmSync(old, { force: true }), wakesMs).unref();
+  }
+
+  #isOpenFor(epoch: number): boolean {
+    return !this.isShut && existsSync(this.#file) && readFileSync(this.#file, 'utf8') === `${epoch}\n`;
+  }
+
+  /** Where a program stands. `someProcess` applies a check to its processes. */
+  async look(
+    someProcess: (passes: (pid: number) => boolean) => Promise<boolean>,
+  ): Promise<NonNullable<UnitView['gate']>> {
+    if (!this.isShut) {
+      // Whoever opened it may have been killed before all were awake.
+      wake(`${this.#file}.was`);
+      return 'open';
+    }
+    return (await someProcess(isWaiting)) ? 'waiting' : 'closed';
+  }
+}
+
+/** Opened for reading and writing, a FIFO never blocks, and whoever waits there finds a writer. false: it is gone. */
+function wake(fifo: string): boolean {
+  try {
+    const end = openSync(fifo, constants.O_RDWR | constants.O_NONBLOCK);
+    writeSync(end, 'open\n');
+    closeSync(end);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Whether a thread of the process waits for the other end of a FIFO. */
+function isWaiting(pid: number): boolean {
+  try {
+    const tasks = `/proc/${pid}/task`;
+    return readdirSync(tasks).some((task) =>
+      readFileSync(`${tasks}/${task}/wchan`, 'utf8').includes('wait_for_partner'),
+    );
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,397 @@
+import { createReadStream, readFileSync, statfsSync, statSync } from 'node:fs';
+import type { HostOrder, Outcome } from '../../../../reconcilers/action.ts';
+import type { Leftover } from '../../../../reconcilers/doctor/patient.ts';
+import type { HostView, UnitView } from '../../../../reconcilers/facts/observation.ts';
+import { attempt, wordsOf } from '../../../ports/error-code.ts';
+import type {
+  CopiedFile,
+  CopyOrder,
+  HostPort,
+  RehearsalQuestion,
+  Rehearsed,
+  RoleAtStart,
+  StartRecord,
+} from '../../../ports/host.ts';
+import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
+import type { HostSource, SignOfLife } from '../../../ports/sign-of-life.ts';
+import { acceptsConnection } from '../../redis/transport/port-checks.ts';
+import { type FolderLock, holdingFolder } from './folder-lock.ts';
+import { failureOf, HostFault } from './host-fault.ts';
+import { KeptCopies } from './kept-copies.ts';
+import { LocalGate } from './local-gate.ts';
+import { checkIn, digestOf } from './local-rehearsal.ts';
+import { answers, touched } from './local-sign.ts';
+import { bootId, uptimeSeconds } from './process-stat.ts';
+import { RecordWatch } from './record-watch.ts';
+import { configLeftovers, roleAtStart } from './redis/redis-config.ts';
+import {
+  assignmentOf,
+  type HookedUnit,
+  LocalStartRecord,
+  type RedisAddress,
+  takesRedisOptions,
+} from './redis/start-record.ts';
+import { type ParsedUnit, parseUnitFile, type UnitDefinition } from './unit-file.ts';
+import { acceptEpoch, readEpoch, UnitFolder, type UnitPlace } from './unit-folder.ts';
+import { lastExitOf, lookAtUnit } from './unit-look.ts';
+import { someProcessOf } from './unit-processes.ts';
+import type { UnitRecord } from './unit-record.ts';
+import { prepareUnit, startPrepared } from './unit-start.ts';
+import { answersOutsideUnit, killMain, stopProcesses, stopTermsOf } from './unit-stop.ts';
+
+export interface LocalHostOptions {
+  /** The folder with the unit files, `<name>.service`: spec.nodes[].local.directory. */
+  readonly directory: string;
+  readonly units: readonly string[];
+  /** The unit that runs Redis. If the folder has no file for it, something else runs Redis. */
+  readonly redisUnit: string;
+  /** Absent: the host could not open a closed Redis, so only a replaced primary starts closed. */
+  readonly redis?: RedisAddress;
+}
+
+/** A fenced Redis gets at most this long (s) to stop, whatever its unit says: it often hangs, and writers are waiting. */
+const fenceSeconds = 3;
+
+interface CachedUnit {
+  /** Identifies the version of the file that was parsed. */
+  readonly stamp: string;
+  readonly parsed: ParsedUnit;
+}
+
+/** These need systemd or the node script. */
+type Unsupported = 'examine' | 'clients' | 'logOf' | 'startHook';
+
+/** The controller's own machine as the host of a node. The controller runs the units of a folder itself, without systemd. */
+export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
+  readonly #options: LocalHostOptions;
+  readonly #watch = new RecordWatch();
+  readonly #copies = new KeptCopies();
+  readonly #startRecord: LocalStartRecord;
+  readonly #cache = new Map<string, CachedUnit>();
+  /** Units that are being stopped. */
+  readonly #ending = new Set<string>();
+  readonly #ignoring = new Set<string>();
+  #folder: UnitFolder | undefined;
+  #closed = false;
+
+  constructor(options: LocalHostOptions) {
+    this.#options = options;
+    this.#startRecord = new LocalStartRecord(options.redis);
+  }
+
+  async observe(): Promise<HostView> {
+    try {
+      const folder = this.#open();
+      const { units, redisUnit } = this.#options;
+      const [redis, ...views] = await Promise.all(
+        [redisUnit, ...units].map((name) => this.#view(folder, name)),
+      );
+      const hooked = this.#hookedUnit();
+      const { bavail, bsize } = statfsSync(folder.directory);
+      return {
+        state: 'answers',
+        bootId: bootId(),
+        ...(redis === undefined || redis.state === 'unknownUnit' ? {} : { redisUnit: redis }),
+        ...(hooked && { assignment: assignmentOf(hooked) }),
+        units: views,
+        epoch: readEpoch(folder.epochFile),
+        freeDiskBytes: bavail * bsize,
+        ...this.#copies.view(folder.preserved),
+      };
+    } catch (cause) {
+      return { state: 'unusable', detail: wordsOf(cause) };
+    }
+  }
+
+  async startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#start('programs', units, epoch);
+  }
+
+  #start(lock: FolderLock, units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#under(lock, epoch, async (folder) => {
+      // All are checked before any is started.
+      const prepared = units.map((name) => prepareUnit(folder.place(name)));
+      const hooked = lock === 'redis' ? this.#hookedUnit() : undefined;
+      if (hooked !== undefined) attempt(() => this.#startRecord.announceController(hooked));
+      for (const unit of prepared) {
+        new LocalGate(unit.place.gate).open(epoch);
+        await startPrepared(unit);
+      }
+    });
+  }
+
+  async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#under('programs', epoch, async (folder) => {
+      const prepared = units.map((name) => prepareUnit(folder.place(name)));
+      for (const unit of prepared) {
+        const gate = new LocalGate(unit.place.gate);
+        if (!gate.isShut) {
+          await stopProcesses(unit.place, unit.definition);
+          gate.shut();
+        }
+        await startPrepared(unit);
+      }
+    });
+  }
+
+  /** That it ignored its gate is known until this process ends: a folder of units has no installation to run again. */
+  async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
+    for (const name of units) this.#ignoring.add(name);
+    return this.beginStop(units, epoch);
+  }
+
+  async stopUnits(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#under('programs', epoch, async (folder) => {
+      const places = [...new Set(units)]
+        .map((name) => folder.place(name))
+        .filter(({ name, gate }) => this.#ignoring.has(name) || !new LocalGate(gate).isShut);
+      const stops = places.map((place) =>
+        this.#shownAsStopping([place.name], stopProcesses(place, stopTermsOf(place))),
+      );
+      const ends = await Promise.allSettled(stops);
+      for (const end of ends) if (end.status === 'rejected') throw end.reason;
+    });
+  }
+
+  /** The stop goes on in the background, and looks show it. If this controller ends, the next one orders it again. */
+  async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
+    const accepted = await this.#under('programs', epoch, async () => undefined);
+    if (accepted.kind !== 'done') return accepted;
+    void this.#shownAsStopping(units, this.#end(units, epoch));
+    return accepted;
+  }
+
+  #shownAsStopping<T>(units: readonly string[], stop: Promise<T>): Promise<T> {
+    for (const name of units) this.#ending.add(name);
+    return stop.finally(() => {
+      for (const name of units) this.#ending.delete(name);
+    });
+  }
+
+  /** Whatever their gates are. */
+  #end(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#under('programs', epoch, async (folder) => {
+      for (const name of units) await stopProcesses(folder.place(name), stopTermsOf(folder.place(name)));
+    });
+  }
+
+  async kill(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#under('programs', epoch, async (folder) => {
+      for (const name of units) killMain(folder.place(name));
+    });
+  }
+
+  async order(order: HostOrder, epoch: number): Promise<Outcome> {
+    switch (order) {
+      case 'stopRedis':
+        return this.#stopRedis(epoch);
+      case 'startRedis':
+        return this.#start('redis', [this.#options.redisUnit], epoch);
+      case 'assignStandby':
+        return this.#assignStandby(epoch);
+      // Nothing waits here before Redis stops, and such a node has no address of its own.
+      case 'allowStop':
+      case 'expectAddress':
+        return { kind: 'done' };
+    }
+  }
+
+  #assignStandby(epoch: number): Promise<Outcome> {
+    return this.#under('redis', epoch, async () => {
+      const hooked = this.#hookedUnit();
+      if (hooked === undefined)
+        throw new HostFault(
+          'UnknownUnit',
+          `No unit ${this.#options.redisUnit} runs redis-server or valkey-server here.`,
+        );
+      await this.#startRecord.assignStandby(hooked, epoch);
+    });
+  }
+
+  async #stopRedis(epoch: number): Promise<Outcome> {
+    const { redisUnit } = this.#options;
+    return this.#under('redis', epoch, async (folder) => {
+      const place = folder.place(redisUnit);
+      const known = statSync(place.file, { throwIfNoEntry: false }) !== undefined;
+      // This host never started the unit, so it can neither stop it nor prove it stopped.
+      if (!known && (await lookAtUnit(place)).record === undefined)
+        throw new HostFault(
+          'UnknownUnit',
+          `There is no unit file ${place.file}: Redis is run by somebody else.`,
+        );
+      const { killSignal, stopSeconds } = stopTermsOf(place);
+      await stopProcesses(place, { killSignal, stopSeconds: Math.min(stopSeconds, fenceSeconds) });
+      const parsed = this.#parsed(place);
+      if (parsed?.ok === true && (await answersOutsideUnit(parsed.definition)))
+        throw new HostFault(
+          'RedisAnswers',
+          `Redis answers on its own machine, though ${redisUnit} is stopped.`,
+        );
+    });
+  }
+
+  async readCopy(path: string): Promise<AsyncIterable<Buffer>> {
+    return createReadStream(path);
+  }
+
+  async removeCopy(path: string): Promise<Outcome> {
+    try {
+      await this.#copies.remove(this.#open().preserved, path);
+      return { kind: 'done' };
+    } catch (cause) {
+      return failureOf(cause);
+    }
+  }
+
+  async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
+    // The lock is released before the copy begins, so that units can start and stop meanwhile.
+    const accepted = await this.#under('redis', order.epoch, async () => undefined);
+    if (accepted.kind !== 'done') return accepted;
+    try {
+      return { kind: 'done', value: await this.#copies.begin(this.#open().preserved, order) };
+    } catch (cause) {
+      return failureOf(cause);
+    }
+  }
+
+  async runChecks(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#under('programs', epoch, async (folder) => {
+      const prepared = units.map((name) => prepareUnit(folder.place(name), 'once'));
+      for (const unit of prepared) await startPrepared(unit);
+    });
+  }
+
+  async rehearsal({ checks, files }: RehearsalQuestion): Promise<Reply<Rehearsed>> {
+    try {
+      const folder = this.#open();
+      const views = await Promise.all(checks.map((name) => checkIn(folder.place(name))));
+      const hashes = await Promise.all(files.map(async (path) => [path, await digestOf(path)] as const));
+      return { kind: 'done', value: { checks: views, files: Object.fromEntries(hashes) } };
+    } catch (cause) {
+      return failureOf(cause);
+    }
+  }
+
+  async signOfLife(source: HostSource): Promise<Reply<SignOfLife>> {
+    return source.kind === 'file' ? touched(source.path) : answers(source.url);
+  }
+
+  configLeftovers(configFile?: string): Promise<readonly Leftover[] | undefined> {
+    return configLeftovers(configFile, this.#redisDefinition());
+  }
+
+  reaches(peer: Endpoint): Promise<boolean> {
+    return acceptsConnection(peer);
+  }
+
+  async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
+    return roleAtStart(configFile, this.#redisDefinition());
+  }
+
+  recordStart(record: StartRecord, epoch: number): Promise<void> {
+    return this.#startRecord.store(record, epoch, () => {
+      const folder = this.#open();
+      const hooked = epoch >= readEpoch(folder.epochFile) ? this.#hookedUnit() : undefined;
+      return hooked && { ...hooked, command: prepareUnit(folder.place(this.#options.redisUnit)).command };
+    });
+  }
+
+  #hookedUnit(): HookedUnit | undefined {
+    const unit = this.#redisDefinition();
+    if (unit === undefined || !takesRedisOptions(unit.command)) return undefined;
+    return { ...unit, recordFile: this.#open().place(this.#options.redisUnit).startRecord };
+  }
+
+  #redisDefinition(): UnitDefinition | undefined {
+    const unit = attempt(() => this.#parsed(this.#open().place(this.#options.redisUnit)));
+    return unit?.ok === true ? unit.definition : undefined;
+  }
+
+  onChange(listener: () => void): void {
+    this.#watch.add(listener);
+    // observe() reports what is wrong with the folder.
+    attempt(() => this.#open());
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#startRecord.close();
+    this.#watch.close();
+  }
+
+  #open(): UnitFolder {
+    if (
+      this.#folder === undefined ||
+      statSync(this.#folder.records, { throwIfNoEntry: false }) === undefined
+    ) {
+      this.#watch.close();
+      this.#folder = new UnitFolder(this.#options.directory);
+    }
+    if (!this.#closed) this.#watch.follow(this.#folder.records);
+    return this.#folder;
+  }
+
+  /** Runs the work under one of the folder's locks, and refuses an epoch that is too old. */
+  async #under(
+    lock: FolderLock,
+    epoch: number,
+    work: (folder: UnitFolder) => Promise<void>,
+  ): Promise<Outcome> {
+    try {
+      const folder = this.#open();
+      const accept = (): Promise<void> => acceptEpoch(folder.epochFile, epoch);
+      const accepted = (): Promise<void> => holdingFolder(folder.directory, accept, 'epoch');
+      await holdingFolder(folder.directory, () => accepted().then(() => work(folder)), lock);
+      return { kind: 'done' };
+    } catch (cause) {
+      return failureOf(cause);
+    }
+  }
+
+  async #view(folder: UnitFolder, name: string): Promise<UnitView> {
+    const place = folder.place(name);
+    const parsed = this.#parsed(place);
+    const look = await lookAtUnit(place);
+    const down = look.state === 'stopped' || look.state === 'failed';
+    const definition = parsed?.ok === true ? parsed.definition : undefined;
+    const isAsked = !down && this.#ending.has(name);
+    const isEnding = isAsked || (look.state === 'stopping' && look.result !== 'unrecorded');
+    const common = {
+      name,
+      restarts: look.restarts,
+      ...lastExitOf(look.record),
+      enabledAtBoot: false,
+      restartsItself: definition !== undefined && definition.restart !== 'no',
+      ...(definition?.runsOnce === true ? { runsOnce: true } : {}),
+      ...(this.#options.units.includes(name) ? { gate: await this.#gate(place, look.record) } : {}),
+      ...(isEnding ? { stopSeconds: stopTermsOf(place).stopSeconds } : {}),
+      ...(look.cpuSeconds === undefined ? {} : { cpuSeconds: look.cpuSeconds }),
+      ...(look.state === 'running' && look.record?.main !== undefined ? { life: look.record.main.pid } : {}),
+      ...(look.ended === undefined ? {} : { endedSeconds: Math.max(uptimeSeconds() - look.ended, 0) }),
+    };
+    // A running unit is reported as running, whatever its file says. A stopped one without a valid file is unknown.
+    if (down && definition === undefined)
+      return { ...common, state: 'unknownUnit', result: parsed === undefined ? 'success' : 'bad-setting' };
+    return { ...common, state: isAsked ? 'stopping' : look.state, result: look.result };
+  }
+
+  async #gate(place: UnitPlace, record: UnitRecord | undefined): Promise<NonNullable<UnitView['gate']>> {
+    if (this.#ignoring.has(place.name)) return 'ignored';
+    return new LocalGate(place.gate).look((passes) => someProcessOf(place, record, passes));
+  }
+
+  /** undefined when there is no file. */
+  #parsed({ name, file }: UnitPlace): ParsedUnit | undefined {
+    const stat = statSync(file, { throwIfNoEntry: false });
+    if (stat === undefined) {
+      this.#cache.delete(name);
+      return undefined;
+    }
+    const stamp = `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}`;
+    const known = this.#cache.get(name);
+    if (known?.stamp === stamp) return known.parsed;
+    const parsed = parseUnitFile(readFileSync(file, 'utf8'), file);
+    this.#cache.set(name, { stamp, parsed });
+    return parsed;
+  }
+}

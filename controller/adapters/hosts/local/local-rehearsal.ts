@@ -1,0 +1,51 @@
+import { createHash } from 'node:crypto';
+import { createReadStream, readFileSync, statSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { stripVTControlCharacters } from 'node:util';
+import type { CheckView } from '../../../../reconcilers/facts/observation.ts';
+import { uptimeSeconds } from './process-stat.ts';
+import type { UnitPlace } from './unit-folder.ts';
+import { lookAtUnit } from './unit-look.ts';
+
+/** How many characters of a failed check's log are told. */
+const longestLog = 500;
+
+/** How a check last went, by the record that its supervisor keeps. */
+export async function checkIn(place: UnitPlace): Promise<CheckView> {
+  const unit = place.name;
+  if (statSync(place.file, { throwIfNoEntry: false }) === undefined) return { unit, state: 'missing' };
+  const { state, record, ended } = await lookAtUnit(place);
+  if (record === undefined) return { unit, state: 'never' };
+  if (state !== 'stopped' && state !== 'failed') return { unit, state: 'running' };
+  const endedSeconds = ended === undefined ? {} : { endedSeconds: Math.max(0, uptimeSeconds() - ended) };
+  if (state === 'stopped') return { unit, state: 'passed', ...endedSeconds };
+  return { unit, state: 'failed', ...endedSeconds, log: lastWords(place.log) };
+}
+
+function lastWords(log: string): string {
+  const lines = readFileSync(log, 'utf8').trimEnd().split('\n').slice(-5);
+  return stripVTControlCharacters(lines.join(' / ')).slice(-longestLog);
+}
+
+/** The hash of a file, or of all files in a folder with their names; null when there is none. */
+export async function digestOf(path: string): Promise<string | null> {
+  const stat = statSync(path, { throwIfNoEntry: false });
+  if (stat === undefined) return null;
+  if (!stat.isDirectory()) return stat.isFile() ? hashOf(path) : null;
+  const entries = await readdir(path, { recursive: true, withFileTypes: true });
+  const files = entries
+    .filter((entry) => entry.isFile() && !entry.parentPath.includes('__pycache__'))
+    .map((entry) => join(entry.parentPath, entry.name))
+    .sort();
+  const all = createHash('sha256');
+  for (const file of files) all.update(`${await hashOf(file)} ${file.slice(path.length)}\n`);
+  return all.digest('hex');
+}
+
+async function hashOf(file: string): Promise<string> {
+  const hash = createHash('sha256');
+  await pipeline(createReadStream(file), hash);
+  return hash.digest('hex');
+}

@@ -1,0 +1,25 @@
+import { statSync } from 'node:fs';
+import type { Reply } from '../../../ports/redis-node.ts';
+import type { SignOfLife } from '../../../ports/sign-of-life.ts';
+
+/** How long ago a file was last written. */
+export function touched(path: string): Reply<SignOfLife> {
+  const stat = statSync(path, { throwIfNoEntry: false });
+  return {
+    kind: 'done',
+    value: stat === undefined ? {} : { ageSeconds: (Date.now() - stat.mtimeMs) / 1000 },
+  };
+}
+
+/** A page that takes longer than this (ms) is served by a program that hangs. */
+const pageMs = 3_000;
+
+/** Whether a page answers with status 200 now. */
+export async function answers(url: string): Promise<Reply<SignOfLife>> {
+  const signal = AbortSignal.timeout(pageMs);
+  const status = await fetch(url, { redirect: 'manual', signal }).then(
+    (response) => response.status,
+    () => undefined,
+  );
+  return { kind: 'done', value: status === 200 ? { ageSeconds: 0 } : {} };
+}

@@ -1,0 +1,73 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { attempt } from '../../../ports/error-code.ts';
+
+/** Identifies one process. The start time excludes a later process with the same pid. */
+export interface ProcessId {
+  readonly pid: number;
+  /** Clock ticks after boot. */
+  readonly startTicks: number;
+}
+
+/** What /proc/PID/stat tells (proc_pid_stat(5)). */
+export interface ProcessStat extends ProcessId {
+  readonly command: string;
+  readonly parent: number;
+  readonly session: number;
+  /** PF_EXITING: the process will run no more code but still exists. Its sockets are closed already. */
+  readonly exiting: boolean;
+  /** PF_KTHREAD: a thread of the kernel. */
+  readonly kernel: boolean;
+  /** Processor time that it has used (s). */
+  readonly cpuSeconds: number;
+  /** Ended, but its parent has not read its exit code yet. */
+  readonly zombie: boolean;
+}
+
+/** USER_HZ: what Linux counts processor time in, on every architecture that Node runs on. */
+const ticksPerSecond = 100;
+const exitingFlag = 0x4;
+const kernelFlag = 0x20_0000;
+
+/** undefined when there is no such process. */
+export function processStat(pid: number): ProcessStat | undefined {
+  const text = attempt(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
+  if (text === undefined) return undefined;
+  // The command may hold spaces and brackets; nothing after it does.
+  const end = text.lastIndexOf(')');
+  const fields = text.slice(end + 2).split(' ');
+  const number = (index: number): number => Number(fields[index]);
+  const state = fields[0] ?? '';
+  return {
+    pid,
+    command: text.slice(text.indexOf('(') + 1, end),
+    parent: number(1),
+    session: number(3),
+    exiting: (number(6) & exitingFlag) !== 0,
+    kernel: (number(6) & kernelFlag) !== 0,
+    cpuSeconds: (number(11) + number(12)) / ticksPerSecond,
+    // A main thread that ended before the others shows as a zombie too, but the process still runs.
+    zombie: (state === 'Z' && number(17) <= 1) || state === 'X',
+    startTicks: number(19),
+  };
+}
+
+/** The process as it is now; undefined when it is gone or a zombie. */
+export function livingProcess({ pid, startTicks }: ProcessId): ProcessStat | undefined {
+  const stat = processStat(pid);
+  return stat === undefined || stat.startTicks !== startTicks || stat.zombie ? undefined : stat;
+}
+
+export function allPids(): number[] {
+  return readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .map(Number);
+}
+
+export function bootId(): string {
+  return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+}
+
+/** Seconds since boot, of a clock that no one sets. */
+export function uptimeSeconds(): number {
+  return Number.parseFloat(readFileSync('/proc/uptime', 'utf8'));
+}

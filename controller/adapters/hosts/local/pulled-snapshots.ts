@@ -1,0 +1,115 @@
+import { createReadStream, statfsSync } from 'node:fs';
+import { open, statfs } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { Outcome } from '../../../../reconcilers/action.ts';
+import type { SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
+import type { PulledSnapshotsPort, PullOrder } from '../../../ports/host.ts';
+import type { RdbStream } from '../../../ports/rdb-stream.ts';
+import { failureOf } from './host-fault.ts';
+import { KeptCopies, type Position } from './kept-copies.ts';
+
+interface PullOptions {
+  readonly stateDir: string;
+  readonly group: string;
+  readonly node: string;
+  /** The paths of this node's pulled snapshots in status. Some may be in a previous state directory. */
+  readonly recorded: readonly string[];
+  readonly open: (order: PullOrder, signal: AbortSignal) => Promise<RdbStream>;
+  /** Default: `statusReserveBytes`. */
+  readonly reserveBytes?: number;
+}
+
+/** A pull leaves this much of the disk free: without room for status there is no failover. */
+const statusReserveBytes = 67_108_864;
+/** The file is flushed in steps of this size, so that a status write never waits behind much of it. */
+const stepBytes = 8_388_608;
+
+/** Streams snapshots of one node into the controller's state directory. */
+export class PulledSnapshots implements PulledSnapshotsPort {
+  readonly #options: PullOptions;
+  readonly #folder: string;
+  readonly #previousFolders: readonly string[];
+  readonly #copies = new KeptCopies();
+  readonly #closed = new AbortController();
+  /** The view while there is no snapshot. Only `pull` adds one, so until then a probe needs no disk access. */
+  #emptyView: SnapshotDisk | undefined;
+
+  constructor(options: PullOptions) {
+    this.#options = options;
+    this.#folder = join(options.stateDir, '.preserved', options.group, options.node);
+    const folders = new Set(options.recorded.map((path) => dirname(path)));
+    this.#previousFolders = [...folders].filter((folder) => folder !== this.#folder);
+  }
+
+  view(): SnapshotDisk {
+    if (this.#emptyView !== undefined) return this.#emptyView;
+    try {
+      const own = this.#copies.view(this.#folder);
+      const previous = this.#previousFolders.flatMap((folder) => this.#copies.view(folder).copies ?? []);
+      const copies = [...(own.copies ?? []), ...previous];
+      if (copies.length === 0 && own.copying?.state !== 'running') {
+        this.#emptyView = { ...own, copies };
+        return this.#emptyView;
+      }
+      const { bavail, bsize } = statfsSync(this.#options.stateDir);
+      return { ...own, copies, freeDiskBytes: bavail * bsize };
+    } catch {
+      // A command that another user runs may not read the folder.
+      return {};
+    }
+  }
+
+  async pull(order: PullOrder): Promise<Outcome> {
+    try {
+      const source = { path: 'dump.rdb', write: (target: string) => this.#fetch(order, target) };
+      // `view` reports a failure.
+      this.#copies.start(this.#folder, order, source).catch(() => undefined);
+      this.#emptyView = undefined;
+      return { kind: 'done' };
+    } catch (cause) {
+      return failureOf(cause);
+    }
+  }
+
+  async readCopy(path: string): Promise<AsyncIterable<Buffer>> {
+    return createReadStream(path);
+  }
+
+  removeCopy(path: string): Promise<Outcome> {
+    const folder = this.#previousFolders.find((previous) => previous === dirname(path)) ?? this.#folder;
+    return this.#copies.remove(folder, path).then(() => ({ kind: 'done' }), failureOf);
+  }
+
+  close(): void {
+    this.#closed.abort();
+  }
+
+  /** The position is the stream's own: a primary takes a new replication ID when its first replica connects. */
+  async #fetch(order: PullOrder, target: string): Promise<Position> {
+    const { signal } = this.#closed;
+    await this.#checkRoom();
+    const file = await open(target, 'wx', 0o600);
+    try {
+      const { replicationId, offset, content } = await this.#options.open(order, signal);
+      let unflushed = 0;
+      for await (const chunk of content) {
+        signal.throwIfAborted();
+        await file.appendFile(chunk);
+        unflushed += chunk.length;
+        if (unflushed < stepBytes) continue;
+        unflushed = 0;
+        await file.datasync();
+        await this.#checkRoom();
+      }
+      return { replicationId, offset };
+    } finally {
+      await file.close();
+    }
+  }
+
+  async #checkRoom(): Promise<void> {
+    const { stateDir, reserveBytes = statusReserveBytes } = this.#options;
+    const { bavail, bsize } = await statfs(stateDir);
+    if (bavail * bsize < reserveBytes + stepBytes) throw new Error("the controller's disk is nearly full");
+  }
+}

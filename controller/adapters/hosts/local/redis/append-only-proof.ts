@@ -1,0 +1,73 @@
+/** Proves from two AOFs on this machine that a restarted primary has every write of its replica (docs/design/lineage.md). */
+import { createReadStream } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import type { AofSizes, GroupNode, SinceInSync } from '../../../../ports/group-nodes.ts';
+import { emptyBaseBytes } from '../../../redis/probe/info.ts';
+
+type Server = Pick<GroupNode, 'direct'>;
+
+const mostBytes = 16_000_000;
+const chunkBytes = 1_000_000;
+/** Enough for a MULTI and a SELECT. */
+const headBytes = 64;
+const select = '*2\r\n$6\r\nSELECT\r\n';
+const leadingSelect = /^(?:\*1\r\n\$5\r\nMULTI\r\n)?(\*2\r\n\$6\r\nSELECT\r\n\$\d+\r\n\d+\r\n)/;
+
+/** Whether the primary's previous process appended exactly what the replica did. False in any doubt. */
+export async function haveSameAppends(
+  replica: Server,
+  primary: Server,
+  since: SinceInSync,
+): Promise<boolean> {
+  const { time, appendedBytes: bytes } = since;
+  if (bytes < 0 || bytes > mostBytes) return false;
+  try {
+    const own = await locate(replica, since.replica, time);
+    const theirs = await locate(primary, since.primary, time);
+    const writes = await read(own.file, own.position, bytes + 1);
+    const loaded = await read(theirs.file, theirs.position, bytes + 1);
+    if (writes.length !== bytes || !loaded.startsWith(writes)) return false;
+    return await isProcessStart(theirs.file, theirs.position + bytes);
+  } catch {
+    return false;
+  }
+}
+
+/** Where the AOF ended when it had these sizes. Rejects if it was rewritten since `time`, and before Redis 7. */
+async function locate(
+  server: Server,
+  sizes: AofSizes,
+  time: number,
+): Promise<{ file: string; position: number }> {
+  const client = server.direct?.();
+  if (client === undefined) throw new Error('no access to its settings');
+  const setting = async (name: string): Promise<string> =>
+    String(((await client.callBuffer('CONFIG', 'GET', name)) as Buffer[])[1]);
+  const settings = Promise.all([setting('dir'), setting('appenddirname'), setting('appendfilename')]);
+  const [dir, folder, name] = await settings.finally(() => client.disconnect());
+  const manifest = join(dir, folder, `${name}.manifest`);
+  const parts = /^file (\S+) .*type b.*\nfile (\S+) .*type i.*\n$/.exec(await readFile(manifest, 'utf8'));
+  const [, base, increments] = parts ?? [];
+  if (base === undefined || increments === undefined) throw new Error('the AOF has other parts');
+  const { size, ctimeMs } = await stat(join(dir, folder, base));
+  if (Math.max(ctimeMs, (await stat(manifest)).ctimeMs) >= time) throw new Error('the AOF was rewritten');
+  const position = sizes.aofBytes - (sizes.aofBaseBytes <= emptyBaseBytes ? 0 : size);
+  return { file: join(dir, folder, increments), position };
+}
+
+/** Only a new process selects the database that is selected already. So what precedes this is no refill of a lost tail. */
+async function isProcessStart(file: string, position: number): Promise<boolean> {
+  const [, selection] = leadingSelect.exec(await read(file, position, headBytes)) ?? [];
+  if (selection === undefined) return false;
+  for (let end = position; end > 0; end -= chunkBytes) {
+    const start = Math.max(0, end - chunkBytes - headBytes);
+    const at = (await read(file, start, end - start)).lastIndexOf(select);
+    if (at >= 0) return (await read(file, start + at, selection.length)) === selection;
+  }
+  return position === 0;
+}
+
+const read = async (file: string, start: number, bytes: number): Promise<string> =>
+  (await buffer(createReadStream(file, { start, end: start + bytes - 1 }))).toString('latin1');

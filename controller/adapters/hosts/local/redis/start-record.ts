@@ -1,0 +1,103 @@
+import { execFile } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { closedAtStart } from '../../../../../reconcilers/facts/closed-to-writes.ts';
+import type { HostView } from '../../../../../reconcilers/facts/observation.ts';
+import { attempt } from '../../../../ports/error-code.ts';
+import type { StartRecord } from '../../../../ports/host.ts';
+import { shippedFile } from '../../../../ports/shipped-files.ts';
+import { writeDurably } from '../../../files/durable-write.ts';
+import { readOrAbsent } from '../../../files/stamp.ts';
+import type { RedisNodeOptions } from '../../../redis/options.ts';
+import { processStat } from '../process-stat.ts';
+import type { RedisUnit } from './redis-config.ts';
+
+/** How the start hook reaches Redis. It takes the password from the config file. */
+export type RedisAddress = Pick<RedisNodeOptions, 'host' | 'port' | 'username' | 'tls'>;
+type Assignment = NonNullable<Extract<HostView, { state: 'answers' }>['assignment']>;
+
+export interface HookedUnit extends RedisUnit {
+  readonly recordFile: string;
+}
+
+/** A wrapper might not pass options on. */
+export const takesRedisOptions = ([program = '']: readonly string[]): boolean =>
+  /(redis|valkey)-server$/.test(program);
+
+const beside = ({ recordFile }: HookedUnit, name = ''): string => join(`${recordFile}.d`, name);
+
+/** Earlier releases stored no epoch. */
+const storedRecord = ({ recordFile }: HookedUnit): Partial<StartRecord & { epoch: number }> =>
+  attempt(() => JSON.parse(readFileSync(recordFile, 'utf8'))) ?? {};
+
+export function assignmentOf(unit: HookedUnit): Assignment {
+  const assigned = readOrAbsent(beside(unit, 'standby'));
+  if (assigned !== undefined) return { role: 'standby', epoch: Number(assigned) || 0 };
+  const { replicaOf, epoch = 0 } = storedRecord(unit);
+  return { role: replicaOf === undefined ? 'primary' : 'standby', epoch };
+}
+
+/** Stores what deploy/local-redis.sh applies at each start of a Redis unit, one write at a time and only when it changes. */
+export class LocalStartRecord {
+  readonly #address: RedisAddress | undefined;
+  #stored: string | undefined;
+  #writing: Promise<void> = Promise.resolve();
+  #announcement: string | undefined;
+  #isClosed = false;
+
+  constructor(address: RedisAddress | undefined) {
+    this.#address = address;
+  }
+
+  /** Never rejects: the next call retries. `unit` is asked only if there is something to write. */
+  store(record: StartRecord, epoch: number, unit: () => HookedUnit | undefined): Promise<void> {
+    const text = JSON.stringify([record, epoch]);
+    if (text === this.#stored) return this.#writing;
+    this.#stored = text;
+    this.#writing = this.#writing
+      .then(() => this.#write(unit(), record, epoch))
+      .catch(() => {
+        this.#stored = undefined;
+      });
+    return this.#writing;
+  }
+
+  /** The assignment lasts until the next record. */
+  async assignStandby(unit: HookedUnit, epoch: number): Promise<void> {
+    await this.#writing;
+    this.#stored = undefined;
+    this.announceController(unit);
+    await writeDurably(beside(unit, 'standby'), String(epoch));
+  }
+
+  /** From now on, and while this process lives, a primary starts closed. */
+  announceController(unit: HookedUnit): void {
+    mkdirSync(beside(unit), { recursive: true });
+    if (this.#address === undefined || this.#isClosed) return;
+    const { host, port, username, tls } = this.#address;
+    const user = username === undefined ? '' : `--user ${username}\n`;
+    writeFileSync(beside(unit, 'client-options'), `-h ${host}\n-p ${port}\n${user}`);
+    if (tls === undefined) rmSync(beside(unit, 'ca'), { force: true });
+    else writeFileSync(beside(unit, 'ca'), tls.ca ?? '');
+    this.#announcement = beside(unit, 'controller');
+    writeFileSync(this.#announcement, `${process.pid} ${processStat(process.pid)?.startTicks}\n`);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    attempt(() => this.#announcement && rmSync(this.#announcement));
+  }
+
+  async #write(unit: HookedUnit | undefined, record: StartRecord, epoch: number): Promise<void> {
+    if (unit === undefined) return;
+    const { recordFile, command, workingDirectory: cwd } = unit;
+    const isClosed = String(record.minReplicas) === closedAtStart['min-replicas-to-write'];
+    const { minReplicas = 0 } = isClosed ? storedRecord(unit) : record;
+    this.announceController(unit);
+    rmSync(beside(unit, 'standby'), { force: true });
+    await writeDurably(recordFile, JSON.stringify({ ...record, minReplicas, epoch }));
+    const words = [shippedFile('deploy/local-redis.sh'), 'note_file_state', recordFile, ...command];
+    await promisify(execFile)('/bin/sh', words, { cwd, env: { PATH: '/usr/local/bin:/usr/bin:/bin' } });
+  }
+}

@@ -1,0 +1,101 @@
+import { mkdirSync, readFileSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { unitName } from '../../../../crd/field-formats.ts';
+import { logFile, recordFile, unitFolders } from '../../../../reconcilers/facts/programs/unit-folders.ts';
+import { wordsOf } from '../../../ports/error-code.ts';
+import { writeDurably } from '../../files/durable-write.ts';
+import { HostFault } from './host-fault.ts';
+
+/** Where everything of one unit is. */
+export interface UnitPlace {
+  readonly name: string;
+  /** `<directory>/<name>`: the unit file. */
+  readonly file: string;
+  /** Written by the unit's supervisor. The record's folder is watched, so nothing else may be written there. */
+  readonly record: string;
+  readonly log: string;
+  /** While this is a FIFO, its program waits (local-gate.ts). */
+  readonly gate: string;
+  /** For the unit of Redis: how it must start (redis/start-record.ts). */
+  readonly startRecord: string;
+  /** In the environment of every process of the unit. */
+  readonly marker: string;
+}
+
+/** The folder of a node on this machine: unit files, and what the controller keeps below `.understudy`. */
+export class UnitFolder {
+  readonly directory: string;
+  readonly records: string;
+  readonly logs: string;
+  readonly epochFile: string;
+  readonly preserved: string;
+
+  /** Creates missing subfolders. Throws HostUnusable when the folder itself does not exist. */
+  constructor(directory: string) {
+    try {
+      // Locks and markers contain the folder's name, so it must be the same whatever links lead to it.
+      this.directory = realpathSync(directory);
+      const { own, records, logs } = unitFolders(this.directory);
+      this.records = records;
+      this.logs = logs;
+      this.epochFile = join(own, 'epoch');
+      this.preserved = join(this.directory, 'preserved');
+      mkdirSync(this.records, { recursive: true });
+      mkdirSync(this.logs, { recursive: true, mode: 0o700 });
+    } catch (cause) {
+      throw new HostFault('HostUnusable', `${directory}: ${wordsOf(cause)}`, { cause });
+    }
+  }
+
+  /** Throws UnitInvalid for a name that could lead out of the folder. */
+  place(name: string): UnitPlace {
+    const checked = unitName.safeParse(name);
+    if (!checked.success)
+      throw new HostFault('UnitInvalid', `${JSON.stringify(name)} is no name of a unit (NAME.service).`);
+    const file = join(this.directory, name);
+    return {
+      name,
+      file,
+      record: recordFile(this.directory, name),
+      log: logFile(this.directory, name),
+      gate: join(unitFolders(this.directory).own, 'gates', name),
+      startRecord: join(unitFolders(this.directory).own, 'start-records', name),
+      marker: `UNDERSTUDY_UNIT=${file}`,
+    };
+  }
+}
+
+/** The highest epoch that the folder has accepted; 0 when none. Throws HostUnusable when the file cannot be read. */
+export function readEpoch(file: string): number {
+  let text: string;
+  try {
+    text = readFileSync(file, 'utf8').trim();
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return 0;
+    throw new HostFault('HostUnusable', wordsOf(cause), { cause });
+  }
+  const epoch = /^\d+$/.test(text) ? Number(text) : Number.NaN;
+  if (Number.isSafeInteger(epoch)) return epoch;
+  // A damaged epoch must not count as 0: the host would obey a deposed controller again.
+  throw new HostFault('HostUnusable', `${file} holds no epoch: write the group's epoch into it.`);
+}
+
+/**
+ * Writes the epoch to the disk, before anything is done under it. Call it only under the folder's lock. Throws
+ * EpochTooOld or HostUnusable.
+ */
+export async function acceptEpoch(file: string, epoch: number): Promise<void> {
+  const highest = readEpoch(file);
+  // Written as a negation so that NaN is refused too.
+  if (!(epoch >= highest))
+    throw new HostFault(
+      'EpochTooOld',
+      `Epoch ${epoch} is too old: this node has already accepted epoch ${highest}.`,
+    );
+  if (epoch === highest) return;
+  try {
+    await writeDurably(file, `${epoch}\n`);
+  } catch (cause) {
+    throw new HostFault('HostUnusable', `${file}: ${wordsOf(cause)}`, { cause });
+  }
+}

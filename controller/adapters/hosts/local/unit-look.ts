@@ -1,0 +1,95 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { UnitState, UnitView } from '../../../../reconcilers/facts/observation.ts';
+import { bootId, livingProcess, type ProcessId } from './process-stat.ts';
+import type { UnitPlace } from './unit-folder.ts';
+import { readRecord, type UnitRecord } from './unit-record.ts';
+
+/** The state of a unit, from its record and its main process. */
+export interface UnitLook {
+  readonly state: Exclude<UnitState, 'unknownUnit'>;
+  /** systemd's Result; `unrecorded` when the supervisor and the main process are gone and no reason was recorded. */
+  readonly result: string;
+  readonly restarts: number;
+  /** In seconds of /proc/uptime. */
+  readonly ended?: number;
+  /** Processor time that its main process has used (s). */
+  readonly cpuSeconds?: number;
+  readonly record?: UnitRecord;
+}
+
+const never: UnitLook = { state: 'stopped', result: 'success', restarts: 0 };
+/** How long (ms) a supervisor may take to update its record. */
+const recordingMs = 50;
+/** The process's name until it runs the unit's own command: setsid, of util-linux and of busybox. */
+const launcher = 'setsid';
+
+/** Checks a unit. If its main process has just ended, it waits a moment for the supervisor to record how. */
+export async function lookAtUnit(place: UnitPlace): Promise<UnitLook> {
+  const deadline = performance.now() + recordingMs;
+  for (;;) {
+    const look = lookOnce(place);
+    if (look !== undefined) return look;
+    if (performance.now() >= deadline) return lost(recordOf(place));
+    await delay(1);
+  }
+}
+
+/** The unit's record, unless it is from before the last reboot: its processes are gone then. */
+export function recordOf(place: UnitPlace): UnitRecord | undefined {
+  const record = readRecord(place.record);
+  return record?.boot === bootId() ? record : undefined;
+}
+
+/** Whether the process runs the unit's own command already. */
+export function isLaunched(main: ProcessId): boolean {
+  const stat = livingProcess(main);
+  return stat !== undefined && stat.session === stat.pid && stat.command !== launcher;
+}
+
+/** undefined when the record is not up to date yet. */
+function lookOnce(place: UnitPlace): UnitLook | undefined {
+  const record = recordOf(place);
+  if (record === undefined) return never;
+  const { phase, restarts } = record;
+  if (phase === 'running') return lookAtMain(record);
+  const result = resultOf(record);
+  const ended = record.ended === undefined ? {} : { ended: record.ended };
+  if (phase === 'ended')
+    return { state: result === 'success' ? 'stopped' : 'failed', result, restarts, ...ended, record };
+  if (livingProcess(record.supervisor) === undefined) return undefined;
+  return { state: phase === 'restarting' ? 'starting' : 'stopping', result, restarts, ...ended, record };
+}
+
+function lookAtMain(record: UnitRecord): UnitLook | undefined {
+  const stat = record.main === undefined ? undefined : livingProcess(record.main);
+  // An exiting process may have closed its sockets. A caller that saw them close must not hear that the unit runs.
+  if (record.main === undefined || stat === undefined || stat.exiting) return undefined;
+  const state = isLaunched(record.main) ? 'running' : 'starting';
+  const { cpuSeconds } = stat;
+  return { state, result: 'success', restarts: record.restarts, cpuSeconds, record };
+}
+
+function lost(record: UnitRecord | undefined): UnitLook {
+  if (record === undefined) return never;
+  const main = record.main === undefined ? undefined : livingProcess(record.main);
+  const state = main === undefined ? 'failed' : 'stopping';
+  return { state, result: 'unrecorded', restarts: record.restarts, record };
+}
+
+const isSignal = (code: number): boolean => code > 128 && code <= 128 + 64;
+
+export function lastExitOf(record: UnitRecord | undefined): Pick<UnitView, 'lastExit'> {
+  if (record?.last === undefined) return {};
+  const { code, ranSeconds, isAsked } = record.last;
+  return {
+    lastExit: { result: resultOf({ ...record, code }), ranSeconds, isOwn: !isAsked && !isSignal(code) },
+  };
+}
+
+/** systemd's Result=, with systemd's rules for a clean end (systemd.service(5), SuccessExitStatus=). */
+function resultOf({ code, timedOut, cleanCodes }: UnitRecord): string {
+  if (timedOut) return 'timeout';
+  if (code === undefined) return 'unrecorded';
+  if (cleanCodes.includes(code)) return 'success';
+  return isSignal(code) ? 'signal' : 'exit-code';
+}

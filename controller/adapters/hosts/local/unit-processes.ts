@@ -1,0 +1,76 @@
+import { readFileSync } from 'node:fs';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { attempt } from '../../../ports/error-code.ts';
+import { allPids, livingProcess, type ProcessStat, processStat } from './process-stat.ts';
+import type { UnitPlace } from './unit-folder.ts';
+import type { UnitRecord } from './unit-record.ts';
+
+const pidsPerTurn = 16;
+
+interface Candidate extends ProcessStat {
+  readonly isMarked: boolean;
+}
+
+/**
+ * Every living process of a unit, including its supervisor. Found in three ways: by the unit's marker in the environment
+ * (a child that left the session still has it), by the main process's session (Redis overwrites its environment with its
+ * title), and as children of these. Reads /proc for every process of the machine.
+ */
+export function processesOf(place: UnitPlace, record: UnitRecord | undefined): ProcessStat[] {
+  return membersOf(candidates(allPids(), place), record);
+}
+
+/**
+ * Whether any process of the unit passes. For probes: a blocking scan of /proc on a busy machine outlasts the timeout of the
+ * Redis probes beside it. So the main process is tried first, and the scan yields to the event loop.
+ */
+export async function someProcessOf(
+  place: UnitPlace,
+  record: UnitRecord | undefined,
+  passes: (pid: number) => boolean,
+): Promise<boolean> {
+  const main = record?.main === undefined ? undefined : livingProcess(record.main);
+  if (main !== undefined && passes(main.pid)) return true;
+  const pids = allPids();
+  const all: Candidate[] = [];
+  while (pids.length > 0) {
+    await nextTurn();
+    all.push(...candidates(pids.splice(0, pidsPerTurn), place));
+  }
+  return membersOf(all, record).some(({ pid }) => passes(pid));
+}
+
+function candidates(pids: readonly number[], { marker }: UnitPlace): Candidate[] {
+  return pids
+    .map((pid) => processStat(pid))
+    .filter((stat) => stat !== undefined)
+    .filter((stat) => !stat.zombie && !stat.kernel && stat.pid !== process.pid)
+    .map((stat) => ({ ...stat, isMarked: hasMarker(stat.pid, marker) }));
+}
+
+function membersOf(all: readonly Candidate[], record: UnitRecord | undefined): ProcessStat[] {
+  const session = sessionOf(all, record);
+  const members = new Set(
+    all.filter((stat) => (session !== undefined && stat.session === session) || stat.isMarked),
+  );
+  for (let before = -1; before < members.size; ) {
+    before = members.size;
+    const pids = new Set([...members].map(({ pid }) => pid));
+    for (const stat of all) if (pids.has(stat.parent)) members.add(stat);
+  }
+  return [...members];
+}
+
+/** The session of the recorded main process; undefined when another program now has its number. */
+function sessionOf(all: readonly ProcessStat[], record: UnitRecord | undefined): number | undefined {
+  const main = record?.main;
+  if (main === undefined || record?.phase === 'ended') return undefined;
+  const holder = all.find(({ pid }) => pid === main.pid);
+  return holder === undefined || holder.startTicks === main.startTicks ? main.pid : undefined;
+}
+
+function hasMarker(pid: number, marker: string): boolean {
+  // Unreadable if it is gone meanwhile, or another user's: no process of ours.
+  const environment = attempt(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
+  return `\0${environment}`.includes(`\0${marker}\0`);
+}

@@ -1,0 +1,199 @@
+import { spawn } from 'node:child_process';
+import { accessSync, closeSync, constants, openSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
+import { wordsOf } from '../../../ports/error-code.ts';
+import { shippedFile } from '../../../ports/shipped-files.ts';
+import { parseEnvironmentFile } from './environment-file.ts';
+import { holdingFolder } from './folder-lock.ts';
+import { HostFault } from './host-fault.ts';
+import { processStat } from './process-stat.ts';
+import { takesRedisOptions } from './redis/start-record.ts';
+import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
+import { UnitFolder, type UnitPlace } from './unit-folder.ts';
+import { isLaunched, lookAtUnit, recordOf } from './unit-look.ts';
+import { processesOf } from './unit-processes.ts';
+import { usualCleanCodes } from './unit-record.ts';
+import { stopProcesses } from './unit-stop.ts';
+
+const supervisorScript = shippedFile('deploy/local-unit.sh');
+/** How long (ms) the command may take to be loaded. */
+const launchMs = 5_000;
+/** A log larger than this (bytes) is rotated at the next start. One older log is kept. */
+const logBytes = 10 * 1024 * 1024;
+/** Exit codes of setsid: the command was not found, or cannot be run. */
+const notRunCodes: readonly (number | undefined)[] = [126, 127];
+/** Exit code of the supervisor's subshell when it could not write the record. */
+const notRecordedCode = 125;
+
+/** A unit that can be started: its file is valid and its program exists. */
+export interface StartableUnit {
+  readonly place: UnitPlace;
+  readonly definition: UnitDefinition;
+  readonly command: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/** Checks everything that a start needs, without starting the unit. Throws UnknownUnit or UnitInvalid. */
+export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): StartableUnit {
+  let text: string;
+  try {
+    text = readFileSync(place.file, 'utf8');
+  } catch (cause) {
+    const missing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
+    const message = missing ? `There is no unit file ${place.file}.` : `${place.file}: ${wordsOf(cause)}`;
+    throw new HostFault(missing ? 'UnknownUnit' : 'UnitInvalid', message, { cause });
+  }
+  const parsed = parseUnitFile(text, place.file);
+  if (!parsed.ok) throw new HostFault('UnitInvalid', parsed.problem);
+  const { definition } = parsed;
+  if (definition.runsOnce && runs === 'on')
+    throw new HostFault('UnitInvalid', `${place.file}: Type=oneshot runs once and cannot be kept running.`);
+  if (!definition.runsOnce && runs === 'once')
+    throw new HostFault('UnitInvalid', `${place.file}: a check needs Type=oneshot, and must end by itself.`);
+  const environment = environmentOf(definition, place);
+  const command = expandWords(definition.command, environment);
+  try {
+    accessSync(command[0] ?? '', constants.X_OK);
+    if (!statSync(command[0] ?? '').isFile()) throw new Error(`${command[0]} is no file`);
+    accessSync(definition.workingDirectory, constants.X_OK);
+  } catch (cause) {
+    throw new HostFault('UnitInvalid', `${place.file}: ${wordsOf(cause)}`, { cause });
+  }
+  return { place, definition, command, environment };
+}
+
+/**
+ * Starts the unit unless it runs. Resolves when its program is loaded; the next look shows whether it stays up. Call it
+ * only under the folder's lock. Throws UnitDoesNotStart, or UnitDoesNotStop when processes of an earlier run cannot be
+ * stopped.
+ */
+export async function startPrepared(unit: StartableUnit): Promise<void> {
+  const { place } = unit;
+  const look = await lookAtUnit(place);
+  if (look.state === 'running') return;
+  // First stop what is left of an earlier run, such as a supervisor that waits to restart the unit.
+  if (processesOf(place, recordOf(place)).length > 0) await stopProcesses(place, unit.definition);
+  await untilLaunched(place, launch(unit));
+}
+
+/** Starts the supervisor and gives its pid. The supervisor waits for a line from this process before it goes on. */
+function launch({ place, definition, command, environment }: StartableUnit): number {
+  rotate(place.log);
+  const log = openSync(place.log, 'a', 0o600);
+  try {
+    const { restart, restartSeconds, stopSeconds, workingDirectory } = definition;
+    const cleanCodes = [...usualCleanCodes, ...definition.successCodes].join(' ');
+    const terms = [restart, String(restartSeconds), String(Math.ceil(stopSeconds)), cleanCodes];
+    const supervisor = spawn('/bin/sh', [supervisorScript, place.record, ...terms, ...command], {
+      cwd: workingDirectory,
+      env: {
+        ...environment,
+        ...(takesRedisOptions(command) && { UNDERSTUDY_START_RECORD: place.startRecord }),
+      },
+      detached: true,
+      stdio: ['pipe', log, log],
+    });
+    // spawn() returns after the exec (libuv), so from here on a search for the unit's processes finds the supervisor.
+    supervisor.on('error', () => undefined);
+    supervisor.stdin?.on('error', () => undefined);
+    if (supervisor.pid === undefined)
+      throw new HostFault('UnitDoesNotStart', `${place.name}: /bin/sh cannot be run.`);
+    supervisor.stdin?.end('go\n');
+    supervisor.unref();
+    return supervisor.pid;
+  } finally {
+    closeSync(log);
+  }
+}
+
+async function untilLaunched(place: UnitPlace, supervisor: number): Promise<void> {
+  const deadline = performance.now() + launchMs;
+  for (;;) {
+    // The order matters: the record is read last, so that it includes what an ended supervisor wrote.
+    const gone = processStat(supervisor)?.zombie ?? true;
+    const record = recordOf(place);
+    if (record?.supervisor.pid === supervisor) {
+      if (record.main !== undefined && isLaunched(record.main)) return;
+      if (notRunCodes.includes(record.code))
+        throw new HostFault(
+          'UnitDoesNotStart',
+          `${place.name}: its program could not be run; see ${place.log}.`,
+        );
+      // The program ran and has already ended. A later look reports how.
+      if (record.code !== undefined && record.code !== notRecordedCode) return;
+    }
+    if (gone)
+      throw new HostFault('UnitDoesNotStart', `${place.name}: nothing could be started; see ${place.log}.`);
+    if (performance.now() >= deadline)
+      throw new HostFault('OutcomeUnknown', `${place.name}: not seen running after ${launchMs} ms.`);
+    await delay(1);
+  }
+}
+
+function rotate(log: string): void {
+  const size = statSync(log, { throwIfNoEntry: false })?.size ?? 0;
+  if (size > logBytes) renameSync(log, `${log}.1`);
+}
+
+/**
+ * The environment of a unit: the variables that systemd always sets, Environment= and EnvironmentFile=. The controller's
+ * own environment is left out, since it may hold passwords. Throws UnitInvalid when a file cannot be read.
+ */
+function environmentOf(unit: UnitDefinition, place: UnitPlace): Readonly<Record<string, string>> {
+  const { username, homedir, shell } = userInfo();
+  const files = unit.environmentFiles.flatMap(({ path, optional }) => readEnvironmentFile(path, optional));
+  const marker = place.marker.indexOf('=');
+  return Object.fromEntries([
+    ['PATH', '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
+    ['LANG', 'C.UTF-8'],
+    ['HOME', homedir],
+    ['USER', username],
+    ['LOGNAME', username],
+    ['SHELL', shell ?? '/bin/sh'],
+    ...unit.environment,
+    ...files,
+    // After the unit's own variables: with another gate, a program would work on the standby.
+    ['UNDERSTUDY_GATE', place.gate],
+    [place.marker.slice(0, marker), place.marker.slice(marker + 1)],
+  ]);
+}
+
+/** `$NAME` as a word of its own is split at spaces, `${NAME}` is put in as it is, `$$` is a dollar (systemd.service(5)). */
+export function expandWords(
+  words: readonly string[],
+  environment: Readonly<Record<string, string>>,
+): readonly string[] {
+  const variable = (name: string): string => environment[name] ?? '';
+  return words.flatMap((word) => {
+    const alone = /^\$([A-Za-z_][A-Za-z0-9_]*)$/.exec(word);
+    if (alone !== null)
+      return variable(alone[1] ?? '')
+        .split(/\s+/)
+        .filter((part) => part !== '');
+    return [
+      word.replace(/\$(?:\$|\{([A-Za-z_][A-Za-z0-9_]*)\})/g, (all, name) =>
+        all === '$$' ? '$' : variable(name),
+      ),
+    ];
+  });
+}
+
+function readEnvironmentFile(path: string, optional: boolean): [string, string][] {
+  let text: string;
+  try {
+    text = readFileSync(path, 'utf8');
+  } catch (cause) {
+    if (optional && (cause as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw new HostFault('UnitInvalid', `EnvironmentFile=${path}: ${wordsOf(cause)}`, { cause });
+  }
+  return parseEnvironmentFile(text, path);
+}
+
+/** Like `systemctl start`: for a person, without an epoch. Resolves when the unit runs; rejects with a HostFault. */
+export async function startUnit(directory: string, name: string): Promise<void> {
+  const folder = new UnitFolder(directory);
+  const unit = prepareUnit(folder.place(name));
+  const lock = takesRedisOptions(unit.command) ? 'redis' : 'programs';
+  await holdingFolder(folder.directory, () => startPrepared(unit), lock);
+}

@@ -1,0 +1,145 @@
+import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { attempt } from '../../../ports/error-code.ts';
+import { answersPlainly } from '../../redis/transport/port-checks.ts';
+import { HostFault } from './host-fault.ts';
+import { livingProcess, type ProcessId, uptimeSeconds } from './process-stat.ts';
+import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
+import type { UnitPlace } from './unit-folder.ts';
+import { recordOf } from './unit-look.ts';
+import { processesOf } from './unit-processes.ts';
+import { type UnitRecord, writeRecord } from './unit-record.ts';
+
+/** How a unit is asked to end. */
+export interface StopTerms {
+  readonly killSignal: NodeJS.Signals;
+  /** Seconds until SIGKILL. */
+  readonly stopSeconds: number;
+}
+
+const defaultStopTerms: StopTerms = { killSignal: 'SIGTERM', stopSeconds: 10 };
+
+/** The terms in the unit file, or defaults: a unit whose file is missing or invalid can still be stopped. */
+export function stopTermsOf(place: UnitPlace): StopTerms {
+  const parsed = attempt(() => parseUnitFile(readFileSync(place.file, 'utf8'), place.file));
+  return parsed?.ok === true ? parsed.definition : defaultStopTerms;
+}
+
+/** How long (ms) to wait for a process to end after SIGKILL. One that waits for a disk may not end at all. */
+const killedMs = 5_000;
+/** A supervisor that still runs this long (ms) after its unit has ended will not record anything any more. */
+const supervisorMs = 1_000;
+
+/**
+ * Stops the unit for good. Resolves when none of its processes is left, not even the supervisor. Call it only under the
+ * folder's lock. Throws UnitDoesNotStop when a process survives SIGKILL.
+ */
+export async function stopProcesses(place: UnitPlace, terms: StopTerms): Promise<void> {
+  const record = recordOf(place);
+  if (processesOf(place, record).length === 0) {
+    settle(place, {});
+    return;
+  }
+  // The supervisor comes first, so that it does not restart the unit.
+  signal(supervisorOf(place, record), 'SIGTERM');
+  const asked = performance.now();
+  const killed = asked + terms.stopSeconds * 1_000;
+  const givenUp = killed + killedMs;
+  let timedOut = false;
+  let signalled: readonly ProcessId[] = [];
+  for (;;) {
+    const left = othersLeft(place, record);
+    if (left.length === 0) break;
+    const now = performance.now();
+    if (now >= givenUp) throw doesNotStop(place, left);
+    if (now >= killed) timedOut = true;
+    // As under systemd, a program that is shutting down gets no second signal, and nor do the commands that it runs.
+    if (timedOut || signalled.every((process) => livingProcess(process) === undefined)) {
+      signalled = left;
+      for (const process of left) {
+        signal(process, timedOut ? 'SIGKILL' : terms.killSignal);
+        // A suspended process could not exit.
+        signal(process, 'SIGCONT');
+      }
+    }
+    await untilOneIsGone(left, timedOut ? givenUp : killed);
+  }
+  await endSupervisor(place, supervisorOf(place, record));
+  settle(place, { code: 0, timedOut });
+}
+
+/** Ends the main process as a crash does: the supervisor sees that, and acts on it. */
+export function killMain(place: UnitPlace): void {
+  const main = recordOf(place)?.main;
+  if (main !== undefined) signal(livingProcess(main), 'SIGKILL');
+}
+
+/** All processes except the supervisor, which still has to record how the others ended. */
+function othersLeft(place: UnitPlace, record: UnitRecord | undefined): readonly ProcessId[] {
+  const supervisor = supervisorOf(place, record);
+  return processesOf(place, recordOf(place) ?? record).filter(({ pid }) => pid !== supervisor?.pid);
+}
+
+/** The recorded supervisor, if it is alive. One without a record has started nothing yet, and is killed like the rest. */
+function supervisorOf(place: UnitPlace, record: UnitRecord | undefined): ProcessId | undefined {
+  const known = (recordOf(place) ?? record)?.supervisor;
+  return known === undefined ? undefined : livingProcess(known);
+}
+
+/** Waits for the supervisor, which ends by itself after it has recorded how the unit ended. Then kills it. */
+async function endSupervisor(place: UnitPlace, supervisor: ProcessId | undefined): Promise<void> {
+  const late = performance.now() + supervisorMs;
+  if (supervisor !== undefined) await untilOneIsGone([supervisor], late);
+  for (;;) {
+    const left = processesOf(place, recordOf(place));
+    if (left.length === 0) return;
+    if (performance.now() >= late + killedMs) throw doesNotStop(place, left);
+    for (const process of left) signal(process, 'SIGKILL');
+    await untilOneIsGone(left, late + killedMs);
+  }
+}
+
+/** Records that the unit has ended, if its supervisor did not. `known` fills in what the supervisor did not record. */
+function settle(place: UnitPlace, known: { code?: number; timedOut?: boolean }): void {
+  const record = recordOf(place);
+  if (record === undefined || (record.phase === 'ended' && known.timedOut !== true)) return;
+  const ended = record.ended ?? uptimeSeconds();
+  const code = record.code ?? known.code;
+  writeRecord(place.record, { ...record, phase: 'ended', code, ended, timedOut: known.timedOut === true });
+}
+
+async function untilOneIsGone(processes: readonly ProcessId[], deadline: number): Promise<void> {
+  let pause = 1;
+  while (processes.every((process) => livingProcess(process) !== undefined)) {
+    const left = deadline - performance.now();
+    if (left <= 0) return;
+    await delay(Math.min(pause, Math.ceil(left)));
+    // Most processes end within milliseconds; after that, polling more slowly is enough.
+    pause = Math.min(pause * 1.5, 50);
+  }
+}
+
+function signal(process: ProcessId | undefined, name: NodeJS.Signals): void {
+  if (process === undefined || livingProcess(process) === undefined) return;
+  attempt(() => globalThis.process.kill(process.pid, name)); // It may be gone meanwhile.
+}
+
+function doesNotStop(place: UnitPlace, left: readonly ProcessId[]): HostFault {
+  const pids = left.map(({ pid }) => pid).join(', ');
+  return new HostFault('UnitDoesNotStop', `${place.name}: still there after SIGKILL: process ${pids}.`);
+}
+
+const timeoutMs = 300;
+
+/** Whether a Redis answers on the port that this stopped unit names: somebody has started it by hand. */
+export async function answersOutsideUnit({ command, workingDirectory }: UnitDefinition): Promise<boolean> {
+  const [, file = ''] = command;
+  const config = await readFile(resolve(workingDirectory, file), 'utf8').catch(() => '');
+  const text = `${config}\n${command.join(' ').replaceAll(' --', '\n')}`;
+  const setting = (name: string): string | undefined =>
+    [...text.matchAll(new RegExp(`^\\s*${name}\\s+-?([\\w.:]+)`, 'gm'))].at(-1)?.[1];
+  const endpoint = { host: setting('bind') ?? '127.0.0.1', port: Number(setting('port')) };
+  return endpoint.port > 0 && answersPlainly(endpoint, AbortSignal.timeout(timeoutMs));
+}

@@ -1,0 +1,48 @@
+import { type Leftover, leftoverKinds } from '../../../../reconcilers/doctor/patient.ts';
+import { type Declaration, declarationKinds } from '../../../../reconcilers/plan/settings/config-rewrite.ts';
+import type { RoleAtStart } from '../../../ports/host.ts';
+import { remoteText } from './remote-text.ts';
+
+/** The bytes of a word that deploy/node/redis-config.sh has encoded. */
+export function decodedWord(word: string): Buffer {
+  const byte = (_: string, octal?: string): string =>
+    octal === undefined ? '' : String.fromCharCode(Number.parseInt(octal, 8));
+  return Buffer.from(
+    Buffer.from(word)
+      .toString('latin1')
+      .replace(/\\0([0-7]{3})|\\c/g, byte),
+    'latin1',
+  );
+}
+
+const text = (word: string): string => remoteText(decodedWord(word).toString());
+
+/** Parses the output of deploy/node/redis-declarations.sh. An older script prints only the role. */
+export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined {
+  const [, file, replicaOf] = lines.flatMap((line) => /^role (\/.*\S) (\S+ \S+)\s*$/.exec(line) ?? []);
+  if (file === undefined || replicaOf === undefined) return undefined;
+  const declared = lines.flatMap((line): Declaration[] => {
+    const [, word, name = '', place = ''] = /^declares (\S+) (\S+) (.+)$/.exec(line) ?? [];
+    const kind = declarationKinds.find((one) => one === word);
+    return kind === undefined ? [] : [{ kind, name: text(name), place: text(place) }];
+  });
+  const [, keepalive] = lines.flatMap((line) => /^keepalive (\d+)/.exec(line) ?? []);
+  return {
+    file: text(file),
+    replicaOf: text(replicaOf),
+    ...(lines.includes('declarations') ? { declared } : {}),
+    ...(keepalive === undefined ? {} : { keepalive }),
+  };
+}
+
+/** Parses the output of deploy/node/redis-leftovers.sh. undefined: the config file could not be read. */
+export function leftoversIn(lines: readonly string[]): Leftover[] | undefined {
+  if (!lines.includes('leftovers')) return undefined;
+  return lines.flatMap((line): Leftover[] => {
+    const [first, word, name = '', file = '', number, other, otherNumber] = line.split(' ').map(text);
+    const kind = leftoverKinds.find((one) => one === word);
+    if (first !== 'leftover' || kind === undefined) return [];
+    const overrides = other === undefined ? undefined : { file: other, line: Number(otherNumber) };
+    return [{ kind, name, at: { file, line: Number(number) }, overrides }];
+  });
+}

@@ -1,0 +1,175 @@
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import type { Deadline } from '../../redis/transport/deadline.ts';
+import type { NodeScript, ScriptCall, ScriptMode } from './node-script.ts';
+import { failureOf, formerGreeting, greeting, type ScriptReply, scriptReply } from './script-reply.ts';
+import { isScriptWord } from './script-words.ts';
+import type { SshConnection } from './transport/ssh-connection.ts';
+import { loginMs, type Unreached } from './transport/ssh-login.ts';
+import { type Ran, SshSession } from './transport/ssh-session.ts';
+
+export interface Asked {
+  readonly ran: Ran;
+  readonly reply: ScriptReply;
+}
+
+/** What the shell of an ordinary login says to a command that it does not know. */
+const notFound = 127;
+
+/** After this long (ms) a host without a held channel is asked again: `node install` may have been run. */
+const refusalMs = 600_000;
+/** A greeting that takes longer (ms) shows a slow start of every command: a shell profile, or sudo with LDAP. */
+const slowStartMs = 500;
+/** A call is not sent if the login has left it less than this part of its time: its timeout would close the connection. */
+const leastShare = 0.25;
+/** Starts the program that answers looks, where the script is installed. */
+const serve = 'understudy-node serve';
+/** What it answers: questions that change nothing. */
+const looks = ['observe', 'role-at-start'];
+/** Orders that a script of this version takes there, too: those for which clients and programs wait. */
+const orders = ['start', 'stop', 'begin-stop', 'start-redis', 'stop-redis', 'expect-address', 'allow-stop'];
+
+/** How the script runs at the other end of a connection, and whether it answers looks over a held channel. */
+interface ScriptEnd {
+  readonly mode: ScriptMode;
+  readonly servesLooks: boolean;
+  readonly servesOrders: boolean;
+  /** It is one version older: `node install` was not run again yet. */
+  readonly isFormer: boolean;
+  readonly foundAt: number;
+}
+
+/**
+ * Runs the node's script over the held connection, in the way that the host has it.
+ *
+ * A command uses its own session if it is slow, needs input or finds the held channel busy. It is sent once: if the channel
+ * closes, the next probe shows the outcome. A timeout closes the channel, so a late reply cannot be mistaken for a new one.
+ * With an older or piped script, or with `MaxSessions 1`, each probe uses its own session.
+ */
+export class NodeCommands {
+  readonly #connection: SshConnection;
+  readonly #script: NodeScript;
+  readonly #user: string;
+  /** By connection: a new one may lead to a host that was set up anew. */
+  readonly #ends = new WeakMap<SshSession, ScriptEnd>();
+  readonly #greetings = new WeakMap<SshSession, Promise<ScriptEnd | Unreached>>();
+
+  constructor(connection: SshConnection, script: NodeScript, user: string) {
+    this.#connection = connection;
+    this.#script = script;
+    this.#user = user;
+  }
+
+  deadline(floorMs: number): Deadline {
+    return this.#connection.deadline(floorMs);
+  }
+
+  /** Never rejects; ends by the deadline, plus what a slow link or host needs (SshSession). What is `Unreached` was not sent. */
+  async ask(call: ScriptCall, deadline: Deadline): Promise<Asked | Unreached> {
+    const words = [call.verb, ...call.words];
+    if (!words.every(isScriptWord)) {
+      const detail = `${words.find((word) => !isScriptWord(word))} cannot be said to a host`;
+      return { state: 'unusable', detail };
+    }
+    const leastMs = deadline.left * leastShare;
+    const session = await this.#connection.session(deadline);
+    if (!(session instanceof SshSession)) return session;
+    const end = await this.#endOf(session, deadline);
+    if ('state' in end) return end;
+    if (deadline.left < leastMs) return this.#loggingIn();
+    const known = end.isFormer ? withoutTime(call) : call;
+    const command = this.#script.command(end.mode, this.#user, known);
+    const ran =
+      (await this.#held(session, end, known, deadline)) ??
+      (await session.run({ ...command, limitMs: limitOf(session, deadline) }));
+    return { ran, reply: scriptReply(ran) };
+  }
+
+  /** What a verb prints beyond its greeting, as it comes. Throws UnderstudyError. */
+  async stream(call: ScriptCall, deadline: Deadline): Promise<AsyncIterable<Buffer> & { destroy(): void }> {
+    const session = await this.#connection.session(deadline);
+    if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);
+    const end = await this.#endOf(session, deadline);
+    if ('state' in end) throw new UnderstudyError('BackupFailed', end.detail);
+    const { command, stdin } = this.#script.command(end.mode, this.#user, call);
+    return session.stream(command, stdin);
+  }
+
+  /**
+   * A held channel saves the host a new session, a call of sudo and a new shell: each second for the looks, and clients
+   * wait for orders. undefined: this call must be a command of its own, since none waits for another that hangs.
+   */
+  async #held(
+    session: SshSession,
+    end: ScriptEnd,
+    { verb, words }: ScriptCall,
+    deadline: Deadline,
+  ): Promise<Ran | undefined> {
+    if (!end.servesLooks || session.isAsked) return undefined;
+    const line = [verb, ...words].join(' ');
+    if (end.servesOrders && orders.includes(verb)) {
+      const done = await session.order(line, limitOf(session, deadline));
+      // Somebody may have put an older script there, which takes no orders.
+      if (done?.kind === 'lost') this.#ends.delete(session);
+      return done;
+    }
+    if (!looks.includes(verb)) return undefined;
+    const ran = await session.ask(line, serve, limitOf(session, deadline));
+    if (ran === undefined)
+      this.#ends.set(session, { ...end, servesLooks: false, foundAt: performance.now() });
+    return ran;
+  }
+
+  async #endOf(session: SshSession, deadline: Deadline): Promise<ScriptEnd | Unreached> {
+    const known = this.#ends.get(session);
+    if (known !== undefined && (known.servesLooks || performance.now() - known.foundAt < refusalMs))
+      return known;
+    const greeted =
+      this.#greetings.get(session) ?? this.#greet(session).finally(() => this.#greetings.delete(session));
+    this.#greetings.set(session, greeted);
+    return deadline.race(greeted, this.#loggingIn());
+  }
+
+  #loggingIn(): Unreached {
+    return { state: 'silent', detail: `${this.#connection.name}: the login is still in progress` };
+  }
+
+  /** Part of the login, so it outlasts the call that began it. */
+  async #greet(session: SshSession): Promise<ScriptEnd | Unreached> {
+    const ran = await session.run({ command: 'understudy-node hello', limitMs: loginMs });
+    if (ran.kind === 'lost') return { state: 'silent', detail: `${this.#connection.name}: ${ran.detail}` };
+    const { ranMs = 0 } = ran;
+    session.startMs = ranMs > slowStartMs ? ranMs : 0;
+    const end = this.#endIn(ran);
+    if ('mode' in end) this.#ends.set(session, end);
+    return end;
+  }
+
+  #endIn(ran: Extract<Ran, { kind: 'ended' }>): ScriptEnd | Unreached {
+    const reply = scriptReply(ran);
+    const foundAt = performance.now();
+    const isFormer = ran.stdout.startsWith(`${formerGreeting}\n`);
+    if (reply.kind === 'done' && reply.value.includes('mode forced'))
+      return {
+        mode: 'forced',
+        servesLooks: reply.value.includes('serves looks'),
+        servesOrders: reply.value.includes('serves orders'),
+        isFormer,
+        foundAt,
+      };
+    if (reply.kind === 'done' || ran.code === notFound)
+      return { mode: 'piped', servesLooks: false, servesOrders: false, isFormer: false, foundAt };
+    const why = ran.code === 0 ? reply.message : failureOf(ran.code, ran.stderr);
+    const installed = ran.stdout.startsWith('understudy-node ') && !ran.stdout.startsWith(`${greeting}\n`);
+    const detail = `${this.#connection.name}: ${why}.`;
+    return { state: 'unusable', detail, ...(installed ? { isOutdated: true } : {}) };
+  }
+}
+
+const limitOf = (session: SshSession, deadline: Deadline): number =>
+  Math.max(deadline.left, session.leastLimitMs);
+
+/** An order says `EPOCH/UNTIL/BOOT`, and to a script of the former version the epoch alone. */
+const withoutTime = (call: ScriptCall): ScriptCall => ({
+  ...call,
+  words: call.words.map((word) => /^(\d+)\/\S+\/\S+$/.exec(word)?.[1] ?? word),
+});

@@ -1,0 +1,138 @@
+import { shellCommand, shellQuote } from '../../../../reconcilers/facts/shell-word.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { loginInput, type RedisAccess } from './lease-order.ts';
+import { NodeScript } from './node-script.ts';
+import { remoteText } from './remote-text.ts';
+import { failureOf, scriptReply } from './script-reply.ts';
+import { isPlainPath } from './script-words.ts';
+import { openSession } from './transport/open-session.ts';
+import { publicKeyOf } from './transport/private-key.ts';
+import { loginName, type SshLogin, type SshTarget } from './transport/ssh-login.ts';
+import { type Command, type Ran, SshSession } from './transport/ssh-session.ts';
+
+export interface Installation {
+  readonly group: string;
+  /** The login that is made for the controller. */
+  readonly user: string;
+  readonly redisUnit: string;
+  /** Where Redis keeps its data: copies are made from there only. undefined: where it does so now. */
+  readonly dataFolder: string | undefined;
+  readonly units: readonly string[];
+  /** What else the controller may use there, as KIND=NAME (deploy/understudy-node-install). */
+  readonly more: readonly string[];
+  /** With this, a removal returns the node's Redis to ordinary replication. */
+  readonly redis?: RedisAccess;
+}
+
+/** A login with full rights that brings its own connection, such as the operator's ssh. */
+export interface AdminShell extends SshTarget {
+  run(command: Command): Promise<Ran>;
+}
+
+export type Installed =
+  | { readonly kind: 'done'; readonly lines: readonly string[] }
+  | { readonly kind: 'failed' | 'unknown'; readonly message: string }
+  | NotReached;
+
+/** Nothing was done on the host. */
+interface NotReached {
+  readonly kind: 'unreached';
+  readonly message: string;
+  readonly refusesKey: boolean;
+}
+
+const limitMs = 60_000;
+/** Longer than in the controller's loop, since an operator waits here (ms). */
+const connectMs = 10_000;
+const loader = 'n=$1; shift; S=$(head -c "$n") && exec sh -c "$S" understudy-node-install "$@"';
+
+/**
+ * Runs deploy/understudy-node-install on a host, by a login that may do anything there; `controller`: whose key
+ * the new login takes. `guard` comes last, once the login was tried; `undo` takes a new installation back. Safe to repeat. Throws UnderstudyError when something is amiss on this side.
+ */
+export async function installNode(
+  admin: SshLogin | AdminShell,
+  controller: SshLogin,
+  installation: Installation,
+  how: 'install' | 'guard' | 'undo' | 'remove',
+): Promise<Installed> {
+  const { group, user, redisUnit, dataFolder = '-', units, more, redis } = installation;
+  if (dataFolder !== '-' && !isPlainPath(dataFolder))
+    throw new UnderstudyError('BadUsage', `${dataFolder} is not a plain absolute path.`);
+  const [{ text: installer }, script] = await Promise.all([
+    NodeScript.read('understudy-node-install'),
+    NodeScript.read(),
+  ]);
+  const words = [
+    ...(how === 'install' ? [] : [`--${how}`]),
+    group,
+    user,
+    redisUnit,
+    dataFolder,
+    ...units,
+    ...more,
+  ];
+  const input =
+    how === 'remove' && redis !== undefined
+      ? `redis ${redis.redisPort}\n${loginInput(redis)}`
+      : `${publicKeyOf((await controller.read()).privateKey, controller.places.privateKey)}\n${script.text}`;
+  const length = String(Buffer.byteLength(installer));
+  const sudo = admin.user === 'root' ? '' : 'sudo -n ';
+  const ran = await runOnce(admin, {
+    command: `${sudo}sh -c ${shellQuote(loader)} ${shellCommand(['sh', length, ...words])}`,
+    stdin: installer + input,
+    limitMs,
+  });
+  if (ran.kind === 'unreached') return ran;
+  const name = loginName(admin);
+  if (ran.kind === 'lost')
+    return { kind: 'unknown', message: `${name}: ${ran.detail}. It may be half done. Run this again.` };
+  const lines = ran.stdout.split('\n').map(remoteText).filter(Boolean);
+  if (ran.code === 0) return { kind: 'done', lines };
+  const message = [...lines, `${name}: ${failureOf(ran.code, ran.stderr)}`].join('\n');
+  return { kind: 'failed', message };
+}
+
+/**
+ * Installs and tries the login; only then come the guards, without which programs start as before. What does not work is
+ * taken back, unless it replaced an installation.
+ */
+export async function installTried(
+  admin: SshLogin | AdminShell,
+  controller: SshLogin,
+  installation: Installation,
+): Promise<Installed> {
+  const made = await installNode(admin, controller, installation, 'install');
+  if (made.kind === 'unknown' || made.kind === 'unreached') return made;
+  const problem = made.kind === 'done' ? await tryInstalled(controller) : made.message;
+  if (problem === undefined && made.kind === 'done') {
+    const guarded = await installNode(admin, controller, installation, 'guard');
+    return guarded.kind === 'done' ? { kind: 'done', lines: [...made.lines, ...guarded.lines] } : guarded;
+  }
+  const undone = await installNode(admin, controller, installation, 'undo');
+  const why = made.kind === 'done' ? `The new login does not work: ${problem}` : problem;
+  const lines =
+    undone.kind === 'done' ? undone.lines : [`The installation could not be removed: ${undone.message}`];
+  return { kind: 'failed', message: [why, ...lines].join('\n') };
+}
+
+/** Why the controller's key cannot run the installed script; nothing when it can. */
+async function tryInstalled(controller: SshLogin): Promise<string | undefined> {
+  const ran = await runOnce(controller, { command: 'understudy-node hello', limitMs: connectMs });
+  if (ran.kind === 'unreached') return ran.message;
+  const reply = scriptReply(ran);
+  if (reply.kind !== 'done') return `${loginName(controller)}: ${reply.message}`;
+  return reply.value.includes('mode forced') ? undefined : 'it can run other commands too';
+}
+
+async function runOnce(login: SshLogin | AdminShell, command: Command): Promise<Ran | NotReached> {
+  if ('run' in login) return login.run(command);
+  const session = await openSession(login, connectMs);
+  if (!(session instanceof SshSession))
+    return { kind: 'unreached', message: session.detail, refusesKey: session.refusesKey === true };
+  try {
+    return await session.run(command);
+  } finally {
+    session.close();
+  }
+}

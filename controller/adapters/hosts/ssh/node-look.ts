@@ -1,0 +1,155 @@
+import { isTimer } from '../../../../crd/spec/unit-spec.ts';
+import type { HostView, LeaseView, UnitView } from '../../../../reconcilers/facts/observation.ts';
+import { copyOfLine, listedCopies } from '../../../ports/files/copy-index.ts';
+import { remoteText } from './remote-text.ts';
+import { assignmentIn, journalIn } from './start-report.ts';
+import { timerView, unitView } from './unit-show.ts';
+
+/** The result of one `observe` of the node's script. */
+export interface NodeLook extends Omit<Extract<HostView, { state: 'answers' }>, 'state'> {
+  /** Seconds since boot, as the node itself counts. */
+  readonly uptime: number;
+  /** The line of the start record, or `none`. Absent: the host has no start hook. */
+  readonly startRecord?: string | undefined;
+  /** `terms`: the name of the terms that the watch there has. */
+  readonly lease: LeaseView & { readonly terms?: string };
+}
+
+const leaseStates: Readonly<Record<string, LeaseView['state']>> = {
+  armed: 'armed',
+  'carrying-on': 'carryingOn',
+  expired: 'expired',
+  absent: 'absent',
+};
+
+/** Reads the lines of an `observe`, in whatever order; `names`: Redis's unit first. undefined: something is missing. */
+export function nodeLook(lines: readonly string[], names: readonly string[]): NodeLook | undefined {
+  const { facts, shown, jobs } = divide(lines);
+  const uptime = number(facts.get('uptime'), /^\d+(\.\d+)?$/);
+  const epoch = number(facts.get('epoch'), /^\d{1,15}$/);
+  const disk = number(facts.get('disk'), /^\d+$/);
+  const cpu = number(facts.get('cpu'), /^\d+$/);
+  const endedAt = number(facts.get('ended')?.split(' ')[0], /^\d+(\.\d+)?$/);
+  const bootId = facts.get('boot');
+  const leaving = facts.get('leaving');
+  const assignment = assignmentIn(facts.get('assignment'));
+  const journal = journalIn(facts.get('journal'));
+  const lease = leaseOf(facts.get('lease'));
+  if (uptime === undefined || epoch === undefined || lease === undefined) return undefined;
+  if (bootId === undefined || !/^[0-9a-f-]{36}$/.test(bootId)) return undefined;
+  const strange = new Set(facts.get('not-set-up')?.split(' '));
+  const gates = gatesIn(lines);
+  const unguarded = new Set(lines.flatMap((line) => /^unguarded (\S+)$/.exec(line)?.[1] ?? []));
+  const views = names.map((name, index) => {
+    const own = shown.get(index) ?? [];
+    const view = isTimer(name)
+      ? timerView(name, { lines: own, jobs: jobs.get(index) ?? [], unguarded }, uptime)
+      : unitView(name, own, uptime);
+    const gate = gates.get(index);
+    if (view === undefined) return view;
+    return {
+      ...view,
+      ...(strange.has(name) ? { notSetUp: true } : {}),
+      ...(unguarded.has(name) ? { isUnguarded: true } : {}),
+      ...(gate === undefined ? {} : { gate }),
+    };
+  });
+  const [redis, ...units] = views;
+  if (redis === undefined || units.some((view) => view === undefined)) return undefined;
+  return {
+    bootId,
+    uptime,
+    epoch,
+    ...(disk === undefined ? {} : { freeDiskBytes: disk }),
+    ...copiesOf(lines, facts),
+    ...(redis.state === 'unknownUnit' ? {} : { redisUnit: withCpu(redis, cpu) }),
+    units: units.filter((view) => view !== undefined),
+    ...(facts.has('data-not-set-up') ? { dataNotSetUp: remoteText(facts.get('data-not-set-up') ?? '') } : {}),
+    ...(leaving === 'waits' || leaving === 'goes' ? { leaving } : {}),
+    ...(facts.has('address') ? { addressSetUp: remoteText(facts.get('address') ?? '') } : {}),
+    ...(facts.has('address-taken') ? { addressTaken: remoteText(facts.get('address-taken') ?? '') } : {}),
+    ...(facts.has('starts-with') && { startRecord: facts.get('starts-with'), hasStartHook: true }),
+    ...(facts.has('keeps-mark') && { keepsMark: true }),
+    ...(assignment && { assignment }),
+    ...(journal && { journal }),
+    ...(endedAt === undefined ? {} : { stoppedByWatchSeconds: Math.max(0, uptime - endedAt) }),
+    lease,
+  };
+}
+
+const gateStates = ['closed', 'waiting', 'open', 'ignored'] as const;
+
+/** `gate INDEX STATE`, for each unit that has a gate there. */
+function gatesIn(lines: readonly string[]): ReadonlyMap<number, (typeof gateStates)[number]> {
+  return new Map(
+    lines.flatMap((line) => {
+      const [, index, word] = /^gate (\d+) (\w+)$/.exec(line) ?? [];
+      const state = gateStates.find((known) => known === word);
+      return state === undefined ? [] : [[Number(index), state] as const];
+    }),
+  );
+}
+
+/** The node counts in hundredths of a second. */
+const withCpu = (unit: UnitView, cpu: number | undefined): UnitView =>
+  cpu === undefined ? unit : { ...unit, cpuSeconds: cpu / 100 };
+
+/** `copies`, and a `copy …` for each; `copying running`, or `copying failed WHY`. An older script says none of it. */
+function copiesOf(
+  lines: readonly string[],
+  facts: ReadonlyMap<string, string>,
+): Pick<NodeLook, 'copies' | 'unlistedCopies' | 'copying'> {
+  const copies = lines.flatMap((line) =>
+    line.startsWith('copy ') ? (copyOfLine(line.slice('copy '.length)) ?? []) : [],
+  );
+  const [state, ...why] = (facts.get('copying') ?? '').split(' ');
+  const unlistedCopies = number(facts.get('unlisted-copies'), /^\d+$/);
+  return {
+    // An older script lists every snapshot.
+    ...(facts.has('copies') ? listedCopies(copies) : {}),
+    ...(unlistedCopies === undefined ? {} : { unlistedCopies }),
+    ...(state === 'running' ? { copying: { state } } : {}),
+    ...(state === 'failed' ? { copying: { state, message: remoteText(why.join(' ')) } } : {}),
+  };
+}
+
+/** The facts by their first word, and the `systemctl show` lines of each unit and of its jobs by its index. */
+function divide(lines: readonly string[]): {
+  facts: ReadonlyMap<string, string>;
+  shown: ReadonlyMap<number, readonly string[]>;
+  jobs: ReadonlyMap<number, readonly (readonly string[])[]>;
+} {
+  const facts = new Map<string, string>();
+  const shown = new Map<number, string[]>();
+  const jobs = new Map<number, string[][]>();
+  let unit: string[] | undefined;
+  for (const line of lines) {
+    const [, kind, index] = /^(unit|job) (\d+)$/.exec(line) ?? [];
+    if (index !== undefined) {
+      unit = [];
+      if (kind === 'unit') shown.set(Number(index), unit);
+      else jobs.set(Number(index), [...(jobs.get(Number(index)) ?? []), unit]);
+    } else if (unit !== undefined && line.includes('=')) unit.push(line);
+    else {
+      const [word = '', ...rest] = line.split(' ');
+      if (word !== '') facts.set(word, rest.join(' '));
+    }
+  }
+  return { facts, shown, jobs };
+}
+
+function number(text: string | undefined, shape: RegExp): number | undefined {
+  return text !== undefined && shape.test(text) ? Number(text) : undefined;
+}
+
+/** `STATE UNTIL TERMS [wakes-fence] [refuses-all] [kills-after=SECONDS]` */
+function leaseOf(text: string | undefined): NodeLook['lease'] | undefined {
+  const [word = '', , terms, ...facts] = (text ?? '').split(' ');
+  const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
+  if (state === undefined) return undefined;
+  const refusal = facts.includes('refuses-all') ? { refusesAll: true } : {};
+  const waking = facts.includes('wakes-fence') ? { wakesFence: true } : {};
+  const seconds = /^kills-after=(\d+)$/.exec(facts.at(-1) ?? '')?.[1];
+  const kill = seconds === undefined ? {} : { killAfterSeconds: Number(seconds) };
+  return terms === undefined || terms === '-' ? { state } : { state, terms, ...waking, ...refusal, ...kill };
+}

@@ -1,0 +1,63 @@
+import { createHash } from 'node:crypto';
+import { shellCommand, shellQuote } from '../../../../reconcilers/facts/shell-word.ts';
+import { shippedFile } from '../../../ports/shipped-files.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { assembleScript } from './assemble-script.ts';
+
+/**
+ * How the script gets to run on a host: sent along each time, or installed there as the one command that our
+ * key may run.
+ */
+export type ScriptMode = 'piped' | 'forced';
+
+export interface ScriptCall {
+  readonly verb: string;
+  readonly words: readonly string[];
+  /** The input that the verb reads from stdin. */
+  readonly input?: string;
+  /** The host itself ends the script after this many seconds. */
+  readonly limitSeconds: number;
+}
+
+/** Keeps the script's text from the command line, which other users of the host can read. */
+const loader =
+  'n=$1 t=$2; shift 2; S=$(head -c "$n") && export UNDERSTUDY_NODE_TEXT="$S" && exec "$(command -v gnutimeout || echo timeout)" -k 1 "$t" sh -c "$S" understudy-node "$@"';
+
+/** Each script is assembled once, however many groups use it. */
+const assembled = new Map<string, Promise<string>>();
+
+/** A script of deploy that runs on a host: understudy-node does everything that is done there. */
+export class NodeScript {
+  readonly text: string;
+  /** Another for every other text. */
+  readonly version: string;
+
+  constructor(text: string) {
+    this.text = text;
+    this.version = createHash('sha256').update(text).digest('hex').slice(0, 16);
+  }
+
+  /** Throws UnderstudyError when the program is not installed whole. */
+  static async read(name = 'understudy-node'): Promise<NodeScript> {
+    const file = shippedFile('deploy', name);
+    const text = assembled.get(name) ?? assembleScript(file);
+    assembled.set(name, text);
+    try {
+      return new NodeScript(await text);
+    } catch (cause) {
+      assembled.delete(name);
+      const { path = file } = cause as NodeJS.ErrnoException;
+      throw new UnderstudyError('NotSupported', `${path} is missing: install Understudy again.`, { cause });
+    }
+  }
+
+  /** The command line for sshd, and what goes to its stdin. */
+  command(mode: ScriptMode, user: string, call: ScriptCall): { command: string; stdin: string } {
+    const { verb, words, input = '', limitSeconds } = call;
+    if (mode === 'forced') return { command: ['understudy-node', verb, ...words].join(' '), stdin: input };
+    const length = String(Buffer.byteLength(this.text));
+    const shell = shellCommand(['sh', length, String(limitSeconds), verb, ...words]);
+    const sudo = user === 'root' ? '' : 'sudo -n ';
+    return { command: `${sudo}sh -c ${shellQuote(loader)} ${shell}`, stdin: this.text + input };
+  }
+}

@@ -1,0 +1,195 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
+import { shellCommand } from '../../../../reconcilers/facts/shell-word.ts';
+import type { FencePort } from '../../../ports/fence.ts';
+import { CappedDeadline, Deadline } from '../../redis/transport/deadline.ts';
+import { RoundTrip } from '../../redis/transport/round-trip.ts';
+import { lastLine, remoteText } from './remote-text.ts';
+import { openSession } from './transport/open-session.ts';
+import { refusedMs } from './transport/ssh-connection.ts';
+import { loginName, type SshLogin, type Unreached } from './transport/ssh-login.ts';
+import { type Ran, SshSession } from './transport/ssh-session.ts';
+
+export interface SshFenceOptions {
+  readonly login: SshLogin;
+  /** Program and arguments. */
+  readonly command: readonly string[];
+  readonly confirm: { readonly command: readonly string[]; readonly stdout: string };
+  readonly powerOn?: readonly string[];
+  /** Each call ends within this (ms). */
+  readonly limitMs: number;
+}
+
+/** What the confirming command reports. `unusable`: it failed. `silent`: it did not end, or was never sent. */
+interface Answer {
+  readonly state: 'off' | 'on' | 'unusable' | 'silent';
+  readonly text: string;
+}
+
+/** The state of one call. */
+interface Call {
+  readonly deadline: Deadline;
+  session: SshSession;
+  isOver: boolean;
+}
+
+const pauseMs = 200;
+/** A power-off command that still runs after this long (ms) is confirmed alongside. */
+const slowCommandMs = 500;
+const done: Outcome = { kind: 'done' };
+const late: Ran = { kind: 'lost', detail: 'there was no answer in time' };
+
+/**
+ * Powers a node off from another machine; it counts as off only when the confirming command says so. Each call logs in
+ * anew: a kept connection would hide a revoked key from the checks, and could be dead when the order is due.
+ */
+export class SshFence implements FencePort {
+  readonly #options: SshFenceOptions;
+  readonly #name: string;
+  readonly #roundTrip = new RoundTrip();
+  readonly #sessions = new Set<SshSession>();
+  #refusal: { readonly unreached: Unreached; readonly until: Deadline } | undefined;
+  #isClosed = false;
+
+  constructor(options: SshFenceOptions) {
+    this.#options = options;
+    this.#name = loginName(options.login);
+  }
+
+  async powerOff(leftMs?: () => number): Promise<Outcome> {
+    const { command, limitMs } = this.#options;
+    const deadline = new Deadline(limitMs);
+    const sending = new CappedDeadline(deadline, leftMs);
+    const session = await this.#logIn(sending);
+    if (!(session instanceof SshSession)) return unsent(session);
+    const call: Call = { deadline, session, isOver: false };
+    const started = Promise.withResolvers<boolean>();
+    // A host that is slow to open the channel would otherwise get the command late.
+    void sending.race(started.promise, false).then((isInTime) => isInTime || session.close());
+    let isRunning = true;
+    const ordering = this.#run(call, command, () => started.resolve(true)).finally(() => {
+      started.resolve(true);
+      isRunning = false;
+    });
+    const concluded = ordering.then((ordered) => this.#conclude(call, ordered));
+    const alongside = delay(slowCommandMs, undefined, { ref: false })
+      .then(() => this.#poll(call, () => isRunning && session.isOpen))
+      .then((answer) => (answer?.state === 'off' ? done : concluded));
+    const outcome = await Promise.race([concluded, alongside]);
+    call.isOver = true;
+    // The command may still be cleaning up, and must not lose its output meanwhile.
+    void concluded.then(() => call.session.close());
+    return outcome;
+  }
+
+  isOff(): Promise<Outcome> {
+    return this.#call(async (call) => {
+      const { state, text } = await this.#ask(call);
+      const message = `${this.#name}: ${text}.`;
+      if (state === 'off') return done;
+      if (state === 'silent') return unknown(message);
+      return refused(state === 'on' ? 'FenceNotConfirmed' : 'FenceUnusable', message);
+    });
+  }
+
+  async powerOn(): Promise<Outcome> {
+    const { powerOn } = this.#options;
+    if (powerOn === undefined) return refused('NotSupported', `${this.#name}: the fence has no powerOn.`);
+    return this.#call(async (call) => {
+      const ran = await this.#run(call, powerOn);
+      const message = `${this.#name}: ${failureOf(powerOn, ran)}`;
+      if (ran.kind === 'lost') return unknown(message);
+      return ran.code === 0 ? done : refused('PowerOnFailed', message);
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const session of this.#sessions) session.close();
+  }
+
+  /** A command that fails is not the end: the node may be off already, and the confirmation tells. */
+  async #conclude(call: Call, ordered: Ran): Promise<Outcome> {
+    const { command, limitMs } = this.#options;
+    const hasFailed = ordered.kind === 'ended' && ordered.code !== 0;
+    const answer = await this.#poll(call, (last) => !hasFailed || (last?.state ?? 'silent') === 'silent');
+    if (answer?.state === 'off') return done;
+    const order =
+      ordered.kind === 'ended' && !hasFailed
+        ? `${command.join(' ')} succeeded, but was not confirmed within ${limitMs / 1_000} s`
+        : failureOf(command, ordered);
+    const message = `${this.#name}: ${order}${answer === undefined ? '' : `; ${answer.text}`}.`;
+    if (!hasFailed || answer === undefined || answer.state === 'silent') return unknown(message);
+    return refused(answer.state === 'on' ? 'FenceNotConfirmed' : 'FenceUnusable', message);
+  }
+
+  /** Asks until the node is off. Resolves with the last answer, which weighs more than a silence after it. */
+  async #poll(call: Call, goesOn: (last: Answer | undefined) => boolean): Promise<Answer | undefined> {
+    let last: Answer | undefined;
+    while (call.deadline.left > 1 && !call.isOver && !this.#isClosed && goesOn(last)) {
+      const answer = await this.#ask(call);
+      if (last === undefined || answer.state !== 'silent') last = answer;
+      if (answer.state === 'off' || !goesOn(last)) break;
+      await delay(Math.min(pauseMs, call.deadline.left));
+    }
+    return last;
+  }
+
+  async #ask(call: Call): Promise<Answer> {
+    const { command, stdout } = this.#options.confirm;
+    if (!call.session.isOpen) {
+      const session = await this.#logIn(call.deadline);
+      if (!(session instanceof SshSession)) return { state: 'silent', text: session.detail };
+      call.session = session;
+    }
+    const ran = await this.#run(call, command);
+    if (ran.kind === 'lost') return { state: 'silent', text: failureOf(command, ran) };
+    // The exit code alone is no error: `systemctl is-active` reports the state with it.
+    if (ran.stdout.trim() === stdout) return { state: 'off', text: '' };
+    if (ran.code !== 0 && lastLine(ran.stderr) !== '')
+      return { state: 'unusable', text: failureOf(command, ran) };
+    const [said, wanted] = [JSON.stringify(remoteText(ran.stdout)), JSON.stringify(stdout)];
+    return { state: 'on', text: `${command.join(' ')} says ${said}, not ${wanted}` };
+  }
+
+  async #call(work: (call: Call) => Promise<Outcome>): Promise<Outcome> {
+    const deadline = new Deadline(this.#options.limitMs);
+    const session = await this.#logIn(deadline);
+    if (!(session instanceof SshSession)) return unsent(session);
+    const call: Call = { deadline, session, isOver: false };
+    return work(call).finally(() => call.session.close());
+  }
+
+  #run({ session, deadline }: Call, argv: readonly string[], onStart = (): void => undefined): Promise<Ran> {
+    // sshd hands one string to the login shell.
+    return deadline.race(session.run({ command: shellCommand(argv), limitMs: deadline.left, onStart }), late);
+  }
+
+  async #logIn(deadline: Deadline): Promise<SshSession | Unreached> {
+    const silent: Unreached = { state: 'silent', detail: `${this.#name} did not answer in time` };
+    if (this.#refusal !== undefined && this.#refusal.until.left > 0) return this.#refusal.unreached;
+    if (this.#isClosed || deadline.left === 0) return silent;
+    const opening = openSession(this.#options.login, undefined, this.#roundTrip);
+    const opened = await deadline.race(opening, silent);
+    if (opened instanceof SshSession && deadline.left > 0 && !this.#isClosed) {
+      this.#sessions.add(opened);
+      void opened.ended.then(() => this.#sessions.delete(opened));
+      return opened;
+    }
+    void opening.then((unused) => unused instanceof SshSession && unused.close());
+    if (opened instanceof SshSession) return silent;
+    if (opened.refusesKey === true) this.#refusal = { unreached: opened, until: new Deadline(refusedMs) };
+    return opened;
+  }
+}
+
+const unsent = ({ state, detail }: Unreached): Outcome =>
+  refused(state === 'unusable' ? 'HostUnusable' : 'FenceUnusable', detail);
+
+function failureOf(argv: readonly string[], ran: Ran): string {
+  const why =
+    ran.kind === 'lost'
+      ? ran.detail
+      : lastLine(ran.stderr) || lastLine(ran.stdout) || `exit code ${ran.code}`;
+  return `${argv.join(' ')}: ${why.replace(/\.$/, '')}`;
+}

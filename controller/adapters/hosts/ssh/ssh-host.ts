@@ -1,0 +1,309 @@
+import {
+  type HostOrder,
+  hostOrders,
+  type Outcome,
+  refused,
+  unknown,
+} from '../../../../reconcilers/action.ts';
+import type { Leftover } from '../../../../reconcilers/doctor/patient.ts';
+import type { HostView } from '../../../../reconcilers/facts/observation.ts';
+import type {
+  ConnectedProgram,
+  CopiedFile,
+  CopyOrder,
+  HostPort,
+  LeaseTerms,
+  RehearsalQuestion,
+  Rehearsed,
+  RoleAtStart,
+  StartHook,
+  StartRecord,
+} from '../../../ports/host.ts';
+import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
+import type { Secret } from '../../../ports/secret.ts';
+import type { HostSource, SignOfLife } from '../../../ports/sign-of-life.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { ByteReader } from '../../redis/transport/byte-reader.ts';
+import { Deadline } from '../../redis/transport/deadline.ts';
+import { leftoversIn, roleAtStartIn } from './config-report.ts';
+import type { RedisAccess } from './lease-order.ts';
+import { NodeCommands } from './node-commands.ts';
+import type { ScriptCall } from './node-script.ts';
+import { NodeWitness, type WitnessOptions } from './node-witness.ts';
+import { remoteText } from './remote-text.ts';
+import { connectedPrograms, rehearsedIn } from './script-reply.ts';
+import { isEpoch, isPlainPath, isUnitName } from './script-words.ts';
+import { StartRecorder } from './start-recorder.ts';
+import { SshConnection } from './transport/ssh-connection.ts';
+import { loginMs, type SshLogin } from './transport/ssh-login.ts';
+
+export interface SshHostOptions extends WitnessOptions {
+  readonly login: SshLogin;
+  /** Without it, the host gets no start record. */
+  readonly redis?: RedisAccess;
+}
+
+interface SavedPassword {
+  readonly name: string;
+  readonly port: number;
+  readonly user?: string | undefined;
+  readonly password?: Secret | undefined;
+}
+
+/** How long (s) the host may take; units have their own time to stop, and another order may have to end before. */
+const limits = {
+  order: 15,
+  copy: 600,
+  examine: 20,
+  reach: 2,
+  readCopy: 3_600,
+  role: 1,
+  record: 3,
+  sign: 5,
+  rehearsal: 20,
+} as const;
+/**
+ * An order that has not begun there after so long (s) is refused by the node: its controller may have been stopped
+ * and been followed by another. Less than what a leader's lease has left when it sends one, so it does not grow with
+ * the round trip.
+ */
+const orderSeconds = 3;
+/** What the way there and back may take (ms) beyond that. */
+const wayMs = 2_500;
+
+/** A machine with systemd, reached by SSH; everything there is done by deploy/understudy-node. */
+export class SshHost implements Required<HostPort> {
+  readonly #options: SshHostOptions;
+  readonly #connection: SshConnection;
+  readonly #commands: NodeCommands;
+  readonly #witness: NodeWitness;
+  readonly #recorder: StartRecorder | undefined;
+
+  constructor(options: SshHostOptions) {
+    const { login, script, redis } = options;
+    this.#options = options;
+    this.#connection = new SshConnection(login);
+    this.#commands = new NodeCommands(this.#connection, script, login.user);
+    this.#recorder =
+      redis &&
+      new StartRecorder(redis, {
+        send: (words, input) => this.#ask('save-start', words, limits.record, input),
+        probe: () => this.observe(),
+      });
+    this.#witness = new NodeWitness(this.#commands, options, (look) => this.#recorder?.noteProbe(look));
+  }
+
+  async observe(lease?: LeaseTerms): Promise<HostView> {
+    return this.#witness.look(lease);
+  }
+
+  async startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#overUnits('start', units, epoch);
+  }
+
+  async stopUnits(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#overUnits('stop', this.#witness.setUp([...new Set(units)]), epoch);
+  }
+
+  async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
+    const begun = await this.#overUnits('begin-stop', this.#witness.setUp([...new Set(units)]), epoch);
+    // An older script there does not know the order.
+    const isOlder = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
+    return isOlder ? this.stopUnits(units, epoch) : begun;
+  }
+
+  async order(order: HostOrder, epoch: number): Promise<Outcome> {
+    return this.#overUnits(hostOrders[order], [this.#options.redisUnit], epoch);
+  }
+
+  async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
+    const { path, epoch, keep, replicationId, offset } = order;
+    if (!isPlainPath(path))
+      return refused('PreserveImpossible', `${path}: letters, digits and . _ / @ + - only can be copied.`);
+    const words = [String(Math.max(keep, 1)), path];
+    const begun = await this.#order('copy', epoch, [...words, replicationId, String(offset)], limits.order);
+    // An older script on the node knows three words, and answers when the copy is made.
+    const isOlder = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
+    const reply = isOlder ? await this.#order('copy', epoch, words, limits.copy) : begun;
+    if (reply.kind !== 'done') return reply;
+    if (reply.value.includes('copying running')) return { kind: 'done', value: 'underway' };
+    const copied = reply.value
+      .map((line) => /^copy (\d+) (\/.+)$/.exec(line))
+      .find((match) => match !== null);
+    if (copied === undefined) return unknown(`${path}: the host reported no copy.`);
+    return { kind: 'done', value: { path: copied[2] ?? '', bytes: Number(copied[1]) } };
+  }
+
+  async examine(peers: readonly Endpoint[]): Promise<Reply<readonly string[]>> {
+    const words = [this.#options.redisUnit, ...peers.map(({ host, port }) => `${host}:${port}`)];
+    return this.#ask('examine', words, limits.examine);
+  }
+
+  /** An installed script of an older version refuses the verb. */
+  async reaches({ host, port }: Endpoint): Promise<boolean> {
+    const asked = await this.#ask('reach', [`${host}:${port}`], limits.reach);
+    return asked.kind === 'done' && asked.value.includes(`reaches ${host}:${port} yes`);
+  }
+
+  async configLeftovers(configFile?: string): Promise<readonly Leftover[] | undefined> {
+    const named = configFile !== undefined && isPlainPath(configFile) ? [configFile] : [];
+    const asked = await this.#ask('config-leftovers', [this.#options.redisUnit, ...named], limits.examine);
+    return asked.kind === 'done' ? leftoversIn(asked.value) : undefined;
+  }
+
+  async clients(ports: readonly number[]): Promise<Reply<readonly ConnectedProgram[]>> {
+    const asked = await this.#ask('clients', ports.map(String), limits.examine);
+    return asked.kind === 'done' ? { kind: 'done', value: connectedPrograms(asked.value) } : asked;
+  }
+
+  async logOf(unit: string): Promise<Reply<readonly string[]>> {
+    const asked = await this.#ask('log', [unit], limits.examine);
+    return asked.kind === 'done'
+      ? { kind: 'done', value: asked.value.map((line) => remoteText(line.replace(/^log /, ''))) }
+      : asked;
+  }
+
+  async readCopy(path: string): Promise<AsyncIterable<Buffer>> {
+    const call: ScriptCall = {
+      verb: 'read-copy',
+      words: [this.#options.group, path],
+      limitSeconds: limits.readCopy,
+    };
+    const channel = await this.#commands.stream(call, new Deadline(loginMs));
+    const reader = new ByteReader(channel);
+    const greeting = await reader.line();
+    const line = await reader.line();
+    const [, size] = /^size (\d+)$/.exec(line) ?? [];
+    if (size !== undefined) return closing(channel, reader.exactly(Number(size)));
+    const why = remoteText(line === '' ? greeting : line);
+    throw new UnderstudyError('BackupFailed', `${this.#connection.name} does not give ${path}: ${why}.`);
+  }
+
+  async removeCopy(path: string): Promise<Outcome> {
+    if (!isPlainPath(path)) return refused('NoSuchCopy', `${path} is not a preserved snapshot.`);
+    const asked = await this.#ask('remove-copy', [path], limits.order);
+    if (asked.kind === 'done') return { kind: 'done' };
+    // The path is valid, so it is the verb that the script does not know.
+    return asked.reason === 'InvalidArgument' ? refused('NotSupported', asked.message) : asked;
+  }
+
+  /** An installed script of an older version refuses the verb: then it is not known. */
+  async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
+    if (!isPlainPath(configFile)) return undefined;
+    const words = [this.#options.group, configFile];
+    const call: ScriptCall = { verb: 'role-at-start', words, limitSeconds: limits.role };
+    const asked = await this.#commands.ask(call, this.#commands.deadline(limits.role * 1000));
+    if ('state' in asked || asked.reply.kind !== 'done') return undefined;
+    return roleAtStartIn(asked.reply.value);
+  }
+
+  async recordStart(record: StartRecord, epoch: number): Promise<void> {
+    await this.#recorder?.keepCurrent(record, epoch);
+  }
+
+  startHook(): StartHook | undefined {
+    return this.#recorder?.mayHaveHook === true ? this.#recorder : undefined;
+  }
+
+  async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#overUnits('warm', units, epoch);
+  }
+
+  async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#overUnits('shut-out', units, epoch);
+  }
+
+  async kill(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#overUnits('kill', units, epoch);
+  }
+
+  async runChecks(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#overUnits('check', units, epoch);
+  }
+
+  async rehearsal({ checks, files }: RehearsalQuestion): Promise<Reply<Rehearsed>> {
+    const asked = await this.#ask('rehearsal', [...checks, '--', ...files], limits.rehearsal);
+    return asked.kind === 'done' ? { kind: 'done', value: rehearsedIn(asked.value) } : asked;
+  }
+
+  async signOfLife(source: HostSource): Promise<Reply<SignOfLife>> {
+    const { kind } = source;
+    const place = kind === 'file' ? source.path : source.url;
+    const asked = await this.#ask('sign-of-life', [kind, place], limits.sign);
+    if (asked.kind !== 'done') return asked;
+    const age = asked.value.map((line) => /^age (\d+)$/.exec(line)?.[1]).find((text) => text !== undefined);
+    return { kind: 'done', value: age === undefined ? {} : { ageSeconds: Number(age) } };
+  }
+
+  /** Replaces /etc/understudy/NAME for the controller on that node. Without a password it only checks that it could. */
+  async savePassword({ name, port, user = '', password }: SavedPassword): Promise<Reply<readonly string[]>> {
+    const input = `${user}\n${password?.reveal() ?? ''}\n`;
+    return this.#ask('save-password', [name, String(port)], limits.order, input);
+  }
+
+  /** Called when the held connection ends: what the host does by itself it tells only when it is asked. */
+  onChange(listener: () => void): void {
+    this.#connection.onLost(listener);
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+
+  async #overUnits(verb: string, units: readonly string[], epoch: number): Promise<Outcome> {
+    const bad = units.find((unit) => !isUnitName(unit));
+    if (bad !== undefined)
+      return refused('UnitInvalid', `${JSON.stringify(bad)} is no name of a service or timer.`);
+    if (units.length === 0) return { kind: 'done' };
+    const reply = await this.#order(verb, epoch, units, limits.order);
+    return reply.kind === 'done' ? { kind: 'done' } : reply;
+  }
+
+  /** A command that needs no epoch, and may take a while. */
+  async #ask(
+    verb: string,
+    words: readonly string[],
+    limitSeconds: number,
+    input = '',
+  ): Promise<Reply<readonly string[]>> {
+    const call: ScriptCall = { verb, words: [this.#options.group, ...words], limitSeconds, input };
+    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + wayMs));
+    if ('state' in asked) return unknown(asked.detail);
+    const { reply } = asked;
+    return reply.kind === 'done'
+      ? reply
+      : { ...reply, message: `${this.#connection.name}: ${reply.message}` };
+  }
+
+  async #order(
+    verb: string,
+    epoch: number,
+    words: readonly string[],
+    limitSeconds: number,
+  ): Promise<Reply<readonly string[]>> {
+    if (!isEpoch(epoch)) return refused('EpochTooOld', `${epoch} is no epoch.`);
+    const until = await this.#witness.until(orderSeconds);
+    const under = until === undefined ? String(epoch) : `${epoch}/${until}`;
+    const call: ScriptCall = { verb, words: [this.#options.group, under, ...words], limitSeconds };
+    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + wayMs));
+    const { name } = this.#connection;
+    if ('state' in asked)
+      return asked.state === 'unusable' ? refused('HostUnusable', asked.detail) : unknown(asked.detail);
+    const { reply } = asked;
+    // Not done, and no refusal of what was asked either: whoever still wants it looks again.
+    if (reply.kind === 'refused' && reply.reason === 'TooLate') return unknown(`${name}: ${reply.message}`);
+    return reply.kind === 'done' ? reply : { ...reply, message: `${name}: ${reply.message}` };
+  }
+}
+
+/** sshd allows a connection ten channels, so a reader that stops early must not leave its channel open. */
+async function* closing(
+  channel: { destroy(): void },
+  content: AsyncIterable<Buffer>,
+): AsyncGenerator<Buffer> {
+  try {
+    yield* content;
+  } finally {
+    channel.destroy();
+  }
+}

@@ -1,0 +1,90 @@
+import { type Outcome, unknown } from '../../../../reconcilers/action.ts';
+import { closedAtStart } from '../../../../reconcilers/facts/closed-to-writes.ts';
+import type { StartHook, StartRecord } from '../../../ports/host.ts';
+import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
+import { loginInput, type RedisAccess } from './lease-order.ts';
+import type { NodeLook } from './node-look.ts';
+
+/** How long (ms) to wait after a host has failed to store its record. */
+const retryMs = 10_000;
+const none = 'none';
+
+interface RecordingHost {
+  send(words: readonly string[], input: string): Promise<Reply<unknown>>;
+  probe(): Promise<unknown>;
+}
+
+const address = ({ host, port }: Endpoint): string => `${host}:${port}`;
+
+/** The line of deploy/node/start/record.sh. */
+function lineOf({ user = '-', replicaOf, minReplicas, peers }: StartRecord, port: number): string {
+  const named = peers.map((peer) => `${peer.name}=${address(peer)}`).join(',');
+  return [user, replicaOf ? address(replicaOf) : '-', minReplicas, port, named || '-'].join(' ');
+}
+
+/** Sends a host its start record, one at a time. */
+export class StartRecorder implements StartHook {
+  readonly #access: RedisAccess;
+  readonly #host: RecordingHost;
+  /** undefined before the first probe. */
+  #isAnswering: boolean | undefined;
+  /** From the last probe that was answered. Until then the config file is left alone. */
+  #mayHaveHook = true;
+  #reported: string | undefined;
+  /** A probe shows neither settings nor passwords, and an earlier controller may have stored others. */
+  #isStored = false;
+  #failedAt = Number.NEGATIVE_INFINITY;
+  #sending: Promise<Outcome> | undefined;
+
+  constructor(access: RedisAccess, host: RecordingHost) {
+    this.#access = access;
+    this.#host = host;
+  }
+
+  get mayHaveHook(): boolean {
+    return this.#mayHaveHook;
+  }
+
+  /** undefined: the host did not answer. */
+  noteProbe(look: Pick<NodeLook, 'startRecord'> | undefined): void {
+    this.#isAnswering = look !== undefined;
+    this.#reported = look?.startRecord;
+    if (look !== undefined) this.#mayHaveHook = look.startRecord !== undefined;
+  }
+
+  async save(record: StartRecord, epoch: number): Promise<Outcome | 'no hook'> {
+    if (this.#isAnswering === undefined) await this.#host.probe();
+    if (!this.#mayHaveHook) return 'no hook';
+    // A change of primary does not wait for a host that is known to be away.
+    if (!this.#isAnswering) return unknown('its host does not answer over SSH.');
+    while (this.#sending !== undefined) await this.#sending;
+    this.#sending = this.#store(record, epoch).finally(() => {
+      this.#sending = undefined;
+    });
+    return this.#sending;
+  }
+
+  /** For what has changed without an action. A Redis that the controller has never changed gets no record. */
+  async keepCurrent(record: StartRecord, epoch: number): Promise<void> {
+    if (this.#reported === undefined || (this.#reported === none && record.user === undefined)) return;
+    if (this.#sending !== undefined || performance.now() - this.#failedAt < retryMs) return;
+    // The host keeps its own fence instead of this one, so the lines would never agree.
+    if (this.#isStored && String(record.minReplicas) === closedAtStart['min-replicas-to-write']) return;
+    if (!this.#isStored || lineOf(record, this.#access.redisPort) !== this.#reported)
+      await this.save(record, epoch);
+  }
+
+  async #store(record: StartRecord, epoch: number): Promise<Outcome> {
+    const directives = await record.directives();
+    if (directives.kind !== 'done') return directives;
+    const line = lineOf(record, this.#access.redisPort);
+    const input = [...directives.value, '', loginInput(this.#access)].join('\n');
+    const reply = await this.#host.send([String(epoch), ...line.split(' ')], input);
+    if (reply.kind !== 'done') {
+      this.#failedAt = performance.now();
+      return reply;
+    }
+    [this.#reported, this.#isStored] = [line, true];
+    return { kind: 'done' };
+  }
+}

@@ -1,0 +1,37 @@
+/** Parses what a probe says of the node's assignment and journal (deploy/node/start/journal.sh). */
+import type { HostView } from '../../../../reconcilers/facts/observation.ts';
+import type { Journal } from '../../../../reconcilers/lineage/journal.ts';
+
+export function assignmentIn(text = ''): Extract<HostView, { state: 'answers' }>['assignment'] {
+  const [, role, epoch] = /^(\w+) (\d{1,15})$/.exec(text) ?? [];
+  return role === 'primary' || role === 'standby' ? { role, epoch: Number(epoch) } : undefined;
+}
+
+/** An entry refers to the one before it, so a damaged entry takes all earlier ones with it. */
+export function journalIn(text: string | undefined): Journal | undefined {
+  const entries = text?.split(',').map(entryOf);
+  return entries?.slice(entries.lastIndexOf(undefined) + 1).filter((entry) => entry !== undefined);
+}
+
+const id = '[0-9a-f]{40}';
+const place = `${id} \\d{1,15}`;
+const state = `${place} (primary|replica) (clean|unclean)`;
+const entryShape = new RegExp(`^(start ${state} ${id}( ${place})?|stop ${state}|promotion ${place} ${id})$`);
+
+function entryOf(line: string): Journal[number] | undefined {
+  if (!entryShape.test(line)) return undefined;
+  const [event, replicationId = '', offset, ...rest] = line.split(' ');
+  const position = { replicationId, offset: Number(offset) };
+  if (event === 'promotion') return { event, ...position, previousReplicationId: rest[0] ?? '' };
+  const [role, ending, runId = '', headerId, headerOffset] = rest;
+  const common = {
+    ...position,
+    role: role === 'primary' ? role : 'replica',
+    isClean: ending === 'clean',
+  } as const;
+  if (event === 'stop') return { event, ...common };
+  const header = headerId !== undefined && {
+    header: { replicationId: headerId, offset: Number(headerOffset) },
+  };
+  return { event: 'start', ...common, runId, ...header };
+}

@@ -1,0 +1,106 @@
+import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../../crd/failover-group.ts';
+import { fenceLimitMs } from '../../../../../crd/spec/fence-spec.ts';
+import { killAfterSecondsOf } from '../../../../../reconcilers/fencing/watchdog-times.ts';
+import type { SecretsPort } from '../../../../ports/secrets.ts';
+import { UnderstudyError } from '../../../../ports/understudy-error.ts';
+import type { HostNames } from '../../../redis/transport/host-names.ts';
+import type { LeaseOptions, RedisAccess } from '../lease-order.ts';
+import { NodeScript } from '../node-script.ts';
+import { SshFence } from '../ssh-fence.ts';
+import { SshHost } from '../ssh-host.ts';
+import { publicKeyOf } from './private-key.ts';
+import type { SshLogin, SshTarget } from './ssh-login.ts';
+
+/** How the controller itself logs in to Redis: the watch on a node does it in the same way. */
+type RedisLogin = Omit<RedisAccess, 'redisPort'>;
+
+/** The hosts and fences of a group that are reached by SSH. */
+export interface SshReach {
+  host(node: NodeSpec): SshHost | undefined;
+  fence(node: NodeSpec): SshFence | undefined;
+}
+
+/** Where the credentials of a group come from. Throws UnderstudyError when the spec names none. */
+export function sshLogins(
+  { spec, metadata: { namespace } }: FailoverGroup,
+  secrets: Pick<SecretsPort, 'read'>,
+): (target: SshTarget) => SshLogin {
+  const { ssh } = spec;
+  if (ssh === undefined)
+    throw new UnderstudyError('NotSupported', 'spec.ssh: {privateKeyFrom, knownHostsFrom} is missing.');
+  const places = {
+    privateKey: place('spec.ssh.privateKeyFrom', ssh.privateKeyFrom),
+    knownHosts: place('spec.ssh.knownHostsFrom', ssh.knownHostsFrom),
+  };
+  const read = async () => {
+    const [privateKey, known] = await Promise.all([
+      secrets.read(ssh.privateKeyFrom, { field: 'spec.ssh.privateKeyFrom', namespace }),
+      secrets.read(ssh.knownHostsFrom, { field: 'spec.ssh.knownHostsFrom', namespace }),
+    ]);
+    return { privateKey: privateKey.current, knownHosts: known.current.reveal() };
+  };
+  return ({ host, port, user }) => ({ host, port, user, read, places });
+}
+
+/** Reads key, known hosts and the node's script once, to tell at once what is wrong with them. Throws UnderstudyError. */
+export async function reachBySsh(
+  group: FailoverGroup,
+  redisLogin: RedisLogin,
+  secrets: Pick<SecretsPort, 'read'>,
+  names?: HostNames,
+): Promise<SshReach> {
+  const { metadata, spec } = group;
+  const login = (target: SshTarget): SshLogin => ({
+    ...sshLogins(group, secrets)(target),
+    lookup: names?.lookup,
+  });
+  // A fence is first needed in a failure, which may have taken the name server with it.
+  for (const { fence } of spec.nodes)
+    if (fence?.ssh) names?.addressesOf(fence.ssh.host).catch(() => undefined);
+  const first = spec.nodes.flatMap(({ ssh, fence }) => ssh ?? fence?.ssh ?? [])[0];
+  if (first !== undefined) {
+    const { read, places } = login(first);
+    publicKeyOf((await read()).privateKey, places.privateKey);
+  }
+  const script = await NodeScript.read();
+  const units = spec.units.map((unit) => unit.name);
+  const common = { script, group: metadata.name, units, redisUnit: spec.redis.unit };
+  return {
+    host: (node) => {
+      if (node.ssh === undefined) return undefined;
+      const lease = leaseOf(group, node, redisLogin);
+      const redis = { ...redisLogin, redisPort: node.redis.port };
+      return new SshHost({
+        ...common,
+        redis,
+        login: login(node.ssh),
+        ...(lease === undefined ? {} : { lease }),
+      });
+    },
+    fence: ({ fence }) =>
+      fence?.ssh &&
+      fence.command &&
+      fence.confirm &&
+      new SshFence({
+        login: login(fence.ssh),
+        command: fence.command,
+        confirm: fence.confirm,
+        limitMs: fenceLimitMs(fence),
+        ...(fence.powerOn === undefined ? {} : { powerOn: fence.powerOn }),
+      }),
+  };
+}
+
+function leaseOf({ spec }: FailoverGroup, node: NodeSpec, login: RedisLogin): LeaseOptions | undefined {
+  if (spec.failover.leaseSeconds === 0 || spec.units.length === 0) return undefined;
+  const peers = spec.nodes.flatMap(({ name, redis }) => (name === node.name ? [] : redis));
+  const stopDeadlineSeconds = killAfterSecondsOf(spec.failover);
+  const seconds = spec.failover.leaseSeconds;
+  return { ...login, seconds, redisPort: node.redis.port, peers, stopDeadlineSeconds };
+}
+
+function place(field: string, { file, env, secret }: SecretSource): string {
+  if (secret !== undefined) return `${field} (Secret ${secret.name}, key ${secret.key})`;
+  if (file !== undefined) return `${field} (${file})`;
+  return env === undefined ? field : `${field} ($${env})`;
+}

@@ -1,0 +1,199 @@
+import { connect, type Socket } from 'node:net';
+import { NodeSSH } from 'node-ssh';
+import { UnderstudyError } from '../../../../ports/understudy-error.ts';
+import { Deadline } from '../../../redis/transport/deadline.ts';
+import { RoundTrip } from '../../../redis/transport/round-trip.ts';
+import { remoteText } from '../remote-text.ts';
+import { fingerprint, hostKeyAlgorithms, KnownHosts, keyType, knownHostsName } from './known-hosts.ts';
+import { publicKeyOf } from './private-key.ts';
+import type { SshCredentials, SshLogin, Unreached } from './ssh-login.ts';
+import { loginMs, loginName } from './ssh-login.ts';
+import { keepaliveMs, SshSession } from './ssh-session.ts';
+
+/** Limit (ms) for the TCP handshake. It is short, so that a host that returns is found without TCP's own backoff. */
+const connectMs = 2_000;
+/** The round trips until the keys are exchanged: TCP, the offers of algorithms, and the exchange itself. */
+const keyExchangeTrips = 3;
+
+/** Connects and logs in by key, to a host whose key is known, within `limitMs` if given. Never rejects. */
+export async function openSession(
+  login: SshLogin,
+  limitMs?: number,
+  roundTrip: RoundTrip = new RoundTrip(),
+): Promise<SshSession | Unreached> {
+  try {
+    const credentials = await login.read();
+    const limits = { connectMs: limitMs ?? connectMs, loginMs: limitMs ?? loginMs };
+    return await logIn(login, credentials, new KnownHosts(credentials.knownHosts), { ...limits, roundTrip });
+  } catch (cause) {
+    if (cause instanceof UnderstudyError) return unusable(cause.message);
+    const why = cause instanceof Error ? cause.name : 'no reason given';
+    return unusable(`${loginName(login)}: no connection could be made (${why}).`);
+  }
+}
+
+async function logIn(
+  login: SshLogin,
+  credentials: SshCredentials,
+  known: KnownHosts,
+  limits: { readonly connectMs: number; readonly loginMs: number; readonly roundTrip: RoundTrip },
+): Promise<SshSession | Unreached> {
+  const { host, port, user, places, agent } = login;
+  const privateKey = usableKey(login, credentials);
+  const keys = known.keysOf(host, port);
+  const serverHostKey = hostKeyAlgorithms(keys.accepted);
+  if (serverHostKey.length === 0) return unusable(unknownHost(login, keys.hasAuthority));
+  let refusal: string | undefined;
+  const deadline = new Deadline(limits.loginMs);
+  const methods = [
+    ...(privateKey === undefined ? [] : ['publickey' as const]),
+    ...(agent === undefined ? [] : ['agent' as const]),
+  ];
+  const begunAt = performance.now();
+  let exchangedAt = begunAt;
+  const socket = connectWithin(login, limits.connectMs);
+  const ssh = new NodeSSH();
+  const connecting = ssh.connect({
+    sock: socket,
+    username: user,
+    ...(privateKey === undefined ? {} : { privateKey }),
+    ...(agent === undefined ? {} : { agent }),
+    // By default an empty login is tried first.
+    authHandler: () => {
+      // The first call follows the key exchange by one round trip, without the time of its arithmetic.
+      limits.roundTrip.noteReply(performance.now() - exchangedAt);
+      return methods.shift() ?? false;
+    },
+    readyTimeout: limits.loginMs,
+    // Just above the default probe period, so that a host that answers its probes needs none.
+    keepaliveInterval: keepaliveMs + 50,
+    // sshd answers none while PAM opens the session. After that, SshSession notices a dead host much sooner.
+    keepaliveCountMax: Math.ceil(limits.loginMs / keepaliveMs),
+    algorithms: { serverHostKey },
+    // Synchronous: ssh2 takes a promise for a yes.
+    hostVerifier: (key: Buffer): boolean => {
+      const verdict = known.judge(host, port, key);
+      if (verdict !== 'accepted') refusal = differentKey(login, key, verdict);
+      return verdict === 'accepted';
+    },
+  });
+  // node-ssh takes its own listener off when the login is done; an error after that would end the process.
+  ssh.connection?.on('error', () => undefined);
+  ssh.connection?.once('handshake', () => {
+    exchangedAt = performance.now();
+    limits.roundTrip.noteHandshake((exchangedAt - begunAt) / keyExchangeTrips);
+  });
+  try {
+    await connecting;
+    const isServed = await deadline.race(untilServed(ssh), false);
+    if (!isServed || socket.destroyed) throw new Error('the login was accepted, but no session followed');
+    postponeKeepalives(ssh, socket);
+    joinWrites(socket);
+    return new SshSession(ssh, socket, limits.roundTrip);
+  } catch (cause) {
+    socket.destroy();
+    return refusal === undefined ? why(login, cause, places.privateKey) : unusable(refusal);
+  }
+}
+
+/** ssh2 sends keepalives even while data arrives. It has no option for that; without this method it just goes on sending them. */
+function postponeKeepalives(ssh: NodeSSH, socket: Socket): void {
+  const client = ssh.connection as { _resetKA?: () => void } | null;
+  socket.on('data', () => client?._resetKA?.());
+}
+
+/** ssh2 writes a message in three parts. Each would be a packet of its own, and wake sshd. */
+function joinWrites(socket: Socket): void {
+  socket.write = new Proxy(socket.write, {
+    apply(write, _this, parts): boolean {
+      if (socket.writableCorked === 0) {
+        socket.cork();
+        queueMicrotask(() => socket.uncork());
+      }
+      return Reflect.apply(write, socket, parts);
+    },
+  });
+}
+
+/** TCP keepalives end a login whose host has restarted meanwhile. */
+function connectWithin({ host, port, lookup }: SshLogin, limitMs: number): Socket {
+  const socket = connect({
+    host,
+    port,
+    lookup,
+    noDelay: true,
+    keepAlive: true,
+    keepAliveInitialDelay: keepaliveMs,
+  });
+  const timer = setTimeout(() => socket.destroy(new Error('the connection timed out')), limitMs);
+  for (const event of ['connect', 'close']) socket.once(event, () => clearTimeout(timer));
+  return socket;
+}
+
+/**
+ * sshd accepts the key first, and reads on only after the PAM session has opened, which runs the MOTD. The reply to any
+ * request shows that. This one changes nothing: it cancels a forwarding that does not exist (RFC 4254, 7.1).
+ */
+function untilServed({ connection }: NodeSSH): Promise<boolean> {
+  return new Promise((resolve) => {
+    if (connection === null) return resolve(false);
+    connection.once('close', () => resolve(false));
+    connection.unforwardIn('127.0.0.1', 0, () => resolve(true));
+  });
+}
+
+/** One with a passphrase is left to the agent. Throws UnderstudyError when there is neither. */
+function usableKey({ agent, places }: SshLogin, { privateKey }: SshCredentials): string | undefined {
+  try {
+    publicKeyOf(privateKey, places.privateKey);
+    return privateKey.reveal();
+  } catch (cause) {
+    if (agent === undefined) throw cause;
+    return undefined;
+  }
+}
+
+/** For each negotiation that can fail, an algorithm that both this client and OpenSSH support. */
+const algorithmSettings: readonly (readonly [RegExp, string])[] = [
+  [/no matching key exchange/i, 'curve25519-sha256 to KexAlgorithms'],
+  [/no matching .*cipher/i, 'aes256-gcm@openssh.com to Ciphers'],
+  [/no matching .*MAC/, 'hmac-sha2-256-etm@openssh.com to MACs'],
+];
+
+function why(login: SshLogin, cause: unknown, keyPlace: string): Unreached {
+  const { level, message = 'no reason given' } = cause as { level?: string; message?: string };
+  const name = loginName(login);
+  if (level === 'client-authentication') {
+    const keys = login.agent === undefined ? '' : ', nor one of your ssh-agent';
+    const detail = `${name} does not take the key of ${keyPlace}${keys}. Add its public key to ~${login.user}/.ssh/authorized_keys there.`;
+    return { state: 'unusable', detail, refusesKey: true };
+  }
+  const setting = algorithmSettings.find(([pattern]) => pattern.test(message));
+  if (setting !== undefined)
+    return unusable(
+      `${name}: ${remoteText(message)}. In its sshd_config, add ${setting[1]}, and reload sshd.`,
+    );
+  if (level === 'handshake' && /no matching/i.test(message))
+    return unusable(
+      `${name}: ${remoteText(message)}. Its host key may be of another kind than the one in ${login.places.knownHosts}; see with: ${keyscan(login)}`,
+    );
+  return { state: 'silent', detail: `${name} cannot be reached: ${remoteText(message)}` };
+}
+
+function unknownHost(login: SshLogin, hasAuthority: boolean): string {
+  const name = knownHostsName(login.host, login.port);
+  const authority = hasAuthority ? ' (its @cert-authority line is not supported)' : '';
+  return `The host key of ${name} is not in ${login.places.knownHosts}${authority}. Compare the key with the one on its console and add it: ${keyscan(login)}`;
+}
+
+function differentKey(login: SshLogin, key: Buffer, verdict: 'revoked' | 'different'): string {
+  const name = knownHostsName(login.host, login.port);
+  const shown = `${name} shows the ${remoteText(keyType(key))} key ${fingerprint(key)}`;
+  if (verdict === 'revoked') return `${shown}, which is @revoked in ${login.places.knownHosts}.`;
+  return `${shown}, but ${login.places.knownHosts} has another one: the host was reinstalled, or another machine answers in its place. If you know why, replace its line there: ${keyscan(login)}`;
+}
+
+const keyscan = ({ host, port }: SshLogin): string =>
+  `ssh-keyscan${port === 22 ? '' : ` -p ${port}`} ${host}`;
+
+const unusable = (detail: string): Unreached => ({ state: 'unusable', detail });

@@ -1,0 +1,23 @@
+import ssh2 from 'ssh2';
+import type { Secret } from '../../../../ports/secret.ts';
+import { UnderstudyError } from '../../../../ports/understudy-error.ts';
+
+/** `ssh-ed25519 AAAA…`, as it stands in authorized_keys. Throws UnderstudyError when it is no private key for us. */
+export function publicKeyOf(privateKey: Secret, place: string): string {
+  const parsed = ssh2.utils.parseKey(privateKey.reveal());
+  if (parsed instanceof Error) {
+    const advice = whyUnreadable(privateKey.reveal(), parsed);
+    // What the library says of it may quote the key.
+    throw new UnderstudyError('SecretUnavailable', `${place} ${advice}`);
+  }
+  if (parsed.isPrivateKey()) return `${parsed.type} ${parsed.getPublicSSH().toString('base64')}`;
+  throw new UnderstudyError('SecretUnavailable', `${place} holds a public key. Use the private key.`);
+}
+
+function whyUnreadable(text: string, { message }: Error): string {
+  if (/-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/.test(text))
+    return 'holds a key in PKCS#8 format, which is not supported. Convert a copy to OpenSSH format (ssh-keygen -p -N "" -f COPY), or create a new key (ssh-keygen -t ed25519).';
+  return /passphrase/i.test(message)
+    ? 'has a passphrase. Give the controller a copy without one (ssh-keygen -p -N "" -f COPY).'
+    : 'holds no private key that can be read. Use one in OpenSSH or PEM format.';
+}

@@ -1,0 +1,45 @@
+import type { LookupFunction } from 'node:net';
+import type { Secret } from '../../../../ports/secret.ts';
+
+/**
+ * Upper limit (ms) for each slow step of a login: authentication with the PAM session, and the start of a command. LDAP
+ * or a MOTD can take seconds. No probe waits for this long: the login goes on, and a later probe uses it.
+ */
+export const loginMs = 15_000;
+
+export interface SshTarget {
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+}
+
+/** The keys of both sides. They are read again for every connection, since an operator may have fixed the files. */
+export interface SshCredentials {
+  readonly privateKey: Secret;
+  /** Text of a known_hosts file. */
+  readonly knownHosts: string;
+}
+
+export interface SshLogin extends SshTarget {
+  /** Rejects with an UnderstudyError that names the field. */
+  readonly read: () => Promise<SshCredentials>;
+  /** Where the key and the known hosts come from, for messages: `spec.ssh.knownHostsFrom (/etc/…)`. */
+  readonly places: { readonly privateKey: string; readonly knownHosts: string };
+  /** Socket of an ssh-agent, whose keys are tried after the private key: for people, not for the controller. */
+  readonly agent?: string;
+  readonly lookup?: LookupFunction | undefined;
+}
+
+/** Why there is no connection. Nothing was sent to the host then. */
+export interface Unreached {
+  readonly state: 'silent' | 'unusable';
+  /** For a person: what is so and what to do. */
+  readonly detail: string;
+  /** The host refuses the key: that is fixed on the host. */
+  readonly refusesKey?: true;
+  /** The script that is installed there is of another version. */
+  readonly isOutdated?: true;
+}
+
+export const loginName = ({ user, host, port }: SshTarget): string =>
+  `${user}@${host}${port === 22 ? '' : `:${port}`}`;

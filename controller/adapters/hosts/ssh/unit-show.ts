@@ -1,0 +1,149 @@
+import type { UnitState, UnitView } from '../../../../reconcilers/facts/observation.ts';
+import { mayRun } from '../../../../reconcilers/fencing/units-set-up.ts';
+import { parseTimeSpan } from '../../time/time-span.ts';
+
+/** ActiveState of systemd (org.freedesktop.systemd1.Unit); what it may be in later versions counts as unsettled. */
+const states: Readonly<Record<string, UnitState>> = {
+  active: 'running',
+  reloading: 'running',
+  refreshing: 'running',
+  activating: 'starting',
+  deactivating: 'stopping',
+  inactive: 'stopped',
+  failed: 'failed',
+};
+
+/** UnitFileState of units that boot starts; a linked one is only found, not started (systemctl(1), is-enabled). */
+const bootStates = new Set(['enabled', 'enabled-runtime']);
+
+/** DefaultTimeoutStopSec= of systemd (s). */
+const defaultStopSeconds = 90;
+
+/** LoadState of units that cannot be started. */
+const absent = new Set(['not-found', 'masked', 'bad-setting', 'error', 'stub']);
+
+/**
+ * The view of a unit from the `Key=Value` lines of `systemctl show`. `name` is what we call it: Id is another
+ * for an alias. `uptime`: seconds since boot at that moment. undefined when the lines are no such thing.
+ */
+export function unitView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
+  const values = new Map(lines.map((line) => split(line)));
+  const [load, active] = [values.get('LoadState'), values.get('ActiveState')];
+  if (load === undefined || active === undefined) return undefined;
+  const running = (Object.hasOwn(states, active) ? states[active] : undefined) ?? 'stopping';
+  const isDown = running === 'stopped' || running === 'failed';
+  const common = {
+    name,
+    restarts: count(values.get('NRestarts')) ?? 0,
+    enabledAtBoot: bootStates.has(values.get('UnitFileState') ?? ''),
+    restartsItself: (values.get('Restart') ?? 'no') !== 'no',
+    ...lifeOf(values),
+    ...ended(values, uptime),
+    ...lastExitOf(values),
+    ...(absent.has(load) ? {} : typeOf(values)),
+  };
+  // A unit that still runs is reported even when its file is gone.
+  if (isDown && absent.has(load))
+    return { ...common, state: 'unknownUnit', result: load === 'not-found' ? 'success' : load };
+  // KillMode=process leaves processes behind: a unit that still has some is not down.
+  const left = isDown && (count(values.get('TasksCurrent')) ?? 0) > 0;
+  const view = { ...common, state: left ? 'stopping' : running, result: values.get('Result') ?? 'success' };
+  if (active !== 'deactivating') return view;
+  return { ...view, stopSeconds: parseTimeSpan(values.get('TimeoutStopUSec') ?? '') ?? defaultStopSeconds };
+}
+
+/** The `Last…` lines are the record of deploy/node/units/exits.sh. Without it, systemd knows a run only until the next begins. */
+function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastExit'> {
+  const recorded = values.get('LastResult');
+  const prefix = recorded === undefined ? '' : 'Last';
+  const start = count(values.get(`${prefix}ExecMainStartTimestampMonotonic`)) ?? 0;
+  const exit = count(values.get(`${prefix}ExecMainExitTimestampMonotonic`)) ?? 0;
+  const ran = start > 0 && exit >= start ? { ranSeconds: (exit - start) / 1e6 } : undefined;
+  // A stop by a person is a job.
+  if (recorded !== undefined)
+    return { lastExit: { result: recorded, ...ran, isOwn: (count(values.get('LastJob')) ?? 0) === 0 } };
+  return ran === undefined ? {} : { lastExit: { result: values.get('Result') ?? 'success', ...ran } };
+}
+
+/** An older script on the node does not tell the type. With RemainAfterExit= a oneshot counts as running until it is stopped. */
+function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'tellsReady' | 'runsOnce'> {
+  const type = values.get('Type');
+  if (type === 'notify' || type === 'notify-reload') return { tellsReady: true };
+  return type === 'oneshot' && values.get('RemainAfterExit') !== 'yes' ? { runsOnce: true } : {};
+}
+
+const shownValue = (lines: readonly string[], key: string): string | undefined =>
+  lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
+
+function split(line: string): [string, string] {
+  const at = line.indexOf('=');
+  return at < 0 ? [line, ''] : [line.slice(0, at), line.slice(at + 1)];
+}
+
+function lifeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'life'> {
+  const life = count(values.get('MainPID')) ?? 0;
+  return life === 0 ? {} : { life };
+}
+
+/** undefined for `[not set]`, also when it is written as the largest number that fits (2^64 - 1). */
+function count(value: string | undefined): number | undefined {
+  const number = value !== undefined && /^\d+$/.test(value) ? Number(value) : Number.NaN;
+  return Number.isSafeInteger(number) ? number : undefined;
+}
+
+/**
+ * Microseconds since boot, 0 while it runs or never ran. In a container whose uptime is its own (lxcfs) the two
+ * do not compare, and the end seems to lie ahead: then nothing is told rather than something wrong.
+ */
+function ended(values: ReadonlyMap<string, string>, uptime: number): { endedSeconds?: number } {
+  const at = count(values.get('ExecMainExitTimestampMonotonic')) ?? 0;
+  const isRunning = (count(values.get('MainPID')) ?? 0) > 0;
+  const seconds = uptime - at / 1e6;
+  if (at === 0 || isRunning || seconds < -1) return {};
+  return { endedSeconds: Math.max(seconds, 0) };
+}
+
+interface ShownTimer {
+  /** The timer's own `systemctl show` lines. */
+  readonly lines: readonly string[];
+  /** Those of its job, and of any job that it had before an edit. */
+  readonly jobs: readonly (readonly string[])[];
+  /** Jobs without a boot guard. */
+  readonly unguarded: ReadonlySet<string>;
+}
+
+/** A timer and its job as one unit, which has stopped only when both have. undefined: the lines are incomplete. */
+export function timerView(name: string, shown: ShownTimer, uptime: number): UnitView | undefined {
+  const timer = unitView(name, shown.lines, uptime);
+  const jobs = shown.jobs.flatMap((lines) => jobView(lines, uptime) ?? []);
+  if (timer === undefined || jobs.length < shown.jobs.length) return undefined;
+  const current = jobs.find((job) => job.name === shownValue(shown.lines, 'Unit'));
+  const view = current === undefined ? timer : { ...timer, job: jobFacts(current, shown) };
+  if (mayRun(timer)) return view;
+  const isStartable =
+    timer.state !== 'unknownUnit' && current !== undefined && current.state !== 'unknownUnit';
+  const running = jobs.filter(mayRun);
+  if (running.length === 0) return isStartable ? view : { ...view, state: 'unknownUnit' };
+  const limits = running.flatMap(({ stopSeconds }) => stopSeconds ?? []);
+  // Without `stopSeconds`, the unit counts as one that still needs a stop command.
+  if (limits.length === running.length)
+    return { ...view, state: 'stopping', stopSeconds: Math.max(...limits) };
+  return { ...view, state: 'stopping', ...(isStartable ? { onlyJobRuns: true } : {}) };
+}
+
+function jobView(lines: readonly string[], uptime: number): UnitView | undefined {
+  const view = unitView(shownValue(lines, 'Id') ?? '', lines, uptime);
+  // A start that waits for the job's dependencies leaves it inactive.
+  const isQueued = /^[1-9]/.test(shownValue(lines, 'Job') ?? '');
+  return view !== undefined && isQueued && !mayRun(view) ? { ...view, state: 'starting' } : view;
+}
+
+const jobFacts = (
+  { name, state, result, enabledAtBoot }: UnitView,
+  { unguarded }: ShownTimer,
+): NonNullable<UnitView['job']> => ({
+  name,
+  enabledAtBoot,
+  ...(state === 'failed' ? { failedWith: result } : {}),
+  ...(unguarded.has(name) ? { isUnguarded: true } : {}),
+});

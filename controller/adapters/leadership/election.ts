@@ -1,0 +1,262 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Log } from '../log/log.ts';
+import { type Leadership, Stopwatch } from './leadership.ts';
+import type { LeasePort, LeaseRecord, SeenLease } from './lease-port.ts';
+
+export interface ElectionTimes {
+  readonly leaseMs: number;
+  /** A term ends when its lease has not been renewed for this long. */
+  readonly renewDeadlineMs: number;
+  readonly retryMs: number;
+  /** Timeout of one request: short enough that a renewal on a dead connection can be tried again in time. */
+  readonly attemptMs: number;
+}
+
+export interface ElectionTerms<Fault> {
+  /** Unique to this process: after a restart the process is another contender. */
+  readonly identity: string;
+  readonly times: ElectionTimes;
+  readonly tell: (event: ElectionEvent<Fault>) => void;
+}
+
+export type ElectionEvent<Fault> =
+  | { readonly kind: 'leading' }
+  | { readonly kind: 'lost'; readonly why: string }
+  | { readonly kind: 'following'; readonly leader: string }
+  | { readonly kind: 'fault'; readonly fault: Fault };
+
+/** One term of leading. At its end `signal` is aborted, and `leftMs` is 0 from then on. */
+export interface Term extends Leadership {
+  readonly signal: AbortSignal;
+  /** Whether this process has stopped contending, as on SIGTERM. */
+  isLast(): boolean;
+  /** Aborts `signal`. Once the term's work has ended, the lease passes to that contender without an election. */
+  handOver(identity: string): void;
+}
+
+/** How long (ms) a release may delay a shutdown. */
+const releaseMs = 2_000;
+
+type Lead = (term: Term) => Promise<void>;
+
+/** metav1.MicroTime has six digits. */
+const microTime = (): string => new Date().toISOString().replace('Z', '000Z');
+
+/**
+ * Contends for a lease as client-go does. Another holder's lease has expired when this process has seen no change to it
+ * for its duration, by its own clock: the times written in the lease do not count. Our own lease counts from just before
+ * the renewing request was sent. A clean end releases it.
+ */
+export class Election<Fault> {
+  readonly #lease: LeasePort<Fault>;
+  readonly #terms: ElectionTerms<Fault>;
+  readonly #times: ElectionTimes;
+  /** The lease as last seen, and when it was seen to change. */
+  #seen: SeenLease | undefined;
+  #changedAt = 0;
+  #following = '';
+  /** Wakes the contender: the lease changed. */
+  #changed = Promise.withResolvers<void>();
+
+  constructor(lease: LeasePort<Fault>, terms: ElectionTerms<Fault>) {
+    this.#lease = lease;
+    this.#terms = terms;
+    this.#times = terms.times;
+  }
+
+  /**
+   * Contends until `signal` is aborted. `lead` is called for each term and must end soon after the term's signal. The
+   * lease is renewed until `lead` ends. If `lead` rejects, the election ends with that error.
+   */
+  async run(signal: AbortSignal, lead: Lead): Promise<void> {
+    // The watch only wakes the contender. Every decision reads the lease itself.
+    const stopWatching = this.#lease.watch((lease) => {
+      if (lease !== undefined) this.#observe(lease);
+      this.#changed.resolve();
+      this.#changed = Promise.withResolvers();
+    });
+    try {
+      while (!signal.aborted) {
+        const acquired = await this.#acquire(signal);
+        if (acquired !== undefined) await this.#lead(acquired, signal, lead);
+      }
+    } finally {
+      await stopWatching();
+    }
+  }
+
+  async #acquire(signal: AbortSignal): Promise<Held | undefined> {
+    while (!signal.aborted) {
+      const changed = this.#changed.promise;
+      const attempt = await this.#try(this.#times.attemptMs);
+      if (typeof attempt === 'object') return attempt;
+      await this.#pause(attempt, changed, signal);
+    }
+    return undefined;
+  }
+
+  /** Waits until the other holder's lease changes or expires. After a fault it waits for a fixed time instead. */
+  async #pause(attempt: 'taken' | 'failed', changed: Promise<void>, signal: AbortSignal): Promise<void> {
+    const over = new AbortController();
+    const failed = attempt === 'failed';
+    // With jitter, so that the contenders do not all return at the same time.
+    const ms = failed ? this.#times.retryMs * (0.5 + Math.random() / 2) : Math.max(this.#expiresInMs(), 20);
+    const pause = delay(ms, undefined, { signal: AbortSignal.any([signal, over.signal]) }).catch(
+      () => undefined,
+    );
+    await (failed ? pause : Promise.race([pause, changed]));
+    over.abort();
+  }
+
+  /** Time until the lease expires, by our own clock, counted from the last change that was seen. */
+  #expiresInMs(): number {
+    const holder = this.#seen?.record.holderIdentity ?? '';
+    return holder === '' ? 0 : Math.max(0, this.#times.leaseMs - (performance.now() - this.#changedAt));
+  }
+
+  /** One attempt to get the lease, or to renew it over what was seen last. */
+  async #try(timeoutMs: number, last?: SeenLease): Promise<Held | 'taken' | 'failed'> {
+    const { identity, tell } = this.#terms;
+    try {
+      const before = last ?? (await this.#lease.read(timeoutMs));
+      if (before !== undefined) this.#observe(before);
+      // A deleted lease still counts until it expires: its holder may not know that it is gone.
+      const holder = (before ?? this.#seen)?.record.holderIdentity ?? '';
+      const own = holder === identity;
+      if (!own && this.#expiresInMs() > 0) {
+        this.#tellFollowing(holder);
+        return 'taken';
+      }
+      // Counted from before the write is sent, so that our lease ends before the other contenders think so.
+      const since = new Stopwatch();
+      const written = await this.#lease.write(this.#record(before?.record, own), before, timeoutMs);
+      if (written === 'conflict') return 'taken';
+      this.#observe(written);
+      return { seen: written, since };
+    } catch (cause) {
+      if (!this.#lease.isFault(cause)) throw cause;
+      tell({ kind: 'fault', fault: cause });
+      return 'failed';
+    }
+  }
+
+  #record(before: LeaseRecord | undefined, own: boolean): LeaseRecord {
+    const now = microTime();
+    return {
+      holderIdentity: this.#terms.identity,
+      leaseDurationSeconds: this.#times.leaseMs / 1000,
+      renewTime: now,
+      acquireTime: own && before !== undefined ? before.acquireTime : now,
+      leaseTransitions: before === undefined ? 0 : before.leaseTransitions + (own ? 0 : 1),
+    };
+  }
+
+  async #lead(acquired: Held, signal: AbortSignal, lead: Lead): Promise<void> {
+    const { tell } = this.#terms;
+    const end = new AbortController();
+    const resigned = new AbortController();
+    let held = acquired;
+    let successor = '';
+    const term: Term = {
+      signal: AbortSignal.any([signal, end.signal, resigned.signal]),
+      isLast: () => signal.aborted,
+      handOver: (identity) => {
+        successor = identity;
+        resigned.abort();
+      },
+      leftMs: () => (end.signal.aborted ? 0 : Math.max(0, this.#times.leaseMs - held.since.elapsedMs)),
+    };
+    this.#following = '';
+    tell({ kind: 'leading' });
+    const leading = lead(term).finally(() => end.abort());
+    // `leading` is awaited below. Without this line, an earlier failure would be an unhandled rejection.
+    leading.catch(() => undefined);
+    const why = await this.#keep(end.signal, {
+      held: () => held,
+      renewed: (next) => {
+        held = next;
+      },
+    });
+    end.abort();
+    await leading;
+    if (why === undefined) await this.#release(held, successor);
+    else tell({ kind: 'lost', why });
+  }
+
+  /** Renews the lease until `signal` is aborted or the lease is lost. Resolves with why it was lost, if so. */
+  async #keep(
+    signal: AbortSignal,
+    { held, renewed }: { held: () => Held; renewed: (held: Held) => void },
+  ): Promise<string | undefined> {
+    const { retryMs, renewDeadlineMs } = this.#times;
+    const untilDeadline = (): number => renewDeadlineMs - held().since.elapsedMs;
+    let doubtful = false;
+    // Counted from the start of an attempt: after a slow one, the deadline leaves no time for a pause.
+    for (let attempt = held().since; ; ) {
+      const pauseMs = Math.max(Math.min(retryMs - attempt.elapsedMs, untilDeadline()), 0);
+      await delay(pauseMs, undefined, { signal }).catch(() => undefined);
+      attempt = new Stopwatch();
+      if (signal.aborted) return undefined;
+      const leftMs = untilDeadline();
+      if (leftMs <= 0) return `it could not be renewed for ${renewDeadlineMs / 1000} s`;
+      const timeoutMs = Math.min(leftMs, this.#times.attemptMs);
+      const next: Held | 'taken' | 'failed' | 'lost' = doubtful
+        ? await this.#renewAnew(timeoutMs)
+        : await this.#try(timeoutMs, held().seen);
+      if (next === 'lost') return `${this.#seen?.record.holderIdentity || 'nobody'} holds it`;
+      // A failed write may have taken effect, so the lease is read before the next one.
+      doubtful = typeof next === 'string';
+      if (typeof next === 'object') renewed(next);
+    }
+  }
+
+  /** Reads the lease and renews it, if it is still ours or somebody deleted it. */
+  async #renewAnew(timeoutMs: number): Promise<Held | 'taken' | 'failed' | 'lost'> {
+    try {
+      const last = await this.#lease.read(timeoutMs);
+      if (last !== undefined) this.#observe(last);
+      if (last !== undefined && last.record.holderIdentity !== this.#terms.identity) return 'lost';
+      return await this.#try(timeoutMs, last);
+    } catch (cause) {
+      if (!this.#lease.isFault(cause)) throw cause;
+      this.#terms.tell({ kind: 'fault', fault: cause });
+      return 'failed';
+    }
+  }
+
+  /** Releases the lease so that the next leader need not wait. If that fails, the lease expires by itself. */
+  async #release({ seen: last }: Held, successor: string): Promise<void> {
+    const record = {
+      ...last.record,
+      holderIdentity: successor,
+      ...(successor === '' ? { leaseDurationSeconds: 1 } : {}),
+      renewTime: microTime(),
+    };
+    await this.#lease.write(record, last, Math.min(this.#times.attemptMs, releaseMs)).catch(() => undefined);
+  }
+
+  #observe(lease: SeenLease): void {
+    if (JSON.stringify(lease.record) !== JSON.stringify(this.#seen?.record))
+      this.#changedAt = performance.now();
+    this.#seen = lease;
+  }
+
+  #tellFollowing(leader: string): void {
+    if (this.#following === leader) return;
+    this.#following = leader;
+    this.#terms.tell({ kind: 'following', leader });
+  }
+}
+
+/** The lease that we hold, as last written. `since` runs from just before that write was sent. */
+interface Held {
+  readonly seen: SeenLease;
+  readonly since: Stopwatch;
+}
+
+/** Faults are left to the store, which knows their remedy. */
+export function logElection(log: Log, event: ElectionEvent<unknown>, fields: { group?: string } = {}): void {
+  if (event.kind === 'leading') log.write('info', 'leading', fields);
+  if (event.kind === 'lost') log.write('warn', 'no longer leading', { ...fields, detail: event.why });
+  if (event.kind === 'following') log.write('info', 'following', { ...fields, detail: event.leader });
+}

@@ -1,0 +1,138 @@
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { Status } from '../../../crd/status.ts';
+import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import type { Observation } from '../../../reconcilers/facts/observation.ts';
+import { isIdle } from '../../../reconcilers/requests/exclusions.ts';
+import type { ElectionTimes } from './election.ts';
+
+/**
+ * The election among controllers that run on the nodes. A successor must lead within 5 s of the time when the primary
+ * starts to refuse writes for want of a replica, and a term must end while it may still renew the nodes' leases (3 s).
+ */
+export const nodeElectionTimes: ElectionTimes = {
+  leaseMs: 5_500 /* safeguard: election-lease */,
+  renewDeadlineMs: 2_500,
+  retryMs: 400,
+  attemptMs: 2_000,
+};
+
+/** The nodes whose Redis, and whose host, answered a controller's last probe. */
+export interface Reach {
+  readonly redis: readonly string[];
+  readonly hosts: readonly string[];
+}
+
+interface Candidate {
+  readonly identity: string;
+  /** The node on whose machine it runs. */
+  readonly node?: string | undefined;
+  readonly reach: Reach;
+}
+
+export interface Peer extends Candidate {
+  /** When (ms) the leader last saw a new report of it. */
+  readonly heardAt: number;
+}
+
+interface Standing {
+  readonly own: Candidate;
+  readonly peers: readonly Peer[];
+  readonly spec: FailoverGroupSpec;
+  readonly status: Status;
+  readonly now: number;
+}
+
+export interface HandOver {
+  readonly to: Peer;
+  readonly why: string;
+}
+
+interface Rule {
+  readonly why: string;
+  /** The rule must hold for this long (ms), and the peer must report after that. */
+  readonly holdMs: number;
+  holds(standing: Standing, peer: Peer): boolean;
+}
+
+/** A follower reports after each probe: every second, or after the timeout of an unreachable host. */
+const liveMs = 4_000;
+
+export function reachOf({ nodes }: Observation): Reach {
+  const answering = nodes.filter(({ redis }) => ['answers', 'loading', 'busy'].includes(redis.state));
+  const hosts = nodes.filter(
+    (node) => node.host.state === 'answers' || (node.host.state === 'none' && answering.includes(node)),
+  );
+  return { redis: answering.map(({ name }) => name), hosts: hosts.map(({ name }) => name) };
+}
+
+/** Whether one controller reaches everything that the other does. */
+export const covers = (one: Reach, other: Reach): boolean =>
+  other.redis.every((node) => one.redis.includes(node)) &&
+  other.hosts.every((node) => one.hosts.includes(node));
+
+const primaryOf = ({ status, spec }: Standing): string =>
+  status.transition?.to ?? status.currentPrimary ?? spec.primary;
+
+function onlyPeerReachesPrimary(standing: Standing, { reach }: Peer): boolean {
+  const primary = primaryOf(standing);
+  return (
+    !standing.own.reach.redis.includes(primary) &&
+    reach.redis.includes(primary) &&
+    reach.hosts.includes(primary)
+  );
+}
+
+/** No rule undoes another: each hands over only to a peer that reaches the primary at least as well. */
+const rules: readonly Rule[] = [
+  {
+    // The primary keeps running on its side of a partition, so no write is lost and no program stops.
+    why: 'only it reaches the primary',
+    holdMs: 1_000 /* safeguard: follow-primary */,
+    holds: (standing, peer) =>
+      standing.status.transition === undefined && onlyPeerReachesPrimary(standing, peer),
+  },
+  {
+    // The leader first gets the time to roll the change back.
+    why: 'only it reaches the next primary',
+    holdMs: 15_000,
+    holds: (standing, peer) =>
+      standing.status.transition !== undefined && onlyPeerReachesPrimary(standing, peer),
+  },
+  {
+    why: 'it reaches more of the group',
+    holdMs: 10_000,
+    holds: ({ own }, { reach }) => covers(reach, own.reach) && !covers(own.reach, reach),
+  },
+  {
+    why: "it would outlive the primary's machine",
+    holdMs: 10_000,
+    holds: (standing, { node, reach }) =>
+      standing.own.node === primaryOf(standing) /* safeguard: leave-primary-only */ &&
+      node !== standing.own.node &&
+      covers(reach, standing.own.reach) &&
+      isTrue(standing.status, 'ReplicaInSync') &&
+      isIdle(standing),
+  },
+];
+
+/** Decides, for one term, when another controller should lead. Safety never depends on it. */
+export class Succession {
+  /** Since when (ms) each rule has held for each peer. */
+  #since = new Map<string, number>();
+
+  /** Call it several times a second. */
+  decide(standing: Standing): HandOver | undefined {
+    const { peers, now } = standing;
+    const holding = rules.flatMap((rule) =>
+      peers
+        .filter((peer) => now - peer.heardAt < liveMs && rule.holds(standing, peer))
+        .map((peer) => {
+          const key = `${peer.identity} ${rule.why}`;
+          return { rule, peer, key, since: this.#since.get(key) ?? now };
+        }),
+    );
+    this.#since = new Map(holding.map(({ key, since }) => [key, since]));
+    const due = holding.find(({ rule, peer, since }) => peer.heardAt >= since + rule.holdMs);
+    return due && { to: due.peer, why: due.rule.why };
+  }
+}

@@ -1,0 +1,123 @@
+import { fstatSync, write, writeSync } from 'node:fs';
+import { type Logger, pino, stdTimeFunctions } from 'pino';
+import { Masker } from '../../ports/secret.ts';
+import { terminalText } from '../../ports/terminal-text.ts';
+
+export const logLevels = ['debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
+export type LogLevel = (typeof logLevels)[number];
+export const logFormats = ['json', 'text'] as const;
+export type LogFormat = (typeof logFormats)[number];
+type Level = Exclude<LogLevel, 'silent'>;
+
+/** The fields of a log line. There are no others, so no secret gets into the log. */
+export interface LogFields {
+  readonly group?: string;
+  /** The id of a pass of the loop. */
+  readonly reconcileId?: string;
+  readonly action?: string;
+  readonly node?: string;
+  readonly epoch?: number;
+  readonly outcome?: string;
+  readonly reason?: string;
+  /** The fact and the next step, in our own words. */
+  readonly detail?: string;
+  readonly ms?: number;
+}
+
+/** One line: a constant message and its fields. */
+export interface Log {
+  write(level: Level, message: string, fields?: LogFields): void;
+  /** Writes a sentence as it is. Only a log for people has this. */
+  say?(level: Level, group: string | undefined, sentence: string): void;
+  /** Whether lines of that level are kept. */
+  keeps(level: Level): boolean;
+  /** Writes out all lines before it returns. */
+  flush(): void;
+  /** Masks every line. Status and the web UI use it too. */
+  readonly masker: Masker;
+}
+
+/** One line for each entry on stderr: JSON, or a sentence. */
+export function stderrLog(level: LogLevel, format: LogFormat = 'json'): Log {
+  const stderr = new LineSink();
+  stderr.masker.addArguments(process.argv);
+  if (format === 'text') return textLog(level, stderr);
+  const logger: Logger = pino({ level, base: null, timestamp: stdTimeFunctions.isoTime }, stderr);
+  return {
+    write: (at, message, fields = {}) => logger[at](fields, message),
+    keeps: (at) => logger.isLevelEnabled(at),
+    flush: () => stderr.flush(),
+    masker: stderr.masker,
+  };
+}
+
+/** The prefixes of sd-daemon(3), from which journald takes a line's priority. */
+const priorities: Readonly<Record<Level, number>> = { debug: 7, info: 6, warn: 4, error: 3, fatal: 2 };
+
+function textLog(least: LogLevel, stderr: LineSink): Log {
+  // Children of a service inherit the variable, so it counts only if it names our stderr (systemd.exec(5)).
+  const { dev, ino } = fstatSync(2, { bigint: true });
+  const isJournal = process.env.JOURNAL_STREAM === `${dev}:${ino}`;
+  const keeps = (level: Level): boolean => logLevels.indexOf(level) >= logLevels.indexOf(least);
+  const say = (level: Level, group: string | undefined, sentence: string): void => {
+    if (!keeps(level)) return;
+    const prefix = isJournal ? `<${priorities[level]}>` : `${new Date().toISOString()} ${level.padEnd(5)} `;
+    // Masked first, since a secret may span lines. A line may end with a command, so the next becomes a shell comment.
+    const text = stderr.masker.mask(group === undefined ? sentence : `${group}: ${sentence}`);
+    stderr.write(`${prefix}${terminalText(text.replaceAll('\n', ' # '))}\n`);
+  };
+  const write: Log['write'] = (level, message, { group, action, node, reason, detail } = {}) => {
+    const facts = [action, node, reason].filter((fact) => fact !== undefined).join(', ');
+    const head = `${message.charAt(0).toUpperCase()}${message.slice(1)}${facts === '' ? '' : ` (${facts})`}`;
+    say(level, group, detail === undefined ? `${head}.` : `${head}: ${detail}`);
+  };
+  return { write, say, keeps, flush: () => stderr.flush(), masker: stderr.masker };
+}
+
+/** Lines are dropped beyond this many unread bytes, so that a stalled reader does not stall a failover. */
+const mostUnread = 1_048_576;
+/** How soon (ms) a reader that takes nothing just now is tried again. */
+const stalledMs = 100;
+
+/**
+ * Lines on their way to stderr. Where nobody takes them, because the reader is gone or the disk is full, they are
+ * dropped. pino's own destination then tries for ever when the process ends.
+ */
+class LineSink {
+  readonly masker: Masker = new Masker();
+  #waiting = '';
+  #isWriting = false;
+
+  write(line: string): void {
+    if (this.#waiting.length < mostUnread) this.#waiting += this.masker.mask(line);
+    this.#next();
+  }
+
+  /** Returns when what has not been sent yet is written or dropped. */
+  flush(): void {
+    const rest = Buffer.from(this.#waiting);
+    this.#waiting = '';
+    try {
+      for (let from = 0; from < rest.length; ) from += writeSync(2, rest, from);
+    } catch {
+      // Nobody takes them.
+    }
+  }
+
+  #next(): void {
+    if (this.#isWriting || this.#waiting === '') return;
+    const chunk = Buffer.from(this.#waiting);
+    this.#waiting = '';
+    this.#isWriting = true;
+    this.#send(chunk);
+  }
+
+  #send(chunk: Buffer): void {
+    write(2, chunk, (error, written) => {
+      if (error?.code === 'EAGAIN') return void setTimeout(() => this.#send(chunk), stalledMs).unref();
+      if (error === null && written < chunk.length) return this.#send(chunk.subarray(written));
+      this.#isWriting = false;
+      this.#next();
+    });
+  }
+}

@@ -1,0 +1,63 @@
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+
+/** What came of one attempt to send something. */
+export type Delivery =
+  | { readonly kind: 'delivered'; readonly detail: string }
+  | {
+      readonly kind: 'failed';
+      /** For a person, and for status: it holds no secret, and nothing that the other side wrote. */
+      readonly problem: string;
+      /** The beginning of what the other side wrote. Only the person who asks for a test sees it. */
+      readonly detail?: string;
+      /** How long (ms) the other side wants to be left alone. */
+      readonly retryAfterMs?: number;
+      /** The other side will never take this very message. */
+      readonly isRefused?: true;
+    };
+
+export const failed = (problem: string, detail?: string): Extract<Delivery, { kind: 'failed' }> => ({
+  kind: 'failed',
+  problem,
+  ...(detail === undefined ? {} : { detail }),
+});
+
+/** Does that without ever rejecting. `done`: what could not be done then, such as sent. */
+export async function attempted(done: string, work: () => Promise<Delivery>): Promise<Delivery> {
+  try {
+    return await work();
+  } catch (cause) {
+    const unexpected = `it could not be ${done}, for an unexpected reason.`;
+    return failed(cause instanceof UnderstudyError ? cause.message : unexpected);
+  }
+}
+
+const untrusted =
+  'its certificate is signed by nobody that this machine trusts; name your CA in the environment of the controller: NODE_EXTRA_CA_CERTS=/path/to/ca.pem';
+const notTls = 'it speaks no TLS there; is the port right, or should the URL begin with http or smtp?';
+
+const meanings: Readonly<Record<string, string>> = {
+  DEPTH_ZERO_SELF_SIGNED_CERT: untrusted,
+  SELF_SIGNED_CERT_IN_CHAIN: untrusted,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: untrusted,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: untrusted,
+  CERT_HAS_EXPIRED: 'its certificate has expired',
+  ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate is for another name',
+  EPROTO: notTls,
+  ERR_SSL_WRONG_VERSION_NUMBER: notTls,
+  ERR_PROXY_TUNNEL: 'the proxy did not open a tunnel to it',
+  ENOTFOUND: 'its name is not known (DNS)',
+  ECONNREFUSED: 'nothing listens there',
+};
+
+export const isUntrusted = ({ code = '' }: NodeJS.ErrnoException): boolean => meanings[code] === untrusted;
+
+/** Why a service could not be reached, in a few words. Its URL stays out: most are secret. */
+export function whyNoAnswer(cause: unknown, limitMs = 10_000): string {
+  if (cause instanceof Error && (cause.name === 'TimeoutError' || cause.name === 'AbortError'))
+    return `it did not answer within ${limitMs / 1000} s`;
+  const inner = cause instanceof Error ? (cause.cause ?? cause) : cause;
+  const { code, message = '' } = (inner ?? {}) as { code?: unknown; message?: string };
+  if (typeof code !== 'string' || !/^[A-Z0-9_]+$/.test(code)) return 'it cannot be reached';
+  const known = /wrong version number/i.test(message) ? notTls : meanings[code];
+  return known === undefined ? `it cannot be reached (${code})` : `${known} (${code})`;
+}

@@ -1,0 +1,165 @@
+import { once } from 'node:events';
+import { connect, isIP, type Socket } from 'node:net';
+import { hostname as ownName } from 'node:os';
+import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
+import { loginOf, redactReply } from '../../ports/secret.ts';
+import { connectOptions, trustedAuthorities } from './connection.ts';
+import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
+import { type Message, markOf, subjectOf } from './message.ts';
+
+type EmailSpec = NonNullable<SinkSpec['email']>;
+
+/** Neither the connection nor an answer may take longer (ms). */
+const limitMs = 15_000;
+
+/** The server of an email sink. undefined: it is no SMTP URL, has an unknown option, or an unescaped password cuts it short. */
+export function smtpUrl(text: string): URL | undefined {
+  const url = URL.parse(text);
+  if (url === null || !/^smtps?:$/.test(url.protocol)) return undefined;
+  const isWhole = /^\/?(\?requireTLS=(true|false))?$/i.test(`${url.pathname}${url.search}${url.hash}`);
+  return isWhole && !/%(?![0-9a-f]{2})/i.test(`${url.username}${url.password}`) ? url : undefined;
+}
+
+const requiresStartTls = ({ search }: URL): boolean => /=true$/i.test(search);
+
+/** A warning if the URL lets the password travel unencrypted. */
+export function plainLoginWarning(url: URL | undefined): string | undefined {
+  if (url === undefined || url.username === '' || url.protocol === 'smtps:' || requiresStartTls(url))
+    return undefined;
+  return 'The SMTP password is sent without TLS if the server offers no STARTTLS. Add ?requireTLS=true to the URL, or use smtps://.';
+}
+
+/** The mailboxes of one sink. It remembers who has got a message that others refuse, so that only those get it again. */
+export class Mailer {
+  readonly #spec: EmailSpec;
+  readonly #reached = new Map<string, readonly string[]>();
+
+  constructor(spec: EmailSpec) {
+    this.#spec = spec;
+  }
+
+  /** Sends one mail over a connection of its own. Never rejects. */
+  async send(message: Message, server: string): Promise<Delivery> {
+    const url = smtpUrl(server);
+    if (url === undefined)
+      return failed(
+        `email.smtpFrom: what stands there is no URL such as smtps://user:password@mail.example.org. Its only option is ?requireTLS=true. In a user name or password, special characters are written as in a URL: @ as %40, # as %23, / as %2F, % as %25.`,
+      );
+    const { to: all, from = senderOf(url) } = this.#spec;
+    const reached = this.#reached.get(message.id) ?? [];
+    const transport = await transportTo(url);
+    try {
+      const to = all.filter((one) => !reached.includes(one));
+      const { response, accepted, rejectedErrors = [] } = await transport.sendMail(mail(message, to, from));
+      if (rejectedErrors.length === 0) {
+        this.#reached.delete(message.id);
+        return { kind: 'delivered', detail: withoutLogin(response, url) };
+      }
+      this.#reached.set(message.id, [...reached, ...accepted.map(String)]);
+      return partly(rejectedErrors as readonly Refusal[]);
+    } catch (cause) {
+      return judged(cause, url);
+    } finally {
+      transport.close();
+    }
+  }
+}
+
+interface Refusal extends Error {
+  readonly recipient?: string;
+  readonly responseCode?: number;
+}
+
+function partly(refusals: readonly Refusal[]): Delivery {
+  const who = refusals.map(({ recipient, responseCode }) => `${recipient} (${responseCode})`).join(', ');
+  const isFinal = refusals.every(({ responseCode = 0 }) => responseCode >= 550);
+  return { ...failed(`the mail server refused ${who}.`), ...(isFinal ? { isRefused: true } : {}) };
+}
+
+const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
+
+/** Without a login, the server may be the machine's own, which listens only on port 25. */
+async function socketTo(
+  url: URL,
+  port = Number(url.port || (url.protocol === 'smtps:' ? 465 : 587)),
+): Promise<Socket> {
+  const socket = connect({ host: hostOf(url), port, ...connectOptions });
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(limitMs) });
+    return socket;
+  } catch (cause) {
+    socket.destroy();
+    if (port === 587 && url.port === '' && url.username === '') return socketTo(url, 25);
+    throw cause;
+  }
+}
+
+/** Where plain text would do, any certificate does (RFC 7435). A password for another machine needs a valid one. */
+const isOpportunistic = (url: URL): boolean =>
+  url.protocol === 'smtp:' &&
+  !requiresStartTls(url) &&
+  (url.username === '' || /^(localhost|127(\.\d+){3}|::1)$/.test(hostOf(url)));
+
+async function transportTo(url: URL) {
+  const { protocol, username, password } = url;
+  const { default: nodemailer } = await import('nodemailer');
+  return nodemailer.createTransport({
+    host: hostOf(url),
+    getSocket: (_options, done) => {
+      socketTo(url).then((connection) => done(null, { connection }), done);
+    },
+    secure: protocol === 'smtps:',
+    requireTLS: requiresStartTls(url),
+    opportunisticTLS: isOpportunistic(url),
+    tls: isOpportunistic(url) ? { rejectUnauthorized: false } : trustedAuthorities(),
+    ...(username === ''
+      ? {}
+      : { auth: { user: decodeURIComponent(username), pass: decodeURIComponent(password) } }),
+    connectionTimeout: 2 * limitMs,
+    greetingTimeout: limitMs,
+    socketTimeout: limitMs,
+    disableFileAccess: true,
+    disableUrlAccess: true,
+  });
+}
+
+/** Mail servers refuse an IP address as the sender's domain. */
+function senderOf(url: URL): string {
+  const user = decodeURIComponent(url.username);
+  return user.includes('@') ? user : `understudy@${isIP(hostOf(url)) === 0 ? url.hostname : ownName()}`;
+}
+
+/** Mails about one trouble are one thread, since each names the same first mail. */
+function mail(message: Message, to: readonly string[], from: string) {
+  const { id, group, subject, text, time } = message;
+  const name = (words: string): string => `<${words.replace(/[^A-Za-z0-9.-]/g, '-')}@understudy>`;
+  return {
+    from: { name: 'Understudy', address: from },
+    to: [...to],
+    subject: `${markOf(message)} ${subjectOf(message)}`,
+    text: `${text}\n\n-- \nUnderstudy, ${time}, message ${id}\n`,
+    messageId: name(id),
+    references: name(`${group}-${subject}`),
+    headers: { 'Auto-Submitted': 'auto-generated' },
+  };
+}
+
+/** AUTH PLAIN joins user and password with a zero byte. */
+const withoutLogin = (reply: string, url: URL): string =>
+  redactReply(reply, [...loginOf(url), `${url.username}\0${url.password}`]);
+
+/** SMTP's own words stay out of status: only its code is told. */
+function judged(cause: unknown, url: URL): Delivery {
+  const { responseCode, code, message } = cause as { responseCode?: number; code?: string; message?: string };
+  const detail = message && withoutLogin(message, url).slice(0, 300);
+  if (responseCode === undefined)
+    return failed(
+      `${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause, limitMs)}.`,
+      detail,
+    );
+  if (code === 'ETLS')
+    return failed(`the mail server refused STARTTLS (${responseCode}), so nothing was sent.`, detail);
+  const why = code === 'EAUTH' ? ' (the login is wrong)' : '';
+  const isRefused = responseCode >= 550 && code !== 'EAUTH' ? { isRefused: true as const } : {};
+  return { ...failed(`the mail server answered with ${responseCode}${why}.`, detail), ...isRefused };
+}

@@ -1,0 +1,123 @@
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { loginOf, redactReply } from '../../ports/secret.ts';
+import { connectOptions, trustedAuthorities } from './connection.ts';
+import { type Delivery, failed, isUntrusted, whyNoAnswer } from './delivery.ts';
+
+export interface HttpRequest {
+  readonly method?: 'GET' | 'POST';
+  readonly url: URL;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  /** Secrets that are no whole word of the URL or of the Authorization header. */
+  readonly secrets?: readonly string[];
+}
+
+/** A service that takes longer (ms) counts as away. */
+const limitMs = 10_000;
+const longestDetail = 300;
+/** Far more is read than shown, so that a secret is whole when it is masked. */
+const longestReply = 65_536;
+/** Nobody is left alone for longer (ms) than this, whatever Retry-After says. */
+const longestRestMs = 3_600_000;
+
+/** The JSON request that all services take. */
+export const posting = (
+  url: URL,
+  body: unknown,
+  headers: Readonly<Record<string, string>> = {},
+): HttpRequest => ({
+  url,
+  body: JSON.stringify(body),
+  headers: { 'content-type': 'application/json', ...headers },
+});
+
+/** Sends a request once. `review` may change the verdict, and sees the reply before it is masked. Never rejects. */
+export async function send(
+  request: HttpRequest,
+  review = (delivery: Delivery): Delivery => delivery,
+): Promise<Delivery> {
+  try {
+    // The machine's authorities take tens of milliseconds to load, and few sinks need them.
+    const answer = await answerTo(request).catch((cause) =>
+      isUntrusted(cause) ? answerTo(request, trustedAuthorities()) : Promise.reject(cause),
+    );
+    const delivery = review(judged(answer));
+    if (delivery.detail === undefined) return delivery;
+    return { ...delivery, detail: withoutSecrets(delivery.detail, request).slice(0, longestDetail) };
+  } catch (cause) {
+    return failed(`${whyNoAnswer(cause, limitMs)}.`);
+  }
+}
+
+/** Some services repeat the URL in their answer, and most such URLs are secret. */
+function withoutSecrets(detail: string, { url, headers = {}, secrets = [] }: HttpRequest): string {
+  const words = `${url.pathname}/${url.search}`.split(/[/?&=]+/).filter((word) => word.length >= 6);
+  const token = headers.authorization?.replace(/^\w+ /, '') ?? '';
+  return redactReply(detail, [...words, token, ...loginOf(url), ...secrets]);
+}
+
+interface Answer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly detail: string;
+}
+
+/** Not by fetch, which takes 10 MB more. Redirections are not followed. */
+async function answerTo(
+  { method = 'POST', url, headers = {}, body = '' }: HttpRequest,
+  trust: { readonly ca?: string[] } = {},
+): Promise<Answer> {
+  // An import of node:http would load undici: 9 MB.
+  const { request } =
+    url.protocol === 'https:'
+      ? process.getBuiltinModule('node:https')
+      : process.getBuiltinModule('node:http');
+  const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
+  const signal = AbortSignal.timeout(limitMs);
+  const length = method === 'GET' ? {} : { 'content-length': Buffer.byteLength(body) };
+  const asked = request(url, {
+    method,
+    signal,
+    ...connectOptions,
+    ...trust,
+    // The default agent uses the proxy of NODE_USE_ENV_PROXY. It must keep no connection, which could be stale when reused.
+    headers: { connection: 'close', 'user-agent': 'understudy', ...length, ...headers },
+  });
+  // A request that still waits for its proxy tunnel ignores the signal.
+  signal.addEventListener('abort', () => reject(signal.reason));
+  asked.on('response', resolve).on('error', reject).end(body);
+  const response = await promise;
+  let text = '';
+  for await (const chunk of response.setEncoding('utf8')) if (text.length < longestReply) text += chunk;
+  const { statusCode: status = 0, headers: said } = response;
+  return { status, headers: said, detail: text.trim() };
+}
+
+function judged({ status, headers, detail }: Answer): Delivery {
+  if (status >= 200 && status < 300 && /^<(!doctype html|html)/i.test(detail))
+    return failed(
+      'it answered with a web page, as a login page or a proxy does: the URL may be wrong.',
+      detail,
+    );
+  if (status >= 200 && status < 300)
+    return { kind: 'delivered', detail: `${status}${detail === '' ? '' : ` ${detail}`}` };
+  const problem = `it answered with HTTP status ${status}${meaningOf(status)}.`;
+  const rest = Number(headers['retry-after'] ?? Number.NaN) * 1000;
+  return {
+    ...failed(problem, detail === '' ? undefined : detail),
+    ...(rest > 0 ? { retryAfterMs: Math.min(rest, longestRestMs) } : {}),
+    ...([400, 413, 422].includes(status) ? { isRefused: true } : {}),
+  };
+}
+
+const meanings: Readonly<Record<number, string>> = {
+  401: ' (the secret is wrong)',
+  403: ' (that is not allowed with this secret)',
+  404: ' (there is no such address: the URL is wrong, or was withdrawn)',
+  407: ' (the proxy wants a login)',
+  410: ' (the URL was withdrawn)',
+  429: ' (too many messages)',
+};
+
+const meaningOf = (status: number): string =>
+  meanings[status] ?? (status >= 300 && status < 400 ? ' (it has moved: use its new URL)' : '');

@@ -1,0 +1,120 @@
+import type { Notice, Trouble } from '../../../crd/notice-status.ts';
+import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
+import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
+import { Attempts } from './attempts.ts';
+import { attempted, type Delivery } from './delivery.ts';
+import { type Message, messageOf } from './message.ts';
+import type { OnRecord, Sink, SinkContext } from './sink.ts';
+
+/** What differs between the services that take messages. */
+export interface Service {
+  send(message: Message): Promise<Delivery>;
+  /** For a service that expires alerts: called every minute with those that still fire. */
+  repeat?(firing: readonly Message[]): Promise<Delivery>;
+  /** The states in which `notify test` sends its message. Default: news. */
+  readonly testStates?: readonly Message['state'][];
+  warning?(): Promise<string | undefined>;
+}
+
+const repeatMs = 60_000;
+/** A message that was refused this often no longer holds up those behind it. */
+const mostRefusals = 5;
+
+/**
+ * Sends the messages on record to one service, in order and one at a time. The record is the queue: a delivery that was not
+ * recorded before the controller exited is repeated, with the same ID.
+ */
+export class MessageSink implements Sink {
+  readonly #service: Service;
+  readonly #context: SinkContext;
+  readonly #attempts: Attempts;
+  /** Messages that have arrived, until the record no longer has them. */
+  readonly #delivered = new Set<number>();
+  readonly #refusals = new Map<number, number>();
+  #waiting: readonly Notice[] = [];
+  #isSending = false;
+  #repeatedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(service: Service, context: SinkContext) {
+    this.#service = service;
+    this.#context = context;
+    this.#attempts = new Attempts(context.clock);
+  }
+
+  offer({ key, status }: OnRecord): void {
+    const { outbox = [], troubles = [] } = status.notices ?? {};
+    this.#waiting = outbox.filter(({ to }) => to.includes(this.#context.name));
+    for (const known of [this.#delivered, this.#refusals])
+      for (const id of known.keys()) if (!this.#waiting.some((one) => one.id === id)) known.delete(id);
+    if (!this.#isSending) void this.#work(key);
+    if (this.#service.repeat !== undefined) this.#repeat(key, troubles);
+  }
+
+  /** One attempt. Never rejects. */
+  send(message: Message): Promise<Delivery> {
+    return attempted('sent', () => this.#service.send(message));
+  }
+
+  async test({ key }: OnRecord): Promise<Delivery> {
+    const now = Date.now();
+    const [first = 'news', ...others] = this.#service.testStates ?? [];
+    const message: Message = {
+      id: `${key}-test-${now}`,
+      group: key,
+      kind: 'ActionNeeded',
+      state: first,
+      subject: 'test',
+      severity: 'info',
+      title: 'This is a test',
+      text: 'Somebody ran "understudy notify test". Messages about this group arrive here. You need not do anything.',
+      time: isoTime(now),
+    };
+    let delivery = await this.send(message);
+    for (const state of others)
+      if (delivery.kind === 'delivered') delivery = await this.send({ ...message, state });
+    return delivery;
+  }
+
+  async warning(): Promise<string | undefined> {
+    return this.#service.warning?.().catch(() => undefined);
+  }
+
+  stop(): void {
+    this.#waiting = [];
+  }
+
+  get report(): SinkReport | undefined {
+    const { report } = this.#attempts;
+    const delivered = [...this.#delivered];
+    return report === undefined || delivered.length === 0 ? report : { ...report, delivered };
+  }
+
+  async #work(group: string): Promise<void> {
+    this.#isSending = true;
+    for (let next = this.#next(); next !== undefined && this.#attempts.isDue; next = this.#next()) {
+      const [{ id }, message] = [next, messageOf(group, next)];
+      const delivery = await this.#attempts.make(() => this.send(message));
+      if (delivery.kind === 'delivered') this.#delivered.add(id);
+      else if (delivery.isRefused === true) this.#refusals.set(id, (this.#refusals.get(id) ?? 0) + 1);
+    }
+    this.#isSending = false;
+  }
+
+  #next(): Notice | undefined {
+    const left = this.#waiting.filter(({ id }) => !this.#delivered.has(id));
+    return left.find(({ id }) => (this.#refusals.get(id) ?? 0) < mostRefusals) ?? left[0];
+  }
+
+  /** A lost repetition does no harm: the next one comes before the alert expires. */
+  #repeat(group: string, troubles: readonly Trouble[]): void {
+    const { name, clock } = this.#context;
+    const firing = troubles.flatMap(({ told = [], as, subject, since }): Message[] =>
+      as === undefined || !told.includes(name)
+        ? []
+        : [{ ...as, subject, state: 'firing', time: since, group, id: '' }],
+    );
+    if (firing.length === 0 || clock.now() - this.#repeatedAt < repeatMs) return;
+    this.#repeatedAt = clock.now();
+    this.#service.repeat?.(firing).catch(() => undefined);
+  }
+}

@@ -1,0 +1,52 @@
+import { stripVTControlCharacters } from 'node:util';
+import type { Notice } from '../../../crd/notice-status.ts';
+import { terminalOutput } from '../../ports/terminal-text.ts';
+
+/** A notice as it goes out. Its id is the same however often it is sent. */
+export interface Message extends Omit<Notice, 'id' | 'to'> {
+  readonly id: string;
+  readonly group: string;
+}
+
+/** A notice may quote a program's log, which was written for a terminal. */
+const plain = (text: string): string =>
+  terminalOutput(stripVTControlCharacters(text).replace(/\r\n?/g, '\n'), false);
+
+/** With its time: when a lost status file lets the numbers begin again, no id is used twice. */
+export function messageOf(group: string, { id, to: _to, ...notice }: Notice): Message {
+  return {
+    ...notice,
+    title: plain(notice.title),
+    text: plain(notice.text),
+    id: `${group}-${Math.floor(Date.parse(notice.time) / 1000)}-${id}`,
+    group,
+  };
+}
+
+/** The title with the group's name: people have several. */
+export const subjectOf = ({ group, title }: Message): string => `${group}: ${title}`;
+
+/** A mark that is seen before the words are read. */
+export function markOf({ state, severity }: Pick<Message, 'state' | 'severity'>): string {
+  if (state === 'resolved') return '✅';
+  return severity === 'critical' ? '🔴' : severity === 'warning' ? '🟠' : '🔵';
+}
+
+/** Mattermost, Rocket.Chat and Telegram notify whoever `@name` names, even in plain text. `bot@live.service` names nobody. */
+const withoutMentions = (text: string): string => text.replace(/(?<![A-Za-z0-9])@(?=\w)/g, '@\u200b');
+
+const dialects = {
+  plain: (text: string): string => text,
+  // https://docs.slack.dev/messaging/formatting-message-text#escaping. Mattermost also renders Markdown links.
+  slack: (text: string): string =>
+    text
+      .replaceAll('&', '&amp;')
+      .replaceAll('<', '&lt;')
+      .replaceAll('>', '&gt;')
+      .replaceAll('](', ']\u200b('),
+  discord: (text: string): string => text.replace(/[\\*_~`|>#[\]()-]/g, '\\$&'),
+};
+
+/** Text for a chat service that mentions nobody and disguises no link. */
+export const chatText = (text: string, dialect: keyof typeof dialects): string =>
+  dialects[dialect](withoutMentions(text));

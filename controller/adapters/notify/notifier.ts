@@ -1,0 +1,81 @@
+import { type SinkSpec, sinkNames } from '../../../crd/spec/notify-spec.ts';
+import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { NotifierPort } from '../../ports/notifier.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import { type OnRecord, type Sink, sinkSecrets } from './sink.ts';
+import { sinkFor } from './sinks.ts';
+
+interface Held {
+  readonly spec: SinkSpec;
+  readonly made: string;
+  readonly sink: Sink;
+}
+
+/** The sinks of all groups. One that is slow or away holds up no other, and no pass. */
+export class Notifier implements NotifierPort {
+  readonly #clock: Clock;
+  readonly #secrets: Pick<SecretsPort, 'read'>;
+  readonly #groups = new Map<string, Map<string, Held>>();
+  /** Groups whose last record could not be saved. */
+  readonly #unsaved = new Set<string>();
+
+  constructor(clock: Clock, secrets: Pick<SecretsPort, 'read'>) {
+    this.#clock = clock;
+    this.#secrets = secrets;
+  }
+
+  take(stored: OnRecord): Readonly<Record<string, SinkReport>> {
+    const { key, group } = stored;
+    const { notify = [] } = group.spec;
+    if (notify.length === 0) {
+      this.forget(key);
+      return {};
+    }
+    const held = new Map<string, Held>();
+    const names = sinkNames(notify);
+    const reports: Record<string, SinkReport> = {};
+    for (const [at, spec] of notify.entries()) {
+      const name = names[at] ?? '';
+      const one = this.#hold(stored, { name, spec, at });
+      held.set(name, one);
+      // The alarm must go off while nothing can be saved: then the controller changes nothing, and fails over to nobody.
+      if (!(spec.ping !== undefined && this.#unsaved.has(key))) one.sink.offer(stored);
+      const { report } = one.sink;
+      if (report !== undefined) reports[name] = report;
+    }
+    this.#end(key, held);
+    this.#groups.set(key, held);
+    return reports;
+  }
+
+  recorded(key: string, isSaved: boolean): void {
+    if (isSaved) this.#unsaved.delete(key);
+    else this.#unsaved.add(key);
+  }
+
+  forget(key: string): void {
+    this.#end(key);
+    this.#groups.delete(key);
+    this.#unsaved.delete(key);
+  }
+
+  /** Ends the sinks of a group that are not `held` any more. */
+  #end(key: string, held?: ReadonlyMap<string, Held>): void {
+    for (const [name, { sink }] of this.#groups.get(key) ?? [])
+      if (held?.get(name)?.sink !== sink) sink.stop?.();
+  }
+
+  /** The sink as it is at work; a new one when its entry in the spec has changed. */
+  #hold({ key, group }: OnRecord, { name, spec, at }: { name: string; spec: SinkSpec; at: number }): Held {
+    const known = this.#groups.get(key)?.get(name);
+    if (known?.spec === spec) return known;
+    const made = JSON.stringify(spec);
+    if (known?.made === made) return { ...known, spec };
+    const secrets = sinkSecrets(this.#secrets, {
+      place: `spec.notify[${at}]`,
+      namespace: group.metadata.namespace,
+    });
+    return { spec, made, sink: sinkFor(spec, { name, secrets, clock: this.#clock }) };
+  }
+}

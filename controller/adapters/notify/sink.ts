@@ -1,0 +1,54 @@
+import type { SecretSource } from '../../../crd/failover-group.ts';
+import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { Delivery } from './delivery.ts';
+
+export type OnRecord = Pick<StoredGroup, 'key' | 'group' | 'status'>;
+
+export interface SinkContext {
+  readonly name: string;
+  readonly secrets: SinkSecrets;
+  readonly clock: Pick<Clock, 'now'>;
+}
+
+/** One entry of spec.notify at work. */
+export interface Sink {
+  /** Called on every pass with the current record. The sink works in the background. */
+  offer(stored: OnRecord): void;
+  /** For `notify test`. Never rejects. */
+  test(stored: OnRecord): Promise<Delivery>;
+  /** Why its settings are unsafe, if they are. */
+  warning?(): Promise<string | undefined>;
+  /** It was removed from the spec, and starts nothing new. */
+  stop?(): void;
+  /** undefined: it was not tried yet. */
+  readonly report: SinkReport | undefined;
+}
+
+/** Reads the secrets of one sink, each time that they are needed: a changed one counts at once. */
+export interface SinkSecrets {
+  text(source: SecretSource, field: string): Promise<string>;
+  url(urlFrom: SecretSource): Promise<URL>;
+}
+
+/** `place`: the sink in messages, such as spec.notify[0].slack. */
+export function sinkSecrets(
+  secrets: Pick<SecretsPort, 'read'>,
+  { place, namespace }: { readonly place: string; readonly namespace: string | undefined },
+): SinkSecrets {
+  const text = async (source: SecretSource, field: string): Promise<string> => {
+    const at = { field: `${place}.${field}`, namespace };
+    return (await secrets.read(source, at)).current.reveal().trim();
+  };
+  return {
+    text,
+    url: async (urlFrom) => {
+      const url = URL.parse(await text(urlFrom, 'urlFrom'));
+      if (url !== null && /^https?:$/.test(url.protocol)) return url;
+      throw new UnderstudyError('SecretUnavailable', `${place}.urlFrom: what stands there is no http URL.`);
+    },
+  };
+}

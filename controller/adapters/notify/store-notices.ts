@@ -1,0 +1,112 @@
+import type { SinkSpec } from '../../../crd/failover-group.ts';
+import type { Notice } from '../../../crd/notice-status.ts';
+import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
+import type { Recipient } from '../../../reconcilers/notices/recipients.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import type { OnRecord, Sink, SinkContext } from './sink.ts';
+import { sinkFor } from './sinks.ts';
+
+export interface Outage {
+  readonly since: number;
+  readonly message: string;
+  /** Absent: no watchdog is known to have stopped them during this outage. */
+  readonly programs?: Programs | undefined;
+}
+
+/** What became of the programs on the primary. */
+export interface Programs {
+  readonly node: string;
+  readonly state: 'stopped' | 'startedAgain';
+}
+
+function wordsOf({ message, programs }: Outage): Pick<Notice, 'title' | 'text'> {
+  if (programs === undefined)
+    return { title: 'No failover is possible: status cannot be saved', text: message };
+  const { node, state } = programs;
+  if (state === 'startedAgain')
+    return {
+      title: `The programs run again on ${node}, but no failover is possible`,
+      text: `${node} has started them, since every standby replicates from it again. ${message}`,
+    };
+  return {
+    title: `${node} has stopped its programs, and status cannot be saved`,
+    text: `${node} lost its standby while no controller was leading, so another node might have taken over. The programs start again when every standby replicates from it, or a controller leads. ${message}`,
+  };
+}
+
+const subject = 'store';
+/** Above the IDs of the recorded outbox. */
+const firstId = 1_000_000_000;
+const maxQueued = 10;
+
+/** One sink's notifications about an unreachable store. They are queued in memory, since the outbox is in that store. */
+export class StoreNotices {
+  readonly #recipient: Recipient;
+  readonly #clock: SinkContext['clock'];
+  readonly #sink: Sink;
+  #outbox: Notice[] = [];
+  #firing: Notice | undefined;
+  #lastId = firstId;
+
+  constructor(recipient: Recipient, { spec, ...context }: SinkContext & { readonly spec: SinkSpec }) {
+    this.#recipient = recipient;
+    this.#clock = context.clock;
+    this.#sink = sinkFor(spec, context);
+  }
+
+  /** Nothing is firing or waiting for delivery. */
+  get isIdle(): boolean {
+    return this.#firing === undefined && this.#outbox.length === 0;
+  }
+
+  update(stored: OnRecord, outage: Outage | undefined): void {
+    const { name, afterMs } = this.#recipient;
+    if (outage !== undefined && this.#clock.now() - outage.since >= afterMs) {
+      const { title, text } = wordsOf(outage);
+      if (title !== this.#firing?.title) this.#firing = this.#queue('firing', title, text);
+    }
+    if (outage === undefined && this.#firing !== undefined) {
+      this.#queue('resolved', 'Status can be saved again', 'The controller has reached its store again.');
+      this.#firing = undefined;
+    }
+    const delivered = this.#sink.report?.delivered ?? [];
+    this.#outbox = this.#outbox.filter(({ id }) => !delivered.includes(id)).slice(-maxQueued);
+    const troubles = [this.#firing ?? []].flat().map(({ kind, severity, title, text, time, alert }) => ({
+      subject,
+      reason: Reason.StoreUnavailable,
+      since: time,
+      reasonSince: time,
+      told: [name],
+      as: { kind, severity, title, text, alert },
+    }));
+    this.#sink.offer({
+      ...stored,
+      status: { notices: { last: this.#lastId, outbox: this.#outbox, troubles } },
+    });
+  }
+
+  #queue(state: Notice['state'], title: string, text: string): Notice | undefined {
+    const { name, kinds } = this.#recipient;
+    const kind = (['ProtectionLost', 'ActionNeeded'] as const).find((one) => kinds.includes(one));
+    if (kind === undefined) return undefined;
+    this.#lastId += 1;
+    const time = isoTime(this.#clock.now());
+    const sent = this.#firing?.alert;
+    const isUpdate = state === 'firing' && sent !== undefined;
+    const notice: Notice = {
+      id: this.#lastId,
+      kind,
+      state,
+      subject,
+      severity: 'critical',
+      title,
+      text,
+      time,
+      alert: isUpdate ? { time, revision: sent.revision + 1 } : (sent ?? { time, revision: 0 }),
+      ...(isUpdate && { replaces: { kind, severity: 'critical', alert: sent } }),
+      to: [name],
+    };
+    this.#outbox.push(notice);
+    return notice;
+  }
+}

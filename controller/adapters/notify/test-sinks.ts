@@ -1,0 +1,41 @@
+import { sinkNames } from '../../../crd/spec/notify-spec.ts';
+import type { TaskContext } from '../../ports/task.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { Delivery } from './delivery.ts';
+import { sinkSecrets } from './sink.ts';
+import { sinkFor } from './sinks.ts';
+
+export interface SinkTest {
+  readonly name: string;
+  readonly delivery: Delivery;
+  readonly warning?: string | undefined;
+}
+
+/** Sends a test message to every sink, or only to the named one. Throws UnderstudyError if there is none. */
+export async function testSinks(
+  context: TaskContext,
+  only: string | undefined,
+): Promise<readonly SinkTest[]> {
+  const { group, status } = context;
+  const [{ notify = [] }, { namespace }] = [group.spec, group.metadata];
+  const names = sinkNames(notify);
+  const chosen = [...notify.entries()].filter(([at]) => only === undefined || only === names[at]);
+  if (chosen.length === 0) throw nothingToTry(names, only);
+  return Promise.all(
+    chosen.map(async ([at, spec]): Promise<SinkTest> => {
+      const secrets = sinkSecrets(context.secrets, { place: `spec.notify[${at}]`, namespace });
+      const name = names[at] ?? '';
+      const sink = sinkFor(spec, { name, secrets, clock: { now: Date.now } });
+      const delivery = await sink.test({ key: group.metadata.name, group, status });
+      return { name, delivery, warning: await sink.warning?.() };
+    }),
+  );
+}
+
+function nothingToTry(names: readonly string[], sink: string | undefined): UnderstudyError {
+  const message =
+    names.length === 0
+      ? 'The group tells nobody anything: it has no spec.notify. docs/monitoring.md shows how to begin.'
+      : `spec.notify has no sink ${sink}, only ${names.join(', ')}.`;
+  return new UnderstudyError('BadUsage', message);
+}

@@ -1,0 +1,36 @@
+import type { Reply } from '../../ports/redis-node.ts';
+
+export type Command = readonly [name: string, ...words: (string | number)[]];
+
+/** The server's answer to one command: a value, or the text of its error reply, free of secrets. */
+export type Answer = { readonly value: unknown } | { readonly error: string };
+
+export type Answers =
+  | { readonly kind: 'answered'; readonly answers: readonly Answer[] }
+  /** The commands were sent, and the connection ended before all the answers arrived. */
+  | { readonly kind: 'lost' }
+  /** The commands were sent, and no answer came in time: the connection has been ended. */
+  | { readonly kind: 'late' }
+  /** The commands were sent, and the reply is not in Redis's protocol. */
+  | { readonly kind: 'garbled' }
+  /** Not one byte was sent. */
+  | { readonly kind: 'notSent' };
+
+/** Sends commands under a claim. Gives their answers, or the reason why one failed. */
+export type Send = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
+
+/** An answer that is a flat list, as texts. */
+export function list(answer: Answer | undefined): string[] {
+  return answer !== undefined && 'value' in answer && Array.isArray(answer.value)
+    ? answer.value.map(String)
+    : [];
+}
+
+/** The text of a string answer; nothing for any other. */
+export function textOf(answer: Answer | undefined): string {
+  return answer !== undefined && 'value' in answer && typeof answer.value === 'string' ? answer.value : '';
+}
+
+/** The text of an error reply; empty for any other answer. */
+export const errorOf = (answer: Answer | undefined): string =>
+  answer !== undefined && 'error' in answer ? answer.error : '';

@@ -1,0 +1,74 @@
+import type { AclUsers, Categories } from '../../../../reconcilers/facts/clients/client-view.ts';
+import type { UserAccessPort } from '../../../ports/redis-node.ts';
+import { type Answer, type Command, list } from '../answers.ts';
+import { type ClientLine, fewClients, fieldOf, hasFlag, idOf, type Lister, linesOf } from '../client-list.ts';
+import { UserList, usersIn } from '../probe/user-list.ts';
+import { Deadline } from '../transport/deadline.ts';
+
+/** A pass waits at most this long (ms) for a list of the clients. */
+const listMs = 2_000;
+/** A long list that refuses a move counts this long (ms) for each client. That caps the traffic while the request stands. */
+const restPerClientMs = 3;
+/** The same (ms) for a list that did not arrive in time. */
+const restAfterTimeoutMs = 30_000;
+
+interface Server {
+  readonly username: string | undefined;
+  readonly query: (commands: readonly Command[]) => Promise<readonly Answer[] | undefined>;
+  readonly list: Lister;
+}
+
+/** Reads what the check before a planned move needs of one server. */
+export class UserAccess implements UserAccessPort {
+  readonly #server: Server;
+  #last: { readonly connected: readonly string[]; readonly rest: Deadline } | undefined;
+  /** Each refusal adds an entry to the server's ACL LOG. */
+  #categoriesDenied: Deadline | undefined;
+
+  constructor(server: Server) {
+    this.#server = server;
+  }
+
+  async users(): Promise<AclUsers | undefined> {
+    const lines = list((await this.#server.query([UserList.question]))?.[0]);
+    return lines.length === 0 ? undefined : usersIn(lines);
+  }
+
+  async categories(): Promise<Categories | undefined> {
+    if ((this.#categoriesDenied?.left ?? 0) > 0) return undefined;
+    const [answer] = (await this.#server.query([['acl', 'CAT']])) ?? [];
+    if (answer !== undefined && 'error' in answer) this.#categoriesDenied = new Deadline(restAfterTimeoutMs);
+    const names = list(answer);
+    if (names.length === 0) return undefined;
+    const answers = await this.#server.query(names.map((name) => ['acl', 'CAT', name]));
+    const commandsAt = (at: number) => list(answers?.[at]).map((command) => command.toLowerCase());
+    return answers && Object.fromEntries(names.map((name, at) => [name, commandsAt(at)]));
+  }
+
+  async connectedAmong(users: readonly string[]): Promise<readonly string[]> {
+    const last = this.#last;
+    // Only a refusal may rest on an earlier list.
+    const known = last !== undefined && last.rest.left > 0 ? last.connected : [];
+    if (known.length > 0 && known.every((user) => users.includes(user))) return known;
+    const questions: Command[] = [
+      ['client', 'INFO'],
+      ['client', 'LIST'],
+    ];
+    const [own, listed] = (await this.#server.list(questions, listMs)) ?? [];
+    const lines = linesOf(listed);
+    const [ownId] = linesOf(own).map(idOf);
+    const clients = lines.filter((line) => idOf(line) !== ownId && !this.#isOurs(line));
+    const seen = new Set(clients.map((line) => fieldOf(line, 'user')));
+    const connected = lines.length === 0 ? users : users.filter((user) => seen.has(user));
+    const restMs = lines.length > fewClients ? lines.length * restPerClientMs : 0;
+    this.#last = { connected, rest: new Deadline(lines.length === 0 ? restAfterTimeoutMs : restMs) };
+    return connected;
+  }
+
+  /** Replicas, controllers, commands, and the node scripts, which only ask for the role. */
+  #isOurs(line: ClientLine): boolean {
+    if (hasFlag(line, /[MS]/) || fieldOf(line, 'name').startsWith('understudy')) return true;
+    const isOwnUser = fieldOf(line, 'user') === (this.#server.username ?? 'default');
+    return isOwnUser && /^(role|info)$/.test(fieldOf(line, 'cmd'));
+  }
+}

@@ -1,0 +1,166 @@
+import { refused } from '../../../reconcilers/action.ts';
+import type { Reply } from '../../ports/redis-node.ts';
+import { type Command, list } from './answers.ts';
+import {
+  clientCountIn,
+  controllersIn,
+  countClients,
+  fewClients,
+  type ListedClient,
+  listById,
+  listClients,
+  longListMs,
+} from './client-list.ts';
+import { failureOf, readAll } from './epoch-claim.ts';
+import type { RedisNodeOptions } from './options.ts';
+import { RedisReason } from './refusals.ts';
+import type { Connection, Wire } from './transport/connection.ts';
+import { Deadline } from './transport/deadline.ts';
+import { HeldConnection } from './transport/held-connection.ts';
+
+/** Every release reads this as epoch 0. The second digit tells it from a claim. */
+const tripwireSuffix = ':00';
+
+export const isTripwire = ({ name }: Pick<ListedClient, 'name'>): boolean => name.endsWith(tripwireSuffix);
+
+/** How long (ms) a caller waits for a scan. The scan itself goes on. */
+const patienceMs = 3_000;
+/** A scan that ended this recently (ms) is not repeated for a controller that has just arrived. */
+const recentMs = 4_000;
+
+const pending = refused(
+  RedisReason.NotConnected,
+  'Nothing was changed: the list of its clients, which may show another controller, is still being read.',
+);
+
+interface Scan {
+  /** The controllers' connections at that time, with our tripwire. */
+  readonly found: readonly ListedClient[];
+  readonly recent: Deadline;
+}
+
+/**
+ * Finds the controllers at a server without listing its clients again and again (docs/design/epochs.md#many-clients).
+ *
+ * A second connection, the tripwire, announces epoch 0 and scans the whole list once. Every claim of every release kills
+ * it. So while it lives, no controller that the scan missed has claimed, and those that it found can be asked for by ID.
+ */
+export class ControllerList {
+  readonly #held: HeldConnection;
+  readonly #name: string;
+  #tripwire: Connection | undefined;
+  #scan: Scan | undefined;
+  /** Resolves with whether the scan succeeded. */
+  #scanning: Promise<boolean> | undefined;
+  #listsInline = false;
+  #touching: NodeJS.Timeout | undefined;
+
+  constructor(options: RedisNodeOptions) {
+    this.#name = options.connectionName + tripwireSuffix;
+    // It announces its epoch only once we know its ID, so that our own claim spares it.
+    const connectionName = options.connectionName.replace(':', '-scan:');
+    this.#held = new HeldConnection({ ...options, connectionName });
+  }
+
+  /** Runs `first`, then lists the controllers' connections. Call it within `patiently` to wait for a scan that it needs. */
+  async read(
+    connection: Wire,
+    first: readonly Command[],
+    deadline: Deadline,
+  ): Promise<Reply<readonly ListedClient[]>> {
+    const scan = this.#scan;
+    const ids = [connection.identity.id, ...(scan?.found.map(({ id }) => id) ?? [])];
+    const reply = await connection.run([...first, countClients, listById([...new Set(ids)])], deadline.left);
+    const failure = failureOf(reply);
+    if (failure !== undefined) return failure;
+    const [count, listed] = reply.kind === 'answered' ? reply.answers.slice(-2) : [];
+    const present = controllersIn(listed);
+    // Another controller's tripwire counts too: while it lived, that one may have reconnected and claimed without a scan.
+    const isCurrent = scan?.found
+      .filter(isTripwire)
+      .every((wire) => present.some(({ id, address }) => id === wire.id && address === wire.address));
+    if (!isCurrent && this.#scan === scan) this.#scan = undefined;
+    // A claim, which announces itself first, needs only the controllers that have claimed.
+    const isEnough = isCurrent && first.length > 0;
+    if (!isEnough && clientCountIn(count) <= fewClients)
+      return this.#foreign(await readAll(connection, [], deadline));
+    if (isCurrent) return this.#foreign({ kind: 'done', value: present });
+    if (this.#listsInline) return readAll(connection, [], new Deadline(patienceMs));
+    this.prepare();
+    return pending;
+  }
+
+  /** Repeats `attempt`, which calls `read`, after the scan that it needs. */
+  async patiently<T>(attempt: () => Promise<T>): Promise<T> {
+    const patience = new Deadline(patienceMs);
+    for (;;) {
+      const outcome = await attempt();
+      if (outcome !== pending) return outcome;
+      const isScanned = await patience.race(this.#scanning ?? Promise.resolve(true), 'late');
+      if (isScanned === 'late' || patience.left <= 0) return outcome;
+      if (isScanned) continue;
+      // A server at maxclients accepts no second connection.
+      this.#listsInline = true;
+      return attempt().finally(() => {
+        this.#listsInline = false;
+      });
+    }
+  }
+
+  /** Starts a scan in the background if none is current, so that no claim has to wait for one. */
+  prepare(): void {
+    if (this.#scan === undefined) this.#start(listClients);
+  }
+
+  /** After our absence, another controller may have taken over without a claim. */
+  forgetUnlessRecent(): void {
+    if (this.#scan?.recent.left === 0) this.#scan = undefined;
+  }
+
+  /** We have just killed every other connection, the tripwire too, so there is nobody to scan for. */
+  noteClientsKilled(): void {
+    if (this.#scan === undefined) return;
+    // Another controller will reconnect at once.
+    const wasAlone = this.#scan.found.length <= 2;
+    this.#scan = undefined;
+    this.#start(wasAlone ? ['client', 'INFO'] : listClients);
+  }
+
+  close(): void {
+    clearInterval(this.#touching);
+    this.#held.close();
+  }
+
+  #foreign(reply: Reply<readonly ListedClient[]>): Reply<readonly ListedClient[]> {
+    if (reply.kind !== 'done') return reply;
+    const own = this.#tripwire?.identity;
+    const value = reply.value.filter(({ id, address }) => id !== own?.id || address !== own.address);
+    return { kind: 'done', value };
+  }
+
+  #start(question: Command): void {
+    this.#scanning ??= this.#layTripwire(question).finally(() => {
+      this.#scanning = undefined;
+    });
+  }
+
+  async #layTripwire(question: Command): Promise<boolean> {
+    clearInterval(this.#touching);
+    this.#tripwire?.close();
+    const opened = await this.#held.get(new Deadline(patienceMs));
+    if (opened.kind !== 'open') return false;
+    const tripwire = opened.connection;
+    this.#tripwire = tripwire;
+    const commands: Command[] = [['client', 'SETNAME', this.#name], ['config', 'GET', 'timeout'], question];
+    const reply = await tripwire.run(commands, longListMs);
+    const [, timeout, listed] = reply.kind === 'answered' ? reply.answers : [];
+    const found = controllersIn(listed);
+    if (!found.some(({ id, name }) => id === tripwire.identity.id && name === this.#name)) return false;
+    this.#scan = { found, recent: new Deadline(recentMs) };
+    // Redis closes a connection that is idle for `timeout` seconds.
+    const touchMs = Math.min(Number(list(timeout)[1] ?? 0), 3_600) * 500;
+    const touch = () => tripwire.run([['client', 'INFO']], longListMs);
+    if (touchMs > 0 && tripwire.isOpen) this.#touching = setInterval(touch, touchMs).unref();
+    return true;
+  }
+}

@@ -1,0 +1,54 @@
+import { Redis } from 'ioredis';
+import type { DirectClient, OtherLogin } from '../../ports/direct-client.ts';
+import type { Endpoint } from '../../ports/redis-node.ts';
+import type { Secret } from '../../ports/secret.ts';
+import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
+import { Deadline } from './transport/deadline.ts';
+import { supportedRoundTripMs } from './transport/round-trip.ts';
+import { tlsTerms } from './transport/tls-terms.ts';
+
+/** What a person asks for may take a while (ms). */
+const commandMs = 60_000;
+/** Until ioredis has its first reply: TCP, up to two for TLS, its login, its ready check and the command. */
+const firstReplyTrips = 6;
+
+export function directClient(options: RedisNodeOptions, other?: OtherLogin): DirectClient {
+  const { host, port, username, password } = options;
+  const tls = tlsTerms(options);
+  const own = {
+    ...(username === undefined ? {} : { username }),
+    ...(password === undefined ? {} : { password: password.reveal() }),
+  };
+  const client = new Redis({
+    host: options.membership?.reachedAt(options) ?? host,
+    port,
+    ...(other ?? own),
+    ...(tls === undefined ? {} : { tls }),
+    commandTimeout: commandMs,
+    maxRetriesPerRequest: 1,
+  });
+  client.on('error', () => undefined);
+  return client;
+}
+
+/**
+ * The first of these spellings of one password that a server accepts. A new process cannot tell from the file whether
+ * white space or a byte order mark belongs to the password, or was added by an editor.
+ */
+export async function acceptedSpelling(
+  spellings: readonly Secret[],
+  servers: readonly Endpoint[],
+  options: Omit<RedisNodeOptions, 'host' | 'port'>,
+): Promise<Secret | undefined> {
+  for (const password of spellings) {
+    const clients = servers.map((server) => directClient({ ...options, ...server, password }));
+    const deadline = new Deadline(
+      2 * (options.commandTimeoutMs ?? defaultTimeoutMs) + firstReplyTrips * supportedRoundTripMs,
+    );
+    const answered = Promise.any(clients.map((client) => client.callBuffer('PING')));
+    const isAccepted = await deadline.race(answered, false).then(Boolean, () => false);
+    for (const client of clients) client.disconnect();
+    if (isAccepted) return password;
+  }
+  return undefined;
+}

@@ -1,0 +1,166 @@
+import { type Failure, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
+import type { Reply } from '../../ports/redis-node.ts';
+import type { Answer, Answers, Command } from './answers.ts';
+import { controllersIn, type ListedClient, listClients } from './client-list.ts';
+import { RedisReason } from './refusals.ts';
+import { type NoAnswer, reasonOfErrorReply, wordsOfErrorReply } from './transport/classify-fault.ts';
+import type { Wire } from './transport/connection.ts';
+import type { Deadline } from './transport/deadline.ts';
+
+/** A connection that announces the epoch of the last claim, or why nothing may be sent. */
+export type Ready = { readonly kind: 'ready'; readonly connection: Wire } | Failure;
+
+/** Where connections come from. */
+interface Held {
+  get(
+    deadline: Deadline,
+  ): Promise<{ kind: 'open'; connection: Wire } | { readonly kind: 'none'; readonly view: NoAnswer }>;
+}
+
+/**
+ * Decides which controller may change a node. A controller first announces its epoch as its connection's name, and then
+ * lists the other connections. If one has a higher epoch, the claim fails. Connections with a lower epoch are ended.
+ *
+ * Example: controllers with epochs 7 and 8 claim at the same time. If 7 lists the connections after 8 has announced itself,
+ * 7 sees the higher epoch and fails. Otherwise 7 had announced itself before 8 lists them, and 8 ends its connection,
+ * together with every byte that the server has not read yet. 7 must then claim again before it can change anything.
+ *
+ * The node knows an epoch only while a connection announces it. This object remembers the highest epoch that it has seen.
+ */
+export class EpochClaim {
+  readonly #held: Held;
+  readonly #connectionName: string;
+  readonly #read: typeof readAll;
+  #claimed: { readonly epoch: number; readonly connection: Wire } | undefined;
+  #highestMet = 0;
+  /** The address of the controller with that epoch. */
+  #metAt = '';
+  /** Announcements run one after the other, so that an older one cannot overwrite a newer name. */
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(held: Held, connectionName: string, read: typeof readAll = readAll) {
+    this.#held = held;
+    this.#read = read;
+    this.#connectionName = connectionName;
+  }
+
+  async claim(epoch: number, deadline: Deadline): Promise<Outcome> {
+    if (this.#claimed !== undefined && this.#claimed.epoch !== epoch) this.#claimed = undefined;
+    const opened = await this.connected(deadline);
+    if (opened.kind !== 'ready') return opened;
+    return (await this.#inTurn(opened.connection, epoch, deadline)) ?? { kind: 'done' };
+  }
+
+  /** The connection for a call that changes something. If the claim's connection is gone, the claim is repeated first. */
+  async ready(deadline: Deadline): Promise<Ready> {
+    if (this.#claimed === undefined)
+      return refused(RedisReason.NotClaimed, 'No epoch has been claimed at this node.');
+    const opened = await this.connected(deadline);
+    if (opened.kind !== 'ready') return opened;
+    const claimed = this.#claimed;
+    if (claimed === undefined)
+      return refused(RedisReason.NotClaimed, 'Another epoch is being claimed at this node.');
+    if (claimed.epoch < this.#highestMet) return this.#tooOld(claimed.epoch);
+    if (claimed.connection === opened.connection) return opened;
+    return (await this.#inTurn(opened.connection, claimed.epoch, deadline)) ?? opened;
+  }
+
+  /** The connection for a call that only reads. It needs no claim. */
+  async connected(deadline: Deadline): Promise<Ready> {
+    const opened = await this.#held.get(deadline);
+    if (opened.kind === 'open') return { kind: 'ready', connection: opened.connection };
+    const why = opened.view;
+    const detail = 'detail' in why ? `${why.state}: ${why.detail}` : why.state;
+    return refused(RedisReason.NotConnected, `Nothing was sent: there is no connection (${detail}).`);
+  }
+
+  async #inTurn(connection: Wire, epoch: number, deadline: Deadline): Promise<Failure | undefined> {
+    const mine = this.#turn.then(() => this.#announce(connection, epoch, deadline));
+    this.#turn = mine;
+    return mine;
+  }
+
+  /** Announces the epoch, lists the others, and ends lower ones until none is left. undefined: the epoch is claimed. */
+  async #announce(connection: Wire, epoch: number, deadline: Deadline): Promise<Failure | undefined> {
+    if (epoch < this.#highestMet) return this.#tooOld(epoch);
+    let commands: Command[] = [['client', 'SETNAME', claimName(this.#connectionName, epoch)]];
+    // The claim holds while its connection lives: a lower epoch yields to it, and a higher one kills it.
+    if (this.#claimed?.connection === connection && this.#claimed.epoch === epoch) return undefined;
+    for (;;) {
+      const listed = await this.#read(connection, commands, deadline);
+      if (listed.kind !== 'done') return listed;
+      const others = announcedClaims(listed.value, this.#connectionName).filter(
+        ({ clientId }) => clientId !== connection.identity.id,
+      );
+      this.#highestMet = Math.max(this.#highestMet, epoch);
+      for (const other of others)
+        if (other.epoch > this.#highestMet) [this.#highestMet, this.#metAt] = [other.epoch, other.address];
+      if (this.#highestMet > epoch) return this.#tooOld(epoch);
+      const lower = others.filter((other) => other.epoch < epoch);
+      if (lower.length === 0) break;
+      commands = lower.map(({ clientId }) => ['client', 'KILL', 'ID', clientId]);
+    }
+    this.#claimed = { epoch, connection };
+    return undefined;
+  }
+
+  #tooOld(epoch: number): Failure {
+    const who = this.#metAt === '' ? 'another controller' : `the controller at ${this.#metAt}`;
+    const message = `Epoch ${epoch} is too old: ${who} has claimed epoch ${this.#highestMet} at this node.`;
+    return { kind: 'refused', reason: RedisReason.EpochTooOld, message, newerEpoch: this.#highestMet };
+  }
+}
+
+/** Runs `first`, then finds the controllers' connections in the list of all clients. */
+export async function readAll(
+  connection: Wire,
+  first: readonly Command[],
+  deadline: Deadline,
+): Promise<Reply<readonly ListedClient[]>> {
+  const reply = await connection.run([...first, listClients], deadline.left);
+  const listed = reply.kind === 'answered' ? reply.answers.at(-1) : undefined;
+  return failureOf(reply) ?? { kind: 'done', value: controllersIn(listed) };
+}
+
+/** The reason why a command was not carried out; undefined when all were. */
+export function failureOf(reply: Answers): Failure | undefined {
+  switch (reply.kind) {
+    case 'answered': {
+      const fault = reply.answers.find((answer) => 'error' in answer);
+      return fault === undefined ? undefined : failureOfAnswer(fault);
+    }
+    case 'notSent':
+      return refused(RedisReason.NotConnected, 'Nothing was sent: the connection had ended.');
+    case 'late':
+      return unknown('No answer came in time; the connection has been ended.');
+    case 'lost':
+      return unknown('The connection ended before the answer came.');
+    case 'garbled':
+      return unknown('The answer was not of the Redis protocol.');
+  }
+}
+
+function failureOfAnswer(answer: Extract<Answer, { error: string }>): Failure {
+  return refused(reasonOfErrorReply(answer.error), wordsOfErrorReply(answer.error));
+}
+
+/** A connection of some controller of this group that has announced an epoch. */
+interface AnnouncedClaim {
+  readonly clientId: number;
+  readonly epoch: number;
+  /** Where it comes from: host:port. */
+  readonly address: string;
+}
+
+/** The name under which a connection announces its epoch. */
+export function claimName(connectionName: string, epoch: number): string {
+  return `${connectionName}:${epoch}`;
+}
+
+function announcedClaims(clients: readonly ListedClient[], connectionName: string): AnnouncedClaim[] {
+  const prefix = `${connectionName}:`;
+  return clients.flatMap(({ id, name, address }) => {
+    const epoch = name.startsWith(prefix) ? name.slice(prefix.length) : '';
+    return /^\d+$/.test(epoch) ? [{ clientId: id, epoch: Number(epoch), address }] : [];
+  });
+}

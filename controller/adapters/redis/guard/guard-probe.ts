@@ -1,0 +1,85 @@
+import type { GuardView } from '../../../../reconcilers/facts/replication/resync-guard.ts';
+import { type Answer, type Command, textOf } from '../answers.ts';
+import { Deadline } from '../transport/deadline.ts';
+import { countCommands, type GuardOptions, GuardState, listUsers } from './guard-state.ts';
+import { isGuardUser, permissionTrial } from './guard-users.ts';
+
+/** While a permission is missing, only one full probe in this many asks again: each refusal goes to the ACL LOG. */
+const probesBetween = 6;
+/** A probe stands in for another reading for this long (ms). */
+const freshMs = 1_000;
+
+export const isDenial = (answer: Answer | undefined): boolean =>
+  answer !== undefined && 'error' in answer && /^(NOPERM|ERR unknown command)/.test(answer.error);
+
+/** The part of a full probe that reads the resync guard. */
+export class GuardProbe {
+  static readonly questions: readonly Command[] = [permissionTrial, listUsers, countCommands];
+
+  readonly options: GuardOptions;
+  /** The connection on which the permissions were confirmed. */
+  #allowedOver: object | undefined;
+  #probesLeft = 0;
+  #users: Answer | undefined;
+  #counts: Answer | undefined;
+  #last: { readonly state: GuardState; readonly fresh: Deadline } | undefined;
+
+  constructor(options: GuardOptions) {
+    this.options = options;
+  }
+
+  /** Call this once for each full probe, since it counts them. */
+  commands(connection: object): readonly Command[] {
+    if (this.#allowedOver === connection) return [listUsers, countCommands];
+    this.#probesLeft -= 1;
+    return this.#probesLeft < 0 ? GuardProbe.questions : [];
+  }
+
+  take(connection: object, answerTo: (question: Command) => Answer | undefined): void {
+    const users = answerTo(listUsers);
+    if (users === undefined) return;
+    this.forget();
+    if (isDenial(users) || isDenial(answerTo(permissionTrial))) this.denied();
+    else if ('value' in users) {
+      this.#allowedOver = connection;
+      this.#users = users;
+      this.#counts = answerTo(countCommands);
+    }
+  }
+
+  /** The state that a probe over this connection has just read, unless we have changed something since. */
+  justRead(connection: object): GuardState | undefined {
+    const last = this.#last;
+    return this.#allowedOver === connection && last !== undefined && last.fresh.left > 0
+      ? last.state
+      : undefined;
+  }
+
+  forget(): void {
+    this.#last = undefined;
+  }
+
+  /** The server has refused an ACL command. */
+  denied(): void {
+    this.#allowedOver = undefined;
+    this.#users = undefined;
+    this.#probesLeft = probesBetween;
+  }
+
+  /** `settings`: the answers to CONFIG GET. `isConnecting`: a missing password could not be set now (see GuardState). */
+  view(info: Answer | undefined, settings: ReadonlyMap<string, string>, isConnecting: boolean): GuardView {
+    const masteruser = settings.get('masteruser');
+    if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };
+    const masterauth = settings.get('masterauth');
+    const replies = { info, masteruser, masterauth, isConnecting, users: this.#users, counts: this.#counts };
+    const aclFile = settings.get('aclfile');
+    const state = new GuardState(this.options, replies);
+    this.#last = { state, fresh: new Deadline(freshMs) };
+    return {
+      ...state.view,
+      ...(aclFile ? { aclFile } : {}),
+      // The probe has just run ACL LIST, which later servers count as `acl|list`.
+      ...(/^cmdstat_acl:/m.test(textOf(this.#counts)) && { hidesSaves: true }),
+    };
+  }
+}

@@ -1,0 +1,230 @@
+import { hash } from 'node:crypto';
+import type { GuardView } from '../../../../reconcilers/facts/replication/resync-guard.ts';
+import { type Answer, type Command, list, textOf } from '../answers.ts';
+import { markIn, withoutMark } from '../membership/group-mark.ts';
+import type { RedisNodeOptions } from '../options.ts';
+import {
+  admittedIn,
+  defineUser,
+  guardUser,
+  isGuardUser,
+  type ListedUser,
+  parseUsers,
+  placeholderPassword,
+} from './guard-users.ts';
+
+/**
+ * How often one server process has written its ACL users to disk, or read them from there. The controller stores the counts
+ * after each of its own saves, so different counts show that somebody else has saved or loaded. Redis 6.2 does not count
+ * subcommands: there they stay 0.
+ */
+interface SaveStamp {
+  readonly runId: string;
+  readonly configRewrites: number;
+  readonly aclSaves: number;
+  readonly aclLoads: number;
+  /** The ACL file may admit replicas, and the controller's ACL SAVE has failed. */
+  readonly hasAclSaveFailed: boolean;
+}
+
+export type SaveKind = 'configRewrites' | 'aclSaves';
+
+/** The hex digits after the run ID, in order. Stamps of 0.2.0 have zeros for the two fields in the middle. */
+const digits = { configRewrites: 12, hasAclSaveFailed: 1, aclLoads: 5, aclSaves: 6 } as const;
+
+/** A count that no server reaches: the file admits replicas, or may. */
+export const unsafeCount = 16 ** digits.aclSaves - 1;
+
+/** From the text of INFO server and INFO commandstats. */
+export function stampOfInfo(info: string): SaveStamp {
+  const [, loads = 0, failed = 0] = /^cmdstat_acl\|load:calls=(\d+).*?failed_calls=(\d+)/m.exec(info) ?? [];
+  return {
+    runId: /^run_id:(\w+)/m.exec(info)?.[1] ?? '',
+    configRewrites: Number(/^cmdstat_config\|rewrite:calls=(\d+)/m.exec(info)?.[1] ?? 0),
+    aclSaves: Number(/^cmdstat_acl\|save:calls=(\d+)/m.exec(info)?.[1] ?? 0) % unsafeCount,
+    // A failed load means that somebody is still editing the file.
+    aclLoads: (Number(loads) - Number(failed)) % 16 ** digits.aclLoads,
+    hasAclSaveFailed: false,
+  };
+}
+
+/** In the form of a password hash. A disabled ACL user holds it, which outlives the controller and needs no key. */
+function formatStamp(stamp: SaveStamp): string {
+  const hex = (field: keyof typeof digits): string =>
+    Number(stamp[field]).toString(16).padStart(digits[field], '0');
+  return `#${stamp.runId}${hex('configRewrites')}${hex('hasAclSaveFailed')}${hex('aclLoads')}${hex('aclSaves')}`;
+}
+
+const stampPattern = new RegExp(
+  `^#(\\w+)${Object.values(digits)
+    .map((length) => `(\\w{${length}})`)
+    .join('')}$`,
+);
+
+function parseStamp(rule: string): SaveStamp {
+  const [, runId = '', ...fields] = stampPattern.exec(rule) ?? [];
+  const [configRewrites = 0, failure, aclLoads = 0, aclSaves = 0] = fields.map((hex) =>
+    Number.parseInt(hex, 16),
+  );
+  return { runId, configRewrites, aclSaves, aclLoads, hasAclSaveFailed: failure === 1 };
+}
+
+const ruleFor = (password: string): string => `#${hash('sha256', password)}`;
+
+export interface GuardOptions
+  extends Pick<RedisNodeOptions, 'membership' | 'password' | 'formerPasswords' | 'isRotating'> {
+  /** The node of this server, and the other nodes of its group. */
+  readonly node: string;
+  readonly peers: readonly string[];
+  /** The controller's ACL user. Guard users accept the same passwords, also during a rotation. */
+  readonly username: string | undefined;
+}
+
+export const listUsers: Command = ['acl', 'LIST'];
+export const countCommands: Command = ['info', 'commandstats'];
+
+interface Replies {
+  readonly info: Answer | undefined;
+  readonly counts: Answer | undefined;
+  readonly users: Answer | undefined;
+  readonly masteruser: string | undefined;
+  readonly masterauth: string | undefined;
+  /** It is in a replication handshake. */
+  readonly isConnecting: boolean;
+}
+
+/**
+ * Users that were loaded from disk show what the files hold. An exported ACL LIST includes the stamp, so a stamp of this
+ * process does not rule out a load.
+ */
+function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean): SaveStamp {
+  if (stored.runId !== current.runId)
+    return isAdmitting ? { ...current, configRewrites: unsafeCount, aclSaves: unsafeCount } : current;
+  if (stored.aclLoads === current.aclLoads) return stored;
+  const { configRewrites } = stored;
+  const isUnsafe = isAdmitting || stored.aclSaves === unsafeCount;
+  return { ...current, configRewrites, ...(isUnsafe && { aclSaves: unsafeCount }) };
+}
+
+/** The resync guard of one server at one moment, and the commands that change it. */
+export class GuardState {
+  readonly isOn: boolean;
+  readonly admitted: readonly string[];
+  readonly current: SaveStamp;
+  /** The counts up to which the files are known to admit no replica. */
+  readonly safe: SaveStamp;
+  readonly #options: GuardOptions;
+  readonly #users: ReadonlyMap<string, ListedUser>;
+  readonly #passwords: readonly string[];
+  readonly #hasWrongLogin: boolean;
+  readonly #masterauth: string;
+  readonly #isConnecting: boolean;
+
+  constructor(
+    options: GuardOptions,
+    { info, counts, users, masteruser, masterauth = '', isConnecting }: Replies,
+  ) {
+    const own = guardUser(options.node);
+    this.#options = options;
+    this.#users = parseUsers(list(users));
+    this.#passwords = this.#users.get(options.username ?? 'default')?.passwords ?? [];
+    this.isOn = isGuardUser(masteruser);
+    this.#masterauth = masterauth;
+    this.#isConnecting = isConnecting;
+    this.#hasWrongLogin = this.isOn && (masteruser !== own || masterauth !== this.masterauthFor(true));
+    this.admitted = admittedIn(this.#users);
+    this.current = stampOfInfo(`${textOf(info)}\n${textOf(counts)}`);
+    const stored = parseStamp(this.#users.get(own)?.passwords[0] ?? '');
+    this.safe = safeCounts(stored, this.current, this.admitted.length > 0);
+  }
+
+  get view(): GuardView {
+    const { isOn, admitted, safe, current } = this;
+    const isOutdated = this.#isOutdated;
+    const needsSave =
+      this.#hasWrongLogin || safe.configRewrites !== current.configRewrites || this.isAclFileDue;
+    const { hasAclSaveFailed } = safe;
+    const groupId = markIn(this.#masterauth)?.groupId;
+    return {
+      isOn,
+      admitted,
+      ...(this.#options.membership && { canCarryMark: true }),
+      ...(groupId !== undefined && { groupId }),
+      ...(isOutdated && { isOutdated }),
+      ...(needsSave && { needsSave }),
+      ...(hasAclSaveFailed && { hasAclSaveFailed }),
+    };
+  }
+
+  /** An ACL file may admit replicas, and the controller has not tried to save it since. */
+  get isAclFileDue(): boolean {
+    return this.safe.aclSaves !== this.current.aclSaves;
+  }
+
+  get #isOutdated(): boolean {
+    const { node, peers } = this.#options;
+    if (this.#users.get(guardUser(node))?.hasGuardRules === false) return true;
+    return peers.some((peer) => {
+      const user = this.#users.get(guardUser(peer));
+      return user?.hasGuardRules !== true || user.passwords.join() !== this.#passwordsOf(peer).join();
+    });
+  }
+
+  /** What `masterauth` must be with the guard on, or off. By default it keeps its password: a rotation has its own order. */
+  masterauthFor(isOn: boolean, password: string = withoutMark(this.#masterauth)): string {
+    const hasPassword = this.#options.password !== undefined;
+    if (!isOn) return hasPassword ? password : '';
+    // Redis sends AUTH only if it has a password, and expects a reply to it if it has one by then. A password that appears
+    // in between leaves it waiting until repl-timeout. A later probe asks for the password again.
+    if (password === '' && (hasPassword || this.#isConnecting)) return '';
+    return this.#markOf(this.#options.node) + (hasPassword ? password : placeholderPassword);
+  }
+
+  #markOf(node: string): string {
+    return this.#options.membership?.markOf(node, this.#masterauth) ?? '';
+  }
+
+  /** A peer may log in with this group's mark, or without any: it may have started from an older file. */
+  #passwordsOf(peer: string): readonly string[] {
+    const mark = this.#markOf(peer);
+    if (mark === '') return this.#passwords;
+    const { password, formerPasswords = [], isRotating } = this.#options;
+    const former = formerPasswords
+      .map((one) => one.reveal())
+      .filter((one) => this.#passwords.includes(ruleFor(one)));
+    const known = [password?.reveal() ?? placeholderPassword, ...former];
+    // The marked form of a previous password cannot be made from its hash.
+    const lacksFormer = isRotating === true && this.#passwords.length > known.length;
+    const kept = lacksFormer ? (this.#users.get(guardUser(peer))?.passwords ?? []) : [];
+    const rules = [
+      ...this.#passwords,
+      ...kept,
+      ...known.flatMap((one) => [ruleFor(one), ruleFor(mark + one)]),
+    ];
+    return [...new Set(rules)].filter((rule) => rule !== 'nopass').sort();
+  }
+
+  /** The controller has created its users on this server. */
+  get isSetUp(): boolean {
+    return this.#users.has(guardUser(this.#options.node));
+  }
+
+  /** Every peer gets its user, so that `take-over` can enable it without knowing a password. */
+  admit(replicas: readonly string[]): Command[] {
+    const { node, peers } = this.#options;
+    const removed = this.admitted.filter((name) => name !== node && !peers.includes(name));
+    return [
+      this.stamp({}),
+      ...removed.map((name) => defineUser(name, { isEnabled: false, passwords: [] })),
+      ...peers.map((peer) =>
+        defineUser(peer, { isEnabled: replicas.includes(peer), passwords: this.#passwordsOf(peer) }),
+      ),
+    ];
+  }
+
+  /** A node never replicates from itself, so its own guard user is free to hold the stamp. */
+  stamp(counts: Partial<SaveStamp>): Command {
+    const passwords = [formatStamp({ ...this.safe, ...counts })];
+    return defineUser(this.#options.node, { isEnabled: false, passwords });
+  }
+}

@@ -1,0 +1,98 @@
+import { guardUserPrefix as prefix } from '../../../../reconcilers/facts/replication/resync-guard.ts';
+import type { Secret } from '../../../ports/secret.ts';
+import type { Command } from '../answers.ts';
+import { withoutMark } from '../membership/group-mark.ts';
+
+/** The ACL users of the resync guard (reconcilers/facts/replication/resync-guard.ts): one for each node, on every server. */
+export const guardUser = (node: string): string => `${prefix}${node}`;
+
+export const isGuardUser = (user: string | undefined): boolean => user?.startsWith(prefix) === true;
+
+/** Redis sends masteruser only together with a password. The node script knows this value, too. */
+export const placeholderPassword = 'understudy-no-password';
+
+/** Valkey's dual-channel replication sends SYNC. `reset` alone leaves the channels to `acl-pubsub-default`. */
+const permissions = ['resetchannels', '-@all', '+psync', '+sync', '+replconf', '+ping'];
+
+/** Rules that `reset` implies, and that only some servers list. */
+export const impliedRules: readonly string[] = ['sanitize-payload', 'alldbs'];
+
+export interface AclUser {
+  readonly isEnabled: boolean;
+  /** As ACL rules, sorted: `#HASH` or `nopass`. */
+  readonly passwords: readonly string[];
+}
+
+export interface ListedUser extends AclUser {
+  /** It has the permissions of a guard user, and no other rule. */
+  readonly hasGuardRules: boolean;
+}
+
+const isPassword = (rule: string): boolean => rule === 'nopass' || rule.startsWith('#');
+
+/** Parses the lines of ACL LIST, such as `user NAME on #HASH ~* +@all`. Before Redis 7.2, rules come in no fixed order. */
+export function parseUsers(lines: readonly string[]): ReadonlyMap<string, ListedUser> {
+  return new Map(
+    lines.map((line): [string, ListedUser] => {
+      const [, name = '', ...rules] = line.split(' ');
+      const others = rules.filter(
+        (rule) => !isPassword(rule) && !['on', 'off', ...impliedRules].includes(rule),
+      );
+      const hasGuardRules =
+        others.length === permissions.length && permissions.every((rule) => others.includes(rule));
+      const passwords = rules.filter(isPassword).sort();
+      return [name, { isEnabled: rules.includes('on'), passwords, hasGuardRules }];
+    }),
+  );
+}
+
+/** The nodes whose guard users are enabled. */
+export function admittedIn(users: ReadonlyMap<string, AclUser>): string[] {
+  return [...users].flatMap(([name, { isEnabled }]) =>
+    isGuardUser(name) && isEnabled ? [name.slice(prefix.length)] : [],
+  );
+}
+
+/** Unlike ACL DELUSER, this leaves the user's connections open. */
+export function defineUser(node: string, { isEnabled, passwords }: AclUser): Command {
+  return ['acl', 'SETUSER', guardUser(node), 'reset', isEnabled ? 'on' : 'off', ...passwords, ...permissions];
+}
+
+export const switchUser = (node: string, state: 'on' | 'off'): Command => [
+  'acl',
+  'SETUSER',
+  guardUser(node),
+  state,
+];
+
+/** Redis checks the permission first and then rejects the space in the name, so this changes nothing. */
+export const permissionTrial: Command = ['acl', 'SETUSER', 'understudy trial'];
+
+/**
+ * The login that replicas use at their primary (redis.conf: masterauth, masteruser): the group's password, with its user or a guard user.
+ * The values never leave this object. Callers learn only whether a node has the right ones.
+ */
+export class ReplicationLogin {
+  readonly #username: string;
+  readonly #password: Secret;
+
+  constructor(username: string, password: Secret) {
+    this.#username = username;
+    this.#password = password;
+  }
+
+  /** For CONFIG SET. */
+  settings(): Readonly<Record<'masterauth' | 'masteruser', string>> {
+    return { masterauth: this.#password.reveal(), masteruser: this.#username };
+  }
+
+  /** undefined when the server did not give both settings. */
+  verdict(masterauth: string | undefined, masteruser: string | undefined): 'right' | 'wrong' | undefined {
+    if (masterauth === undefined || masteruser === undefined) return undefined;
+    const isGuarded = isGuardUser(masteruser);
+    const password = isGuarded ? withoutMark(masterauth) : masterauth;
+    return password === this.#password.reveal() && (isGuarded || masteruser === this.#username)
+      ? 'right'
+      : 'wrong';
+  }
+}

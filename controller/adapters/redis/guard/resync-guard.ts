@@ -1,0 +1,156 @@
+import { type Outcome, refused } from '../../../../reconcilers/action.ts';
+import type { Reply } from '../../../ports/redis-node.ts';
+import { type Answer, type Command, list, textOf } from '../answers.ts';
+import { failureOf } from '../epoch-claim.ts';
+import { isWithoutAclFile } from '../node-password.ts';
+import { RedisReason } from '../refusals.ts';
+import { isConnecting, linkQuestion } from '../replication-link.ts';
+import { type GuardProbe, isDenial } from './guard-probe.ts';
+import {
+  countCommands,
+  GuardState,
+  listUsers,
+  type SaveKind,
+  stampOfInfo,
+  unsafeCount,
+} from './guard-state.ts';
+import { guardUser, type ReplicationLogin, switchUser } from './guard-users.ts';
+
+/** Pipelines commands on one claimed connection, and so to one server process. An error reply counts as an answer. */
+export interface Pipeline {
+  (commands: readonly Command[]): Promise<Reply<readonly Answer[]>>;
+  readonly connection: object;
+}
+
+const saveCommands: Readonly<Record<SaveKind, Command>> = {
+  configRewrites: ['config', 'REWRITE'],
+  aclSaves: ['acl', 'SAVE'],
+};
+
+const done: Outcome = { kind: 'done' };
+
+const outcomeOf = (reply: Reply<readonly Answer[]>): Outcome =>
+  reply.kind === 'done' ? (failureOf({ kind: 'answered', answers: reply.value }) ?? done) : reply;
+
+type Step = (state: GuardState, run: Pipeline, hasAclFile: boolean) => Promise<Outcome>;
+
+/** Changes the resync guard of one server. Every save of its ACL users goes through here, so that no admission reaches the disk. */
+export class ResyncGuard {
+  readonly #probe: GuardProbe;
+  readonly #open: () => Promise<Reply<Pipeline>>;
+
+  constructor(probe: GuardProbe, open: () => Promise<Reply<Pipeline>>) {
+    this.#probe = probe;
+    this.#open = open;
+  }
+
+  async admit(replicas: readonly string[], runId: string): Promise<Outcome> {
+    const step: Step = async (state, run) => {
+      if (state.current.runId !== runId)
+        return refused(
+          RedisReason.NotConnected,
+          'Nothing was changed: Redis has restarted since it was checked.',
+        );
+      const reply = await run(state.admit(replicas));
+      if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
+      return outcomeOf(reply);
+    };
+    const opened = await this.#open();
+    if (opened.kind !== 'done') return opened;
+    // A failover waits for this.
+    const known = this.#probe.justRead(opened.value.connection);
+    return known === undefined ? this.#with(step) : step(known, opened.value, false);
+  }
+
+  /** Switches the replication login. The caller rewrites the config file, and retries until that has worked. */
+  async set(on: boolean): Promise<Outcome> {
+    let isAclFileDue = false;
+    const outcome = await this.#with(async (state, run, hasAclFile) => {
+      const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
+      const { configRewrites } = state.current;
+      const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
+      const reply = await run([...this.#setLogin(on, state.masterauthFor(on)), ...stamp]);
+      // An ACL file may be maintained by hand, so it is overwritten only where it must be.
+      isAclFileDue = isAclChanged && hasAclFile;
+      if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
+      return outcomeOf(reply);
+    });
+    return outcome.kind === 'done' && isAclFileDue ? this.save('aclSaves') : outcome;
+  }
+
+  /** Corrects masterauth and masteruser, and leaves the guard on or off. */
+  correctLogin(login: ReplicationLogin): Promise<Outcome> {
+    return this.#with(async (state, run) => {
+      const masterauth = state.masterauthFor(state.isOn, login.settings().masterauth);
+      const outcome = outcomeOf(await run(this.#setLogin(state.isOn, masterauth)));
+      return outcome.kind === 'done' ? outcome : { ...outcome, message: `masterauth: ${outcome.message}` };
+    });
+  }
+
+  /** While the guard is on, its users are disabled during the save. That does not affect established links. */
+  save(kind: SaveKind): Promise<Outcome> {
+    return this.#with(async (state, run) => {
+      const hidden = state.isOn ? state.admitted : [];
+      const reply = await run([
+        ...hidden.map((node) => switchUser(node, 'off')),
+        saveCommands[kind],
+        ...hidden.map((node) => switchUser(node, 'on')),
+        countCommands,
+      ]);
+      if (reply.kind !== 'done') return reply;
+      const outcome = outcomeOf({
+        kind: 'done',
+        value: reply.value.filter((answer) => !isWithoutAclFile(answer)),
+      });
+      const isSafe = hidden.length === state.admitted.length;
+      const count = isSafe ? stampOfInfo(textOf(reply.value.at(-1)))[kind] : unsafeCount;
+      // A read-only ACL file is reported, not retried: a failing action would slow down every pass.
+      const hasAclSaveFailed = outcome.kind !== 'done' && (state.isAclFileDue || state.safe.hasAclSaveFailed);
+      const saved = kind === 'aclSaves' ? { aclSaves: count, hasAclSaveFailed } : { configRewrites: count };
+      // If the stamp is lost, the next probe asks for another save.
+      if (state.isSetUp) await run([state.stamp(saved)]);
+      return outcome;
+    });
+  }
+
+  #setLogin(isGuarded: boolean, masterauth: string): Command[] {
+    const { node, username = '' } = this.#probe.options;
+    return [
+      ['config', 'SET', 'masteruser', isGuarded ? guardUser(node) : username],
+      ['config', 'SET', 'masterauth', masterauth],
+    ];
+  }
+
+  async #with(step: Step): Promise<Outcome> {
+    const opened = await this.#open();
+    if (opened.kind !== 'done') return opened;
+    const run = opened.value;
+    const reply = await run([
+      ['info', 'server'],
+      countCommands,
+      listUsers,
+      linkQuestion,
+      ['config', 'GET', 'masteruser'],
+      ['config', 'GET', 'masterauth'],
+      ['config', 'GET', 'aclfile'],
+    ]);
+    if (reply.kind !== 'done') return reply;
+    // Without the permission to list users there is no guard, and files are saved as they are.
+    const read = outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isDenial(answer)) });
+    if (read.kind !== 'done') return read;
+    const [info, counts, users, link, ...settings] = reply.value;
+    const [masteruser, masterauth, aclFile] = settings.map((answer) => list(answer)[1]);
+    return step(
+      new GuardState(this.#probe.options, {
+        info,
+        counts,
+        users,
+        masteruser,
+        masterauth,
+        isConnecting: isConnecting(link),
+      }),
+      run,
+      Boolean(aclFile),
+    );
+  }
+}

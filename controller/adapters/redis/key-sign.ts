@@ -1,0 +1,40 @@
+import type { Reply } from '../../ports/redis-node.ts';
+import { type SignOfLife, unreadable } from '../../ports/sign-of-life.ts';
+import { type Answer, list } from './answers.ts';
+
+/** A key of a type without a text, such as a hash, exists all the same. */
+const otherType = /^WRONGTYPE/;
+/** A Unix time from here on is in milliseconds. */
+const firstInMs = 1e11;
+
+/**
+ * The sign of life in the answers to TIME, EXISTS and GETRANGE. The server's own clock counts: the program may run on its
+ * machine.
+ */
+export function signInKey([time, exists, held]: readonly Answer[]): Reply<SignOfLife> {
+  const refusal = [time, exists].find((answer) => answer === undefined || 'error' in answer);
+  if (time === undefined || exists === undefined || held === undefined || refusal !== undefined)
+    return unreadable(
+      `Redis refuses to read the key: ${refusal === undefined ? 'no answer' : textOfError(refusal)}`,
+    );
+  if ('value' in exists && Number(exists.value) === 0) return { kind: 'done', value: {} };
+  if ('error' in held)
+    return otherType.test(held.error) ? justNow : unreadable(`Redis refuses to read the key: ${held.error}`);
+  const at = timeIn(String(held.value));
+  if (at === undefined) return justNow;
+  const [seconds = 0, microseconds = 0] = list(time).map(Number);
+  return { kind: 'done', value: { ageSeconds: seconds + microseconds / 1e6 - at } };
+}
+
+const textOfError = (answer: Answer): string => ('error' in answer ? answer.error : 'no answer');
+
+/** The time (s) that a value holds; undefined: it holds something else. */
+function timeIn(text: string): number | undefined {
+  if (/^\d{9,}(\.\d+)?$/.test(text)) return Number(text) >= firstInMs ? Number(text) / 1000 : Number(text);
+  if (!/^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(text)) return undefined;
+  // Without a zone it is taken as UTC, which is what servers write.
+  const at = Date.parse(/(Z|[+-]\d\d:?\d\d)$/.test(text) ? text : `${text.replace(' ', 'T')}Z`);
+  return Number.isNaN(at) ? undefined : at / 1000;
+}
+
+const justNow: Reply<SignOfLife> = { kind: 'done', value: { ageSeconds: 0 } };

@@ -1,0 +1,42 @@
+import { isIP } from 'node:net';
+import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
+import { type Send, textOf } from '../answers.ts';
+import type { RedisNodeOptions } from '../options.ts';
+
+/** Gives a replica's primary the address that it has in the spec, and finds the IP address of the link. */
+export class LinkAddress {
+  readonly #options: Pick<RedisNodeOptions, 'member' | 'membership'>;
+  readonly #query: Send;
+  /** Redis is asked once for each link. */
+  #known: { readonly link: string; readonly ip: string | undefined } | undefined;
+
+  constructor(options: Pick<RedisNodeOptions, 'member' | 'membership'>, query: Send) {
+    this.#options = options;
+    this.#query = query;
+  }
+
+  async notedIn(view: RedisView): Promise<RedisView> {
+    const { member, membership } = this.#options;
+    const known = this.#known;
+    this.#known = undefined;
+    if (view.state !== 'answers' || view.role !== 'replica' || membership === undefined) return view;
+    const node = member?.node ?? '';
+    const isStranded = view.link === 'down' && view.guard?.groupId !== undefined;
+    const named =
+      membership.named(node, view.of) ??
+      (isStranded ? membership.namedWithoutRecord(node, view.of) : undefined);
+    if (named !== undefined) return { ...view, of: named, linkIp: view.of.host, isPinned: true };
+    if (view.link !== 'up' || isIP(view.of.host) !== 0) return view;
+    const link = `${view.runId} ${view.replicationId} ${view.of.host}`;
+    const ip = (known?.link === link ? known.ip : undefined) ?? (await this.#ask());
+    this.#known = { link, ip };
+    return ip === undefined ? view : { ...view, linkIp: ip };
+  }
+
+  async #ask(): Promise<string | undefined> {
+    const reply = await this.#query([['client', 'LIST', 'TYPE', 'master']]);
+    return reply.kind === 'done'
+      ? /\baddr=\[?([\da-f.:]+)\]?:\d+ /.exec(textOf(reply.value[0]))?.[1]
+      : undefined;
+  }
+}

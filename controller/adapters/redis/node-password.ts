@@ -1,0 +1,150 @@
+import { createHash } from 'node:crypto';
+import type { RedisData } from '../../../reconcilers/facts/observation.ts';
+import type { Secret } from '../../ports/secret.ts';
+import { type Answer, type Command, list } from './answers.ts';
+
+/** Where a node stands in a rotation of the group's password: see RedisView.password. */
+export type PasswordStanding = NonNullable<RedisData['password']>;
+
+export interface NodePasswordTerms {
+  readonly username: string | undefined;
+  readonly current: Secret;
+  readonly former: readonly Secret[];
+  readonly isRotating: boolean;
+  readonly addedHash?: string | undefined;
+}
+
+/**
+ * Rotates the password of the controller's own user at a node. Since Redis 6 a user may have several passwords
+ * (https://redis.io/docs/latest/operate/oss_and_stack/management/security/acl/): the new one is first added beside the old
+ * one, which is removed later. `requirepass` is the default user's password.
+ */
+export class NodePassword {
+  readonly #username: string | undefined;
+  readonly #current: Secret;
+  readonly #former: readonly Secret[];
+  readonly #mayHaveOthers: boolean;
+  /** The current password was added on request, so any other is a previous one. */
+  readonly #isNew: boolean;
+  readonly #isRecorded: boolean;
+  #addedHash: string | undefined;
+  #replaced: readonly string[] | undefined;
+
+  constructor({ username, current, former, isRotating, addedHash }: NodePasswordTerms) {
+    this.#username = username;
+    this.#current = current;
+    this.#former = former;
+    this.#isRecorded = isRotating;
+    this.#addedHash = addedHash;
+    this.#isNew = addedHash === hashOf(current);
+    this.#mayHaveOthers = former.length > 0 || isRotating || this.#isNew;
+  }
+
+  /** The node may have other passwords than the current one, and each look asks for them. */
+  get isRotating(): boolean {
+    return this.#mayHaveOthers;
+  }
+
+  /**
+   * The question of a look whose answer `standing` reads. ACL GETUSER needs a right that a named user may have only for
+   * rotations (docs/redis-acl.md), so it is asked only when a rotation is possible. `requirepass` is not enough then: it
+   * does not show a second password, such as one left by a rotation that was cancelled halfway.
+   */
+  get question(): Command | undefined {
+    if (this.#mayHaveOthers) return this.inventory;
+    return this.#username === undefined ? ['config', 'GET', 'requirepass'] : undefined;
+  }
+
+  /** The question whose answer `retireCommands` needs. */
+  get inventory(): Command {
+    return ['acl', 'GETUSER', this.#username ?? 'default'];
+  }
+
+  /** undefined when the server does not say, or keeps its passwords elsewhere. Then we rotate nothing. */
+  standing(answers: readonly Answer[], loggedInWithFormer: boolean): PasswordStanding | undefined {
+    if (loggedInWithFormer) return 'former';
+    const answer = this.question === undefined ? undefined : answers.at(-1);
+    if (answer === undefined || 'error' in answer) return undefined;
+    if (this.#mayHaveOthers) {
+      const hashes = hashesIn(answer);
+      if (hashes.length === 0) return undefined;
+      if (hashes.every((hash) => hash === hashOf(this.#current))) return 'only';
+      // The next request may add a password while this object lives; that one is not a previous one.
+      if (this.#isNew) this.#replaced ??= hashes.filter((hash) => hash !== hashOf(this.#current));
+      const previous = [...this.#former.map(hashOf), ...(this.#replaced ?? [])];
+      return previous.some((hash) => hashes.includes(hash)) ? 'both' : 'accepted';
+    }
+    const requirepass = list(answer)[1] ?? '';
+    // Passwords that are only in an ACL file are managed by somebody else.
+    if (requirepass === '') return undefined;
+    return requirepass === this.#current.reveal() ? 'only' : 'accepted';
+  }
+
+  /** `directive` needs the answer to `inventory`, in case ACL LIST is denied. */
+  get isChanging(): boolean {
+    return this.#mayHaveOthers || this.#addedHash !== undefined;
+  }
+
+  /**
+   * The user as a line of a config file, with those of its passwords that are the group's. Further ones are the
+   * administrator's, who revokes them in the file. During a rotation any of them may be the previous one.
+   */
+  directive(aclList: readonly string[], inventory: Answer | undefined): string | undefined {
+    const start = `user ${this.#username ?? 'default'} `;
+    const listed = aclList.find((line) => line.startsWith(start))?.slice(start.length);
+    const hashes = inventory === undefined ? [hashOf(this.#current)] : hashesIn(inventory);
+    const rules = listed?.split(' ') ?? hashes.map((hash) => `#${hash}`);
+    const ours = [this.#addedHash, ...[this.#current, ...this.#former].map(hashOf)];
+    const keepsAll = this.#isRecorded || this.#isNew;
+    const kept = rules.filter((rule) => keepsAll || !rule.startsWith('#') || ours.includes(rule.slice(1)));
+    return kept.some((rule) => rule.startsWith('#')) ? start + kept.join(' ') : undefined;
+  }
+
+  /** Adds the current password to the others. Only its hash is sent, so the password is in no command. */
+  acceptCommands(): Command[] {
+    return [['acl', 'SETUSER', this.#username ?? 'default', `#${hashOf(this.#current)}`]];
+  }
+
+  /** Redis refuses to remove a hash that it lacks, so a removal adds it first, in the same command. */
+  hashCommands(hash: string, isAccepted: boolean): Command[] {
+    this.#addedHash = hash;
+    const rules = isAccepted || hash === hashOf(this.#current) ? [`#${hash}`] : [`#${hash}`, `!${hash}`];
+    return [['acl', 'SETUSER', this.#username ?? 'default', ...rules]];
+  }
+
+  /** Logs in again over the same connection, now that the node accepts the current password. */
+  loginCommand(): Command {
+    const user = this.#username === undefined ? [] : [this.#username];
+    return ['auth', ...user, this.#current.reveal()];
+  }
+
+  /** Leaves the current password as the only one. `found`: the answer to `inventory`. */
+  retireCommands(found: Answer | undefined): Command[] {
+    const others = hashesIn(found).filter((hash) => hash !== hashOf(this.#current));
+    const remove: Command[] =
+      others.length === 0
+        ? []
+        : [['acl', 'SETUSER', this.#username ?? 'default', ...others.map((hash) => `!${hash}`)]];
+    // CONFIG SET requirepass removes the other passwords only if it changes the value (seen with Redis 7.0.15).
+    return this.#username === undefined
+      ? [...remove, ['config', 'SET', 'requirepass', this.#current.reveal()]]
+      : remove;
+  }
+}
+
+/** ACL GETUSER gives names and values in turn; `passwords` are SHA-256 hashes in hex. */
+function hashesIn(answer: Answer | undefined): string[] {
+  const flat = answer !== undefined && 'value' in answer && Array.isArray(answer.value) ? answer.value : [];
+  const at = flat.indexOf('passwords');
+  const found: unknown = at < 0 ? [] : flat[at + 1];
+  return Array.isArray(found) ? found.map(String) : [];
+}
+
+function hashOf(secret: Secret): string {
+  return createHash('sha256').update(secret.reveal()).digest('hex');
+}
+
+/** Whether Redis refused ACL SAVE because its users are in the config file. */
+export function isWithoutAclFile(answer: Answer | undefined): boolean {
+  return answer !== undefined && 'error' in answer && /not configured to use an ACL file/.test(answer.error);
+}

@@ -1,0 +1,49 @@
+import type { ClientPort } from '../../ports/client.ts';
+import type { Answers, Command } from './answers.ts';
+import { commandTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
+import { Connection, type ConnectionTerms } from './transport/connection.ts';
+import { RoundTrip } from './transport/round-trip.ts';
+import { tlsTerms } from './transport/tls-terms.ts';
+
+/** How long (s) a key that was written stays. */
+const keptSeconds = 600;
+
+/** Connects when it has something to say, and again after it was sent away. */
+export class OrdinaryClient implements ClientPort {
+  readonly #terms: ConnectionTerms;
+  #connection: Connection | undefined;
+
+  constructor(options: RedisNodeOptions) {
+    const secure = tlsTerms(options);
+    this.#terms = { ...options, roundTrip: new RoundTrip(), ...(secure && { secure }) };
+  }
+
+  async write(key: string): Promise<'done' | 'lost' | { readonly refusal: string }> {
+    const reply = await this.#run(['set', key, '1', 'EX', keptSeconds]);
+    if (reply?.kind !== 'answered') return 'lost';
+    const [answer] = reply.answers;
+    if (answer === undefined) return 'lost';
+    return 'error' in answer ? { refusal: answer.error } : 'done';
+  }
+
+  async count(keys: readonly string[]): Promise<number | undefined> {
+    const reply = await this.#run(['exists', ...keys]);
+    const [answer] = reply?.kind === 'answered' ? reply.answers : [];
+    return answer !== undefined && 'value' in answer ? Number(answer.value) : undefined;
+  }
+
+  close(): void {
+    this.#connection?.close();
+    this.#connection = undefined;
+  }
+
+  async #run(command: Command): Promise<Answers | undefined> {
+    if (this.#connection?.isOpen !== true) {
+      const opened = await Connection.open(this.#terms);
+      if (opened.kind !== 'open') return undefined;
+      this.#connection = opened.connection;
+    }
+    const { roundTrip, commandTimeoutMs = defaultTimeoutMs } = this.#terms;
+    return this.#connection.run([command], commandTimeoutMs + roundTrip.allowanceMs(commandTrips));
+  }
+}

@@ -1,0 +1,57 @@
+import { type ControllerConnection, isLive, type PresencePort } from '../../ports/presence.ts';
+import {
+  clientCountIn,
+  controllersIn,
+  countClients,
+  fewClients,
+  type ListedClient,
+  listById,
+  listClients,
+  longListMs,
+} from './client-list.ts';
+import { isTripwire } from './controller-list.ts';
+import type { RedisNodeOptions } from './options.ts';
+import { RedisNode } from './redis-node.ts';
+
+/** Finds controllers by their connection names, `understudy:GROUP[:EPOCH]`, which every release sets. */
+export function presenceAt(redis: RedisNode, options: RedisNodeOptions): PresencePort {
+  const isController = options.connectionName.startsWith('understudy:');
+  let known: readonly number[] = [];
+
+  /** For anyone but a working controller. Among many clients, it looks no further while a known controller is live. */
+  async function visit(visitor: RedisNode): Promise<ControllerConnection[] | undefined> {
+    const brief = await visitor.query([countClients, ...(known.length > 0 ? [listById(known)] : [])]);
+    if (brief.kind !== 'done') return undefined;
+    const isCrowded = clientCountIn(brief.value[0]) > fewClients;
+    const present = describe(controllersIn(brief.value[1]));
+    if (isCrowded && present.some(isLive)) return present;
+    const all = await visitor.query([listClients], isCrowded ? longListMs : undefined);
+    if (all.kind !== 'done') return undefined;
+    const found = controllersIn(all.value[0]);
+    known = found.map(({ id }) => id);
+    return describe(found);
+  }
+
+  return {
+    list: async (hasArrived = false) => {
+      if (!isController) return visit(redis);
+      const reply = await redis.controllers(hasArrived);
+      return reply.kind === 'done' ? describe(reply.value.found, reply.value.ownId) : undefined;
+    },
+    peek: () => {
+      const visitor = new RedisNode({ ...options, connectionName: 'understudy-look:waiting' });
+      return visit(visitor).finally(() => visitor.close());
+    },
+    touch: async () => (await redis.query([['client', 'INFO']])).kind === 'done',
+  };
+}
+
+function describe(found: readonly ListedClient[], ownId = Number.POSITIVE_INFINITY): ControllerConnection[] {
+  return found.flatMap((client): ControllerConnection[] => {
+    const { id, name, address, idleSeconds } = client;
+    const group = /^understudy:([a-z0-9.-]+)(?::\d+)?$/.exec(name)?.[1];
+    const other = id < ownId ? 'older' : 'newer';
+    const rank = id === ownId ? 'own' : other;
+    return group === undefined || isTripwire(client) ? [] : [{ group, address, idleSeconds, rank }];
+  });
+}

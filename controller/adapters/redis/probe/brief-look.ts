@@ -1,0 +1,94 @@
+import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
+import { type Answer, type Command, textOf } from '../answers.ts';
+import { viewOfErrorReply } from '../transport/classify-fault.ts';
+import {
+  type BesideInfo,
+  type InfoField,
+  type InfoFields,
+  parseInfo,
+  positionSections,
+  viewOfInfo,
+} from './info.ts';
+
+/** The fields outside the sections that are asked for. They hardly change while a server runs, or matter little for seconds. */
+const recalled: readonly InfoField[] = [
+  'redis_version',
+  'valkey_version',
+  'redis_mode',
+  'server_mode',
+  'run_id',
+  'config_file',
+  'used_memory',
+  'maxmemory',
+  'mem_not_counted_for_evict',
+  'errorstat_OOM',
+  'connected_clients',
+];
+
+/** Long texts that a view keeps, and that rarely change. */
+const lasting: readonly InfoField[] = ['master_replid', 'master_replid2', 'master_host'];
+
+/** What a complete look has found. */
+interface Known {
+  /** The connection, which ends with the server's process. */
+  readonly over: object;
+  readonly fields: InfoFields;
+  readonly beside: BesideInfo;
+}
+
+/**
+ * A look at a server that was asked everything a moment ago: the settings and the like are recalled.
+ */
+export class BriefLook {
+  /** Only `stats` shows that a replica has dropped writes, which any probe may be the last to see. */
+  static readonly question: Command = ['info', ...positionSections, 'stats'];
+
+  #known: Known | undefined;
+
+  remember(known: Known): void {
+    this.#known = known;
+  }
+
+  forget(): void {
+    this.#known = undefined;
+  }
+
+  isEnough(connection: object): boolean {
+    return this.#known?.over === connection;
+  }
+
+  /** undefined: something is not as it was, so the server must be asked everything. */
+  view(answer: Answer | undefined): RedisView | undefined {
+    const known = this.#known;
+    if (known === undefined || answer === undefined) return undefined;
+    if ('error' in answer) return viewOfErrorReply(answer.error);
+    const fields = parseInfo(textOf(answer));
+    if (!isAsKnown(fields, known.fields)) return undefined;
+    for (const name of recalled) {
+      const value = known.fields.get(name);
+      if (value !== undefined && !fields.has(name)) fields.set(name, value);
+    }
+    // A slice of this reply would keep all of it in memory until the next probe.
+    for (const name of lasting) {
+      const value = known.fields.get(name);
+      if (value !== undefined && value === fields.get(name)) fields.set(name, value);
+    }
+    return viewOfInfo(fields, known.beside);
+  }
+}
+
+/** INFO has this field only while min-replicas-to-write is set. */
+const onlyIfRefusing = 'min_slaves_good_slaves';
+
+/**
+ * Whether the role is the same, the replica's link is up, and the server still refuses writes without a replica, or still does
+ * not: a failover relies on that.
+ */
+function isAsKnown(now: InfoFields, before: InfoFields): boolean {
+  const role = now.get('role');
+  const isLinked = role === 'master' || now.get('master_link_status') === 'up';
+  const isSame = role === before.get('role') && now.get('loading') === '0';
+  // ACL LOAD removes the guard users, which disconnects the replicas.
+  const hasLostReplica = Number(now.get('connected_slaves')) < Number(before.get('connected_slaves'));
+  return isSame && isLinked && !hasLostReplica && now.has(onlyIfRefusing) === before.has(onlyIfRefusing);
+}

@@ -1,0 +1,364 @@
+import type {
+  AttachedReplica,
+  PrimaryView,
+  RedisData,
+  RedisView,
+  ReplicaView,
+} from '../../../../reconcilers/facts/observation.ts';
+import { type History, historyOf, isRedis6 } from '../../../../reconcilers/lineage/history.ts';
+import type { ReplicationPosition } from '../../../ports/redis-node.ts';
+
+/** The fields that this program reads. `slaveN` and `dbN` are read too. */
+const listed = [
+  'redis_version',
+  'valkey_version',
+  'redis_mode',
+  'server_mode',
+  'run_id',
+  'config_file',
+  'role',
+  'loading',
+  'used_memory',
+  'maxmemory',
+  'mem_not_counted_for_evict',
+  'errorstat_OOM',
+  'errorstat_UNDERSTUDYSTOPPING',
+  'connected_clients',
+  'master_host',
+  'master_port',
+  'master_link_status',
+  'master_link_down_since_seconds',
+  'master_last_io_seconds_ago',
+  'master_sync_in_progress',
+  'master_failover_state',
+  'master_replid',
+  'master_replid2',
+  'master_repl_offset',
+  'second_repl_offset',
+  'connected_slaves',
+  'min_slaves_good_slaves',
+  'slave_repl_offset',
+  'rdb_changes_since_last_save',
+  'rdb_bgsave_in_progress',
+  'rdb_last_bgsave_status',
+  'aof_enabled',
+  'aof_current_size',
+  'aof_base_size',
+  'aof_buffer_length',
+  'uptime_in_seconds',
+  'server_time_usec',
+  'loading_start_time',
+  'repl_backlog_active',
+  'repl_backlog_size',
+  'repl_backlog_first_byte_offset',
+  'unexpected_error_replies',
+  'sync_full',
+  'evicted_keys',
+  'aof_last_write_status',
+  'aof_last_bgrewrite_status',
+  'aof_delayed_fsync',
+  'rejected_connections',
+  'aof_rewrite_in_progress',
+  'aof_rewrite_scheduled',
+  'rdb_current_bgsave_time_sec',
+  'aof_current_rewrite_time_sec',
+] as const;
+
+export type InfoField = (typeof listed)[number] | `slave${number}` | `db${number}`;
+
+/**
+ * INFO's `field:value` lines, with Redis's own names (https://redis.io/docs/latest/commands/info/). The type allows only
+ * the fields in `listed`, since no others are parsed.
+ */
+export type InfoFields = ReadonlyMap<InfoField, string>;
+
+/** A regular expression runs as native code from the start, while a loop stays slow in a process that is mostly idle. */
+const wantedLine = new RegExp(`\\n(${listed.join('|')}|(?:slave|db)\\d+):([^\\r\\n]*)`, 'g');
+
+/** Reads the listed fields. A complete probe brings about two hundred lines, and most of them are skipped. */
+export function parseInfo(text: string): Map<InfoField, string> {
+  const fields = new Map<InfoField, string>();
+  // Redis starts with a section title.
+  const lines = text.startsWith('#') ? text : `\n${text}`;
+  for (let line = wantedLine.exec(lines); line !== null; line = wantedLine.exec(lines))
+    fields.set(line[1] as InfoField, line[2] ?? '');
+  return fields;
+}
+
+/** The facts that INFO does not show. */
+export type BesideInfo = Pick<
+  RedisData,
+  | 'config'
+  | 'users'
+  | 'modules'
+  | 'otherAgent'
+  | 'isStopping'
+  | 'hasUnlistedPod'
+  | 'priority'
+  | 'isUnannounced'
+  | 'evictsAsReplica'
+  | 'syncsViaDisk'
+  | 'commands'
+  | 'replicationLogin'
+  | 'password'
+  | 'guard'
+  | 'certificate'
+  | 'deniedCommands'
+  | 'renamedCommands'
+>;
+
+/** Translates INFO's default sections. `unusable` when a field is missing that every supported version has. */
+export function viewOfInfo(info: InfoFields, beside: BesideInfo): RedisView {
+  const mode = modeOf(info);
+  if (mode !== 'standalone') return { state: 'unusable', detail: `it runs in ${mode} mode` };
+  // While a replica loads its primary's snapshot, INFO has all fields. While a server starts, it has not.
+  const syncing = info.get('master_sync_in_progress') === '1';
+  if (info.get('loading') === '1' && !syncing) return { state: 'loading', ...uptimeWhileStarting(info) };
+  const place = positionOfInfo(info);
+  const runId = info.get('run_id');
+  if (place === undefined || runId === undefined)
+    return { state: 'unusable', detail: 'its INFO lacks the role, the run id or the replication offset' };
+  const data = dataOf(info, place, runId);
+  const replicas = place.role === 'primary' ? attachedReplicas(info) : [];
+  if (!Number.isFinite(data.persistentKeys) || replicas.some(isMalformed))
+    return { state: 'unusable', detail: 'its INFO has a malformed keyspace or replica line' };
+  const role =
+    place.role === 'primary'
+      ? { role: place.role, replicas, ...ownBacklog(info), ...ownFailover(info) }
+      : replicaOf(info, syncing);
+  return Object.assign(data, beside, role);
+}
+
+/** A value under construction. Every probe builds a view, and assignments cost a fraction of conditional spreads. */
+type Draft<T> = { -readonly [Key in keyof T]: T[Key] };
+type InfoData = Draft<Omit<RedisData, keyof BesideInfo>> & { readonly state: 'answers' };
+type ReplicaData = Draft<Omit<ReplicaView, keyof RedisData | 'state'>>;
+
+function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition, runId: string): InfoData {
+  const keys = countKeys(info);
+  const oom = info.get('errorstat_OOM');
+  const isAofFailing = (info.get('aof_last_write_status') ?? 'ok') !== 'ok';
+  const data: InfoData = {
+    state: 'answers',
+    runId,
+    replicationId,
+    offset,
+    keys,
+    persistentKeys: keys - countKeys(info, 'expires'),
+    clients: natural(info, 'connected_clients') ?? 0,
+    usedMemoryBytes: natural(info, 'used_memory') ?? 0,
+    uncountedMemoryBytes: natural(info, 'mem_not_counted_for_evict') ?? 0,
+    oomErrors: oom === undefined ? 0 : Number(partOf(oom, 'count') ?? 0),
+    // Redis refuses writes with MISCONF when one of these is not ok.
+    diskFailing: isAofFailing || (info.get('rdb_last_bgsave_status') ?? 'ok') !== 'ok',
+  };
+  if (isAofFailing) data.isAofFailing = true;
+  if (info.get('aof_rewrite_in_progress') === '1' || info.get('aof_rewrite_scheduled') === '1')
+    data.isAofRewriting = true;
+  if (info.get('aof_enabled') === '1' && info.get('aof_last_bgrewrite_status') === 'err')
+    data.isAofRewriteFailing = true;
+  const delayedFsyncs = natural(info, 'aof_delayed_fsync');
+  if (delayedFsyncs) data.delayedFsyncs = delayedFsyncs;
+  const rejectedConnections = natural(info, 'rejected_connections');
+  if (rejectedConnections) data.rejectedConnections = rejectedConnections;
+  const configFile = configFileOf(info);
+  if (configFile !== undefined) data.configFile = configFile;
+  const maxMemoryBytes = natural(info, 'maxmemory');
+  if (maxMemoryBytes) data.maxMemoryBytes = maxMemoryBytes;
+  const errorReplies = natural(info, 'unexpected_error_replies');
+  if (errorReplies !== undefined) data.errorReplies = errorReplies;
+  const evictedKeys = natural(info, 'evicted_keys');
+  if (evictedKeys !== undefined) data.evictedKeys = evictedKeys;
+  const fullResyncs = natural(info, 'sync_full');
+  if (fullResyncs !== undefined) data.fullResyncs = fullResyncs;
+  const unsavedChanges = natural(info, 'rdb_changes_since_last_save');
+  if (unsavedChanges !== undefined) data.unsavedChanges = unsavedChanges;
+  if (info.get('rdb_bgsave_in_progress') === '1') data.isSaving = true;
+  const childSeconds = childSecondsIn(info);
+  if (childSeconds) data.childSeconds = childSeconds;
+  if (childSeconds !== undefined && childHoldsSockets(version(info).version))
+    data.socketsHeldSeconds = childSeconds;
+  return Object.assign(data, version(info), history(info), appendOnlyFile(info));
+}
+
+/** The age of the process that writes a snapshot, also for a full resync, or rewrites the AOF. undefined: none runs. */
+export const childSecondsIn = (info: InfoFields): number | undefined =>
+  natural(info, 'rdb_current_bgsave_time_sec') ?? natural(info, 'aof_current_rewrite_time_sec');
+
+/** Since 7.2, Redis shuts a socket down when it closes it (https://github.com/redis/redis/pull/11376). */
+export const childHoldsSockets = (version = ''): boolean => /^Redis (6|7\.0)\./.test(version);
+
+function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
+  const replica: ReplicaData = {
+    role: 'replica',
+    of: { host: info.get('master_host') ?? '', port: natural(info, 'master_port') ?? 0 },
+    link: syncing ? 'syncing' : info.get('master_link_status') === 'up' ? 'up' : 'down',
+  };
+  const lastIoSeconds = natural(info, 'master_last_io_seconds_ago');
+  if (lastIoSeconds !== undefined) replica.lastIoSeconds = lastIoSeconds;
+  const linkDownSeconds = natural(info, 'master_link_down_since_seconds');
+  if (linkDownSeconds !== undefined) replica.linkDownSeconds = linkDownSeconds;
+  if (info.has('slave0')) replica.chained = attachedReplicas(info);
+  return Object.assign(replica, backlog(info));
+}
+
+const isMalformed = ({ port, offset, lagSeconds }: AttachedReplica): boolean =>
+  Number.isNaN(port) || Number.isNaN(offset) || Number.isNaN(lagSeconds);
+
+/** DEBUG RELOAD loads too, in a process that has accepted writes since its start. */
+function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
+  const uptimeSeconds = natural(info, 'uptime_in_seconds');
+  const loadingSeconds = Number(info.get('server_time_usec')) / 1e6 - Number(info.get('loading_start_time'));
+  return uptimeSeconds !== undefined && uptimeSeconds - loadingSeconds < 5 ? { uptimeSeconds } : {};
+}
+
+/**
+ * A replica that has discarded its replication state for a full resync shows the offset 1, whatever data it holds. So
+ * does one that has never had any, but its link has never been up either.
+ */
+const hasDiscardedState = (info: InfoFields): boolean =>
+  info.get('slave_repl_offset') === '1' &&
+  info.get('repl_backlog_active') === '0' &&
+  ((natural(info, 'master_repl_offset') ?? 0) > 1 ||
+    natural(info, 'master_link_down_since_seconds') !== undefined);
+
+function backlog(info: InfoFields): { backlogStart?: number; resyncFailed?: true } {
+  if (hasDiscardedState(info))
+    return info.get('master_sync_in_progress') === '1' ? {} : { resyncFailed: true };
+  const backlogStart = natural(info, 'repl_backlog_first_byte_offset');
+  return backlogStart === undefined ? {} : { backlogStart };
+}
+
+function ownBacklog(info: InfoFields): Pick<PrimaryView, 'backlog' | 'hasNoBacklog'> {
+  if (info.get('repl_backlog_active') === '0') return { hasNoBacklog: true };
+  const [start, bytes] = [
+    natural(info, 'repl_backlog_first_byte_offset'),
+    natural(info, 'repl_backlog_size'),
+  ];
+  return info.get('repl_backlog_active') === '1' && start && bytes ? { backlog: { start, bytes } } : {};
+}
+
+/** FAILOVER holds all writes until a replica has caught up, by default without a timeout. */
+const ownFailover = (info: InfoFields): Pick<PrimaryView, 'writeBlock'> =>
+  info.get('master_failover_state') === 'waiting-for-sync' ? { writeBlock: 'failover' } : {};
+
+/** `module:name=ReJSON,ver=20609,…`, one line for each module. */
+export function modulesIn(text: string): { modules?: string[] } {
+  const modules = [...text.matchAll(/\nmodule:name=([\w.-]+)/g)].map(([, name = '']) => name);
+  return modules.length === 0 ? {} : { modules: modules.sort() };
+}
+
+/** What shows whether a replica applied every write. INFO must include the keyspace section. */
+export function contentsOfInfo(
+  info: InfoFields,
+): Omit<ReplicationPosition, 'role' | 'replicationId' | 'offset'> {
+  const errorReplies = natural(info, 'unexpected_error_replies');
+  const evictedKeys = natural(info, 'evicted_keys');
+  return {
+    persistentKeys: countKeys(info) - countKeys(info, 'expires'),
+    ...(errorReplies !== undefined && { errorReplies }),
+    ...(evictedKeys !== undefined && { evictedKeys }),
+  };
+}
+
+/** Valkey 8 calls it server_mode. */
+export const modeOf = (info: InfoFields): string =>
+  info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
+
+/** Valkey also names the Redis that it is compatible with. */
+export function version(info: InfoFields): { version?: string } {
+  const [redis, valkey] = [info.get('redis_version'), info.get('valkey_version')];
+  if (valkey !== undefined) return { version: `Valkey ${valkey}` };
+  return redis === undefined ? {} : { version: `Redis ${redis}` };
+}
+
+/** The sections of INFO that `positionOfInfo` reads. With fewer, a probe and an action would disagree about the offset. */
+export const positionSections: readonly string[] = ['replication', 'persistence', 'keyspace'];
+
+/** A replica's own offset is what it has applied (`slave_repl_offset`). */
+export function positionOfInfo(info: InfoFields): ReplicationPosition | undefined {
+  const wireRole = info.get('role');
+  const replicationId = info.get('master_replid');
+  const keptItsData = hasDiscardedState(info) && info.get('loading') === '0' && countKeys(info) > 0;
+  const ownOffset = wireRole === 'slave' && !keptItsData ? natural(info, 'slave_repl_offset') : undefined;
+  const offset = ownOffset ?? natural(info, 'master_repl_offset');
+  if (replicationId === undefined || offset === undefined) return undefined;
+  if (wireRole !== 'master' && wireRole !== 'slave') return undefined;
+  return { role: wireRole === 'master' ? 'primary' : 'replica', replicationId, offset };
+}
+
+export function historyOfInfo(info: InfoFields): History | undefined {
+  const position = positionOfInfo(info);
+  return position && historyOf({ ...position, ...history(info) });
+}
+
+/** `master_replid2` is all zeros, and `second_repl_offset` -1, when there is no earlier history. */
+function history(info: InfoFields): { previousReplicationId?: string; previousEndOffset?: number } {
+  const previousReplicationId = info.get('master_replid2');
+  const previousEndOffset = natural(info, 'second_repl_offset');
+  return {
+    ...(previousReplicationId && /[^0]/.test(previousReplicationId) && { previousReplicationId }),
+    ...(previousEndOffset !== undefined && { previousEndOffset }),
+  };
+}
+
+/** Upper limit for the size of an AOF base file that holds only its header. */
+export const emptyBaseBytes = 100;
+
+/**
+ * The size includes buffered writes, as the offset does. It excludes an empty base file, which Redis 7 and later count only
+ * after a restart: that would hide a lost tail of the same size.
+ */
+function appendOnlyFile(info: InfoFields): { aofBytes?: number; aofBaseBytes?: number } {
+  const size = info.get('aof_enabled') === '1' ? natural(info, 'aof_current_size') : undefined;
+  if (size === undefined) return {};
+  const aofBaseBytes = natural(info, 'aof_base_size') ?? 0;
+  const hasEmptyBase = aofBaseBytes <= emptyBaseBytes && !isRedis6(version(info));
+  const aofBytes = size + (natural(info, 'aof_buffer_length') ?? 0) - (hasEmptyBase ? aofBaseBytes : 0);
+  return { aofBytes: Math.max(0, aofBytes), aofBaseBytes };
+}
+
+/** `db0:keys=12,expires=0,…`, one line for each database that holds a key. */
+export function countKeys(info: InfoFields, part: 'keys' | 'expires' = 'keys'): number {
+  let keys = 0;
+  for (const field of info.keys())
+    if (field.startsWith('db')) keys += Number(partOf(info.get(field) ?? '', part) ?? 0);
+  return keys;
+}
+
+/** `slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=1`; states before online: wait_bgsave, send_bulk. */
+function attachedReplicas(info: InfoFields): AttachedReplica[] {
+  const replicas: AttachedReplica[] = [];
+  for (let index = 0; ; index += 1) {
+    const line = info.get(`slave${index}`);
+    if (line === undefined) return replicas;
+    replicas.push({
+      host: partOf(line, 'ip') ?? '',
+      port: Number(partOf(line, 'port') ?? 0),
+      state: partOf(line, 'state') === 'online' ? 'online' : 'syncing',
+      offset: Number(partOf(line, 'offset') ?? 0),
+      lagSeconds: Number(partOf(line, 'lag') ?? 0),
+    });
+  }
+}
+
+/** The value of `name=` in a line of comma-separated parts. */
+function partOf(line: string, name: string): string | undefined {
+  const at = `,${line}`.indexOf(`,${name}=`);
+  if (at === -1) return undefined;
+  const end = line.indexOf(',', at);
+  return line.slice(at + name.length + 1, end === -1 ? line.length : end);
+}
+
+/** A whole number from 0; undefined when absent or negative (Redis says -1 for never). */
+function natural(info: InfoFields, field: InfoField): number | undefined {
+  const value = Number(info.get(field) ?? Number.NaN);
+  return Number.isSafeInteger(value) && value >= 0 ? value : undefined;
+}
+
+/** undefined when the server was started without a config file. */
+export function configFileOf(info: InfoFields): string | undefined {
+  const shown = info.get('config_file');
+  // The start hook may name the file through a link to / (deploy/node/start/config.sh).
+  return shown ? shown.replace(/^\/run\/understudy-redis\/[^/]+\/root/, '') : undefined;
+}

@@ -1,0 +1,52 @@
+import type { LoadedConfig } from '../../../../reconcilers/plan/settings/config-rewrite.ts';
+import type { Reply } from '../../../ports/redis-node.ts';
+import { type Command, list, textOf } from '../answers.ts';
+import { failureOf } from '../epoch-claim.ts';
+import type { RedisNode } from '../redis-node.ts';
+import { configFileOf, parseInfo } from './info.ts';
+
+/** Part of Redis 8 and Valkey 9: CONFIG REWRITE writes no loadmodule line for them. */
+const builtInModules: readonly string[] = ['vectorset', 'lua'];
+
+/** The rules of the default user when no line declares it. */
+const defaultRules = /^user default on (sanitize-payload )?~\* &\* (alldbs )?\+@all$/;
+
+const queries: readonly Command[] = [
+  ['info', 'everything'],
+  ['config', 'GET', 'aclfile'],
+  ['config', 'GET', 'requirepass'],
+];
+
+/** Reads what CONFIG REWRITE would write. Where ACL LIST is denied, only the controller's own user is known. */
+export async function loadedConfig(
+  redis: Pick<RedisNode, 'query'>,
+  { username, isVouchedFor }: { readonly username: string | undefined; readonly isVouchedFor: boolean },
+): Promise<Reply<LoadedConfig>> {
+  const reply = await redis.query([...queries, ['acl', 'LIST']]);
+  if (reply.kind !== 'done') return reply;
+  const failure = failureOf({ kind: 'answered', answers: reply.value.slice(0, queries.length) });
+  if (failure !== undefined) return failure;
+  const [everything, aclFile, requirepass, acl] = reply.value;
+  const info = textOf(everything);
+  const listed = operatorUsers(list(acl), Boolean(list(requirepass)[1]));
+  const users = list(acl).length > 0 ? listed : [username ?? 'default'].filter((name) => name !== 'default');
+  const modules = [...info.matchAll(/^module:name=([^,]+)/gm)].map(([, name = '']) => name);
+  const [, calls, failed] = /^cmdstat_config\|rewrite:calls=(\d+).*failed_calls=(\d+)/m.exec(info) ?? [];
+  const value: LoadedConfig = {
+    file: configFileOf(parseInfo(info)),
+    rejectsDuplicates: !/^redis_version:6\./m.test(info),
+    users: list(aclFile)[1] ? [] : users,
+    modules: modules.filter((name) => !builtInModules.includes(name)),
+    wasRewritten: Number(calls) > Number(failed),
+    isVouchedFor,
+  };
+  return { kind: 'done', value };
+}
+
+function operatorUsers(acl: readonly string[], hasRequirepass: boolean): string[] {
+  const implied = hasRequirepass ? / #\w+/g : ' nopass';
+  return acl
+    .filter((line) => !defaultRules.test(line.replace(implied, '')))
+    .map((line) => line.split(' ')[1] ?? '')
+    .filter((name) => !name.startsWith('understudy-replica-'));
+}

@@ -1,0 +1,247 @@
+import type { RedisData, RedisView } from '../../../../reconcilers/facts/observation.ts';
+import { type Answer, type Command, list, textOf } from '../answers.ts';
+import { GuardProbe } from '../guard/guard-probe.ts';
+import { listUsers } from '../guard/guard-state.ts';
+import type { ReplicationLogin } from '../guard/guard-users.ts';
+import type { NodePassword } from '../node-password.ts';
+import { isConnecting, isInHandshake, linkQuestion } from '../replication-link.ts';
+import { viewOfErrorReply } from '../transport/classify-fault.ts';
+import { BriefLook } from './brief-look.ts';
+import { CommandCount } from './command-count.ts';
+import { CommandTrial } from './command-trial.ts';
+import { type BesideInfo, modulesIn, parseInfo, viewOfInfo } from './info.ts';
+import { StopSign } from './stop-sign.ts';
+import { UnappendedWrites } from './unappended-writes.ts';
+import { UserList } from './user-list.ts';
+
+/** Sentinels that watch a Redis subscribe to this channel on it (sentinel.c, SENTINEL_HELLO_CHANNEL). */
+const sentinelChannel = '__sentinel__:hello';
+/** A hook subscribes to this one before it lets Redis stop (docs/statefulset.md). */
+const stoppingChannel = '__understudy__:stopping';
+/** A pod that no controller has set up subscribes to this one on another pod. */
+const unlistedChannel = '__understudy__:unlisted';
+
+/** The sections of INFO that `viewOfInfo` reads from. */
+const sections = [
+  'server',
+  'clients',
+  'memory',
+  'persistence',
+  'stats',
+  'replication',
+  'modules',
+  'errorstats',
+  'keyspace',
+];
+
+/** Settings that every look reads besides the managed ones. */
+const ownSettings = [
+  'replica-priority',
+  'replica-announced',
+  'replica-ignore-maxmemory',
+  'repl-diskless-sync',
+  'masterauth',
+  'masteruser',
+  'aclfile',
+];
+
+/** Optional questions: not every look asks them, or the user may lack the right. A refusal does not mean that the node is ill. */
+const asides: ReadonlySet<Command> = new Set([
+  UserList.question,
+  CommandCount.question,
+  ...CommandTrial.questions,
+  ...GuardProbe.questions,
+  linkQuestion,
+]);
+
+const briefOnly: readonly Command[] = [BriefLook.question];
+
+/** What else is known of a look when its answers are read. */
+interface LookTerms {
+  readonly passwordAsked: boolean;
+  readonly certificate?: RedisData['certificate'];
+  readonly password: RedisData['password'];
+  /** `changes` when the server was asked. */
+  readonly changes?: number;
+}
+
+interface ShownSettings {
+  /** The answers to CONFIG GET. */
+  readonly words: readonly string[];
+  readonly shown: ReadonlyMap<string, string>;
+  readonly config: Readonly<Record<string, string>>;
+}
+
+/** The questions of one look, sent in one round trip, and the view that the answers give. */
+export class Look {
+  readonly #settings: readonly string[];
+  readonly #managed: ReadonlySet<string>;
+  readonly #plain: readonly Command[];
+  readonly #terse: readonly Command[];
+  readonly #users = new UserList();
+  readonly #trial = new CommandTrial();
+  readonly #count = new CommandCount();
+  readonly #brief = new BriefLook();
+  readonly #stopSign = new StopSign();
+  readonly #unappended = new UnappendedWrites();
+  readonly #guard: GuardProbe | undefined;
+  readonly #isRotating: boolean;
+  /** How often we have changed something there. */
+  #changes = 0;
+  /** The connection whose server is known to accept several names in one command. */
+  #terseOver: object | undefined;
+  #isLinkDown = false;
+  /** Asked only while a replica's link is down. */
+  #linkStep: Answer | undefined;
+  #shown: ShownSettings | undefined;
+
+  constructor(managedSettings: readonly string[], password?: NodePassword, guard?: GuardProbe) {
+    this.#guard = guard;
+    this.#settings = [...new Set([...ownSettings, ...managedSettings])];
+    this.#managed = new Set(managedSettings);
+    this.#isRotating = password?.isRotating === true;
+    const subscribers: Command = ['pubsub', 'NUMSUB', sentinelChannel, stoppingChannel, unlistedChannel];
+    const asked = password?.question === undefined ? [] : [password.question];
+    const one = this.#settings.map((name): Command => ['config', 'GET', name]);
+    this.#plain = [['info'], subscribers, ...one, ...asked];
+    this.#terse = [['info', ...sections], subscribers, ['config', 'GET', ...this.#settings], ...asked];
+  }
+
+  /**
+   * Servers before 7.0 accept only one name in INFO and CONFIG GET. The first look over a connection finds that out.
+   * `mayRecall`: what rarely changes may be from one of the last looks.
+   */
+  commands(connection: object, mayRecall = false): readonly Command[] {
+    const optional = [
+      ...(this.#users.isDue() ? [UserList.question] : []),
+      ...(this.#trial.isDue(connection, this.#users.known) ? CommandTrial.questions : []),
+      ...(this.#count.isDue(connection) ? [CommandCount.question] : []),
+      ...(this.#isLinkDown ? [linkQuestion] : []),
+    ];
+    const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isEnough(connection);
+    if (isBrief) return optional.length === 0 ? briefOnly : [...optional, BriefLook.question];
+    const guard = this.#guard?.commands(connection) ?? [];
+    return [...optional, ...guard, ...(this.#terseOver === connection ? this.#terse : this.#plain)];
+  }
+
+  /** The view that the answer to a brief look gives, once settled. undefined: the server must be asked everything. */
+  recalled([answer]: readonly Answer[]): RedisView | undefined {
+    const view = this.#brief.view(answer);
+    if (view?.state !== 'answers') this.#brief.forget();
+    return view;
+  }
+
+  /** How often we have changed something there. An answer that was asked for before such a change is not remembered. */
+  get changes(): number {
+    return this.#changes;
+  }
+
+  /** As of the last complete look. */
+  get masterauth(): string | undefined {
+    return this.#shown?.shown.get('masterauth');
+  }
+
+  /** We are about to change something there. */
+  changing(): void {
+    this.#changes += 1;
+    this.#guard?.forget();
+    this.#brief.forget();
+  }
+
+  /** Reads the answers to the optional questions, and gives the other answers, for `view`. */
+  settle(connection: object, commands: readonly Command[], answers: readonly Answer[]): readonly Answer[] {
+    if (commands === briefOnly) return answers;
+    const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
+    const users = answerTo(UserList.question) ?? answerTo(listUsers);
+    if (users !== undefined) this.#users.take(users);
+    const trials = CommandTrial.questions.map(answerTo);
+    if (!trials.includes(undefined)) this.#trial.take(connection, this.#users.known, trials);
+    this.#count.take(connection, answerTo(CommandCount.question));
+    this.#guard?.take(connection, answerTo);
+    this.#linkStep = answerTo(linkQuestion);
+    const own = answers.filter((_, at) => !asides.has(commands[at] ?? linkQuestion));
+    if (this.#terseOver !== connection && takesSeveralNames(own)) this.#terseOver = connection;
+    return own;
+  }
+
+  /** The view that the answers to the `commands` give, once settled. */
+  view(
+    answers: readonly Answer[],
+    login: ReplicationLogin | undefined,
+    { passwordAsked, password, certificate, changes = this.#changes }: LookTerms,
+  ): RedisView {
+    // The last answer is about the password. A refusal there does not mean that the node is ill.
+    const own = passwordAsked ? answers.slice(0, -1) : answers;
+    const fault = own.find((answer) => 'error' in answer);
+    this.#brief.forget();
+    if (fault !== undefined) return viewOfErrorReply(fault.error);
+    const [info, subscribers, ...settings] = own;
+    const { shown, config } = this.#settingsIn(settings);
+    const replicationLogin = login?.verdict(shown.get('masterauth'), shown.get('masteruser'));
+    const fields = parseInfo(textOf(info));
+    const isStopping = this.#stopSign.isShownIn(fields) || Number(list(subscribers)[3] ?? 0) > 0;
+    const beside: BesideInfo = {
+      otherAgent: Number(list(subscribers)[1] ?? 0) > 0,
+      ...(isStopping && { isStopping }),
+      ...(Number(list(subscribers)[5] ?? 0) > 0 && { hasUnlistedPod: true }),
+      priority: Number(shown.get('replica-priority') ?? 0),
+      ...(shown.get('replica-announced') === 'no' && { isUnannounced: true }),
+      ...(shown.get('replica-ignore-maxmemory') === 'no' && { evictsAsReplica: true }),
+      ...(shown.get('repl-diskless-sync') === 'no' && { syncsViaDisk: true }),
+      config,
+      ...modulesIn(textOf(info)),
+      ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
+      ...(replicationLogin === undefined ? {} : { replicationLogin }),
+      ...(password === undefined ? {} : { password }),
+      ...(this.#guard && { guard: this.#guard.view(info, shown, isConnecting(this.#linkStep)) }),
+      ...(certificate && { certificate }),
+      ...this.#trial.found,
+      ...this.#count.found,
+    };
+    if (changes !== this.#changes) this.#guard?.forget();
+    const view = this.#unappended.countedIn(viewOfInfo(fields, beside), fields);
+    const over = this.#terseOver;
+    const isSteady = view.state === 'answers' && (view.role === 'primary' || view.link === 'up');
+    if (over !== undefined && isSteady && !this.#isRotating && changes === this.#changes)
+      this.#brief.remember({ over, fields, beside });
+    const isReplica = view.state === 'answers' && view.role === 'replica';
+    this.#isLinkDown = isReplica && view.link === 'down';
+    return isReplica && this.#isLinkDown && isInHandshake(this.#linkStep)
+      ? { ...view, isInHandshake: true }
+      : view;
+  }
+
+  /** Settings rarely change, and comparing them is cheaper than building their tables again. */
+  #settingsIn(answers: readonly Answer[]): ShownSettings {
+    const words = answers.flatMap(list);
+    const known = this.#shown;
+    if (known?.words.length === words.length && known.words.every((word, at) => word === words[at]))
+      return known;
+    const shown = shownSettings(answers);
+    this.#shown = { words, shown, config: this.#config(shown) };
+    return this.#shown;
+  }
+
+  #config(shown: ReadonlyMap<string, string>): Record<string, string> {
+    const config: Record<string, string> = {};
+    for (const [name, value] of shown)
+      if (this.#managed.has(name) || !ownSettings.includes(name)) config[name] = value;
+    return config;
+  }
+}
+
+/** Whether these answers come from a server that accepts several names in one command: Redis since 7.0. */
+function takesSeveralNames([info]: readonly Answer[]): boolean {
+  const version = /^redis_version:(\d+)/m.exec(textOf(info))?.[1];
+  return Number(version ?? 0) >= 7;
+}
+
+/** The settings in the answers to CONFIG GET. Settings that this server does not know are missing. */
+function shownSettings(answers: readonly Answer[]): ReadonlyMap<string, string> {
+  const shown = new Map<string, string>();
+  for (const answer of answers) {
+    const words = list(answer);
+    for (let at = 0; at + 1 < words.length; at += 2) shown.set(words[at] ?? '', words[at + 1] ?? '');
+  }
+  return shown;
+}

@@ -1,0 +1,34 @@
+import type { RedisView, ServerView } from '../../../../reconcilers/facts/observation.ts';
+import { isRedis6, mayBeOverhead } from '../../../../reconcilers/lineage/history.ts';
+import type { InfoFields } from './info.ts';
+
+/**
+ * While it writes its first AOF, as after a full resync, Redis 6.2 appends nothing to the old one, and INFO does not say so.
+ * Later versions count those writes in the size of the file. This does the same for 6.2, so that a restart from the old file
+ * shows as a loss.
+ */
+export class UnappendedWrites {
+  #before: ServerView | undefined;
+  #bytes = 0;
+
+  countedIn(view: RedisView, info: InfoFields): RedisView {
+    if (view.state !== 'answers' || !isRedis6(view)) return view;
+    const before = this.#before;
+    this.#before = view;
+    const isSame = before?.runId === view.runId && before.replicationId === view.replicationId;
+    const isRewriting = info.get('aof_rewrite_in_progress') === '1';
+    this.#bytes = isSame && isRewriting ? this.#bytes + unappended(before, view) : 0;
+    const { aofBytes } = view;
+    return aofBytes === undefined || this.#bytes === 0 ? view : { ...view, aofBytes: aofBytes + this.#bytes };
+  }
+}
+
+/** By how much more the replication stream has grown than the file. */
+function unappended(before: ServerView, after: ServerView): number {
+  if (before.aofBytes === undefined || after.aofBytes === undefined) return 0;
+  const appended = after.aofBytes - before.aofBytes;
+  const rest = after.offset - before.offset - appended;
+  if (appended < 0 || rest <= 0) return 0;
+  if (appended > 0) return mayBeOverhead(rest) ? 0 : rest;
+  return after.unsavedChanges === before.unsavedChanges ? 0 : rest;
+}

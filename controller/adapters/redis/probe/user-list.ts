@@ -1,0 +1,110 @@
+import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import type { AclUser, AclUsers, Rights } from '../../../../reconcilers/facts/clients/client-view.ts';
+import { type Answer, type Command, list } from '../answers.ts';
+import { impliedRules, isGuardUser } from '../guard/guard-users.ts';
+
+/** Users change rarely, so only one look in this many asks for them, unless the resync guard has read them meanwhile. */
+const looksBetween = 30;
+/** After a refusal the list is not asked for during an hour of looks: each refusal adds an entry to the server's ACL LOG. */
+const looksAfterRefusal = 3600;
+
+/** The ACL users of a server. Some of the looks update the list. */
+export class UserList {
+  static readonly question: Command = ['acl', 'LIST'];
+
+  #known: AclUsers | undefined;
+  #lines: readonly string[] = [];
+  #looksLeft = 0;
+
+  /** The same object until a user changes. undefined when the server has not been asked yet, or refuses to answer. */
+  get known(): AclUsers | undefined {
+    return this.#known;
+  }
+
+  /** Call this exactly once for each look, since it counts the looks. */
+  isDue(): boolean {
+    this.#looksLeft -= 1;
+    return this.#looksLeft < 0;
+  }
+
+  take(answer: Answer | undefined): void {
+    const isRefused = answer !== undefined && 'error' in answer && /^(NOPERM|ERR)\b/.test(answer.error);
+    this.#looksLeft = isRefused ? looksAfterRefusal : looksBetween;
+    if (isRefused) this.#known = undefined;
+    const lines = list(answer);
+    if (lines.length === 0 || (this.#known !== undefined && isDeepStrictEqual(lines, this.#lines))) return;
+    this.#lines = lines;
+    const listed = usersIn(lines);
+    if (!isDeepStrictEqual(listed, this.#known)) this.#known = listed;
+  }
+}
+
+/** Reads lines such as `user NAME on #HASH ~* &* +@all (%R~log:* -@all +get)`. */
+export function usersIn(lines: readonly string[]): AclUsers {
+  const users = lines.map((line) => line.split(' ').slice(1));
+  return Object.fromEntries(
+    users.filter(([name]) => !isGuardUser(name)).map(([name = '', ...rules]) => [name, userOf(rules)]),
+  );
+}
+
+const isPattern = (rule: string): boolean => /^[~%&]/.test(rule);
+
+/** Rules that `Rights` or the user's other fields express, or that every user has by default. */
+const isKnown = (rule: string): boolean =>
+  /^([~%&#+-]|db=|(on|off|nopass|resetchannels|resetdbs)$)/.test(rule) || impliedRules.includes(rule);
+
+function userOf(rules: readonly string[]): AclUser {
+  const own: string[] = [];
+  const selectors: string[][] = [];
+  let open: string[] | undefined;
+  for (const word of rules) {
+    const opens = open === undefined && word.startsWith('(');
+    if (opens) selectors.push([]);
+    open = opens ? selectors.at(-1) : open;
+    const rule = opens ? word.slice(1) : word;
+    // A pattern may end with a parenthesis, but a selector's rules end with its commands.
+    const closes = open !== undefined && rule.endsWith(')') && !isPattern(rule);
+    (open ?? own).push(closes ? rule.slice(0, -1) : rule);
+    if (closes) open = undefined;
+  }
+  const digests = own.filter((rule) => rule.startsWith('#')).map(digestOf);
+  return {
+    isEnabled: own.includes('on'),
+    passwords: own.includes('nopass') ? 'any' : digests.sort(),
+    rights: [own, ...selectors].map(rightsOf),
+    flags: own.filter((rule) => !isKnown(rule)).sort(),
+  };
+}
+
+const digestOf = (hash: string): string => createHash('sha256').update(hash).digest('hex').slice(0, 16);
+
+function rightsOf(rules: readonly string[]): Rights {
+  const databases = rules.find((rule) => rule.startsWith('db=') || rule === 'resetdbs');
+  return {
+    commands: inFixedOrder(rules.filter((rule) => /^[+-]/.test(rule))),
+    keys: rules.filter((rule) => /^[~%]/.test(rule)).sort(),
+    channels: rules.filter((rule) => rule.startsWith('&')).sort(),
+    ...(databases !== undefined && { databases: databases.match(/\d+/g) ?? [] }),
+  };
+}
+
+/**
+ * Sorts the rules whose order does not matter: neighbours that name single commands, which come in no fixed order before
+ * Redis 7.2, and then neighbours with the same sign.
+ */
+function inFixedOrder(rules: readonly string[]): string[] {
+  const isSingle = (rule: string): boolean => rule[1] !== '@';
+  const singles = sortRuns(rules, (one, next) => isSingle(one) && isSingle(next));
+  return sortRuns(singles, (one, next) => one[0] === next[0] && !one.endsWith('@all'));
+}
+
+function sortRuns(rules: readonly string[], commute: (one: string, next: string) => boolean): string[] {
+  const runs: string[][] = [];
+  for (const [at, rule] of rules.entries()) {
+    const before = rules[at - 1];
+    if (before !== undefined && commute(before, rule)) runs.at(-1)?.push(rule);
+    else runs.push([rule]);
+  }
+  return runs.flatMap((run) => run.sort((one, other) => (one.slice(1) < other.slice(1) ? -1 : 1)));
+}

@@ -1,0 +1,115 @@
+import { requiredReplicas } from '../../../../reconcilers/facts/closed-to-writes.ts';
+import type { RedisView, WriteBlock } from '../../../../reconcilers/facts/observation.ts';
+import { errorOf } from '../answers.ts';
+import { connectTrips, type RedisNodeOptions } from '../options.ts';
+import type { Wire } from '../transport/connection.ts';
+import { Deadline } from '../transport/deadline.ts';
+import { HeldConnection } from '../transport/held-connection.ts';
+import { HeldWriters } from './held-writers.ts';
+
+/** Redis checks this like any write. It changes and replicates nothing, whatever the key holds. */
+export const emptyWrite = ['setrange', 'understudy:trial', 0, ''] as const;
+
+/** The time (ms) between two trials at rest, and while something is wrong. */
+const restMs = 5_000;
+const troubleMs = 500;
+/** How long (ms) a trial waits for its answer. */
+const answerMs = 800;
+/** Each denied write adds to the server's ACL LOG, so the next one is sent only after this long (ms). */
+const deniedMs = 600_000;
+
+const refusals: Readonly<Record<string, WriteBlock>> = {
+  MISCONF: 'disk',
+  OOM: 'memory',
+  NOREPLICAS: 'replicas',
+};
+
+/**
+ * Finds out whether a primary accepts writes. INFO does not show a pause on most versions, and a paused write blocks its
+ * connection. So trials run in the background over a second connection, and a probe reports the last result.
+ */
+export class WriteTrial {
+  readonly #held: HeldConnection;
+  readonly #writers = new HeldWriters();
+  #block: WriteBlock | undefined;
+  /** The write fence under which that was found. */
+  #fence: number | undefined;
+  /** Trials in a row without an answer. */
+  #unanswered = 0;
+  #last: Deadline | undefined;
+  #denied: Deadline | undefined;
+  #isRunning = false;
+  /** A result from before the last `forget` is dropped. */
+  #generation = 0;
+
+  constructor(options: RedisNodeOptions) {
+    // Connections with the controller's own name count as controllers.
+    const connectionName = options.connectionName.replace(':', '-trial:');
+    this.#held = new HeldConnection({ ...options, connectionName });
+  }
+
+  /** Adds the last result to the view, and starts the next trial if it is due. */
+  notedIn(view: RedisView): RedisView {
+    if (view.state !== 'answers' || view.role !== 'primary') {
+      this.forget();
+      return view;
+    }
+    const isSuspect = this.#block !== undefined || this.#unanswered > 0 || view.diskFailing;
+    const isDue = (this.#last?.left ?? 0) <= (isSuspect ? restMs - troubleMs : 0);
+    const fence = requiredReplicas(view);
+    if (isDue && !this.#isRunning) void this.#run(fence);
+    const isOutdated = this.#block === 'replicas' && this.#fence !== fence;
+    return this.#block === undefined || isOutdated || view.writeBlock !== undefined
+      ? view
+      : { ...view, writeBlock: this.#block };
+  }
+
+  forget(): void {
+    this.#generation += 1;
+    this.#block = undefined;
+    this.#unanswered = 0;
+    this.#last = undefined;
+  }
+
+  close(): void {
+    this.#held.close();
+  }
+
+  async #run(fence: number): Promise<void> {
+    const generation = this.#generation;
+    this.#isRunning = true;
+    this.#last = new Deadline(restMs);
+    const opened = await this.#held.get(this.#held.roundTrip.deadline(answerMs, connectTrips));
+    const result = opened.kind === 'open' ? await this.#try(opened.connection) : undefined;
+    this.#isRunning = false;
+    if (generation !== this.#generation) return;
+    this.#fence = fence;
+    this.#unanswered = result === 'late' ? this.#unanswered + 1 : 0;
+    // A timeout closes the connection. So before the second one the server has answered a login: the network is not at fault.
+    if (result === 'late') this.#block = this.#unanswered > 1 ? 'pause' : undefined;
+    else this.#block = result;
+  }
+
+  async #try(connection: Wire): Promise<WriteBlock | 'late' | undefined> {
+    if ((this.#denied?.left ?? 0) <= 0) {
+      const reply = await connection.run([emptyWrite], answerMs + this.#held.roundTrip.allowanceMs(1));
+      if (reply.kind !== 'answered') return reply.kind === 'late' ? 'late' : undefined;
+      const error = errorOf(reply.answers[0]);
+      if (!/^(NOPERM|ERR unknown command)/.test(error)) return refusalIn(error);
+      this.#denied = new Deadline(deniedMs);
+    }
+    return this.#withoutWriting(connection);
+  }
+
+  /** For a user who may not write: PING gets MISCONF too, and a pause shows in the clients that wait for its end. */
+  async #withoutWriting(connection: Wire): Promise<WriteBlock | undefined> {
+    const timeoutMs = answerMs + this.#held.roundTrip.allowanceMs(1);
+    const reply = await connection.run([['ping'], ...HeldWriters.questions], timeoutMs);
+    if (reply.kind !== 'answered') return undefined;
+    const [pong, ...answers] = reply.answers;
+    const refusal = refusalIn(errorOf(pong));
+    return refusal ?? ((await this.#writers.areThere(connection, answers, timeoutMs)) ? 'pause' : undefined);
+  }
+}
+
+const refusalIn = (error: string): WriteBlock | undefined => refusals[error.split(' ', 1)[0] ?? ''];

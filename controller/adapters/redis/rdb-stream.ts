@@ -1,0 +1,97 @@
+import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import type { RdbStream, StreamRange } from '../../ports/rdb-stream.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { RedisNodeOptions } from './options.ts';
+import { ByteReader } from './transport/byte-reader.ts';
+import { tlsTerms } from './transport/tls-terms.ts';
+
+/** A peer that sends nothing for so long (ms) is gone: a Redis that works on a snapshot sends an empty line each second. */
+const silenceMs = 60_000;
+
+const command = (...words: readonly string[]): string =>
+  `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
+
+/**
+ * Asks a Redis for its whole data set, as a new replica does (redis-cli --rdb does the same). It forks to write it, and nothing
+ * is stored on its disk if it replicates without one. With `range`, it asks as a replica that returns does.
+ */
+export async function openRdbStream(options: RedisNodeOptions, range?: StreamRange): Promise<RdbStream> {
+  const { host, port, username, password } = options;
+  const secure = tlsTerms(options);
+  const socket: Socket =
+    secure === undefined ? connect({ host, port }) : connectTls({ host, port, ...secure });
+  const fail = (why: string) => {
+    socket.destroy();
+    return new UnderstudyError('BackupFailed', `${host}:${port} gives no copy of its data: ${why}.`);
+  };
+  try {
+    socket.setTimeout(silenceMs, () => socket.destroy(new Error('it sent nothing for a minute')));
+    const reader = new ByteReader(socket);
+    if (password !== undefined) {
+      socket.write(command('AUTH', ...(username === undefined ? [] : [username]), password.reveal()));
+      const answer = await reader.line();
+      if (!answer.startsWith('+')) throw new Error(password.redact(answer.replace(/^-/, '')));
+    }
+    // Older servers know no rdb-only: they go on with the stream of writes, and the connection is closed then.
+    for (const capability of [
+      ['capa', 'eof'],
+      ['capa', 'psync2'],
+      ['rdb-only', range === undefined ? '1' : '0'],
+      // Valkey picks the format by the replica's version, and the old one cannot hold hash-field TTLs.
+      ['version', '255.255.255'],
+    ]) {
+      socket.write(command('REPLCONF', ...capability));
+      await reader.line();
+    }
+    const { content, ...position } = await (range === undefined
+      ? whole(socket, reader)
+      : part(socket, reader, range));
+    return { ...position, content: closing(socket, content, fail), close: () => socket.destroy() };
+  } catch (cause) {
+    throw fail(cause instanceof Error ? cause.message : 'no reason given');
+  }
+}
+
+async function whole(socket: Socket, reader: ByteReader): Promise<RdbStream> {
+  socket.write(command('PSYNC', '?', '-1'));
+  const [, replicationId, offset] = /^\+FULLRESYNC (\S+) (\d+)/.exec(await filled(reader)) ?? [];
+  if (replicationId === undefined) throw new Error('it did not answer PSYNC as expected');
+  const [, mark, size] = /^\$(?:EOF:(\S{40})|(\d+))$/.exec(await filled(reader)) ?? [];
+  const content = mark === undefined ? reader.exactly(Number(size)) : reader.until(Buffer.from(mark));
+  return { replicationId, offset: Number(offset), content };
+}
+
+async function part(
+  socket: Socket,
+  reader: ByteReader,
+  { bytes, ...position }: StreamRange,
+): Promise<RdbStream> {
+  socket.write(command('PSYNC', position.replicationId, String(position.offset + 1)));
+  if ((await reader.line()) !== `+CONTINUE ${position.replicationId}`)
+    throw new Error('its backlog no longer has these writes');
+  return { ...position, content: reader.exactly(bytes) };
+}
+
+/** The next line that is not empty: those only say that the server is at work. */
+async function filled(reader: ByteReader): Promise<string> {
+  for (;;) {
+    const line = await reader.line();
+    if (line.startsWith('-')) throw new Error(line.slice(1));
+    if (line !== '') return line;
+  }
+}
+
+async function* closing(
+  socket: Socket,
+  content: AsyncIterable<Buffer>,
+  fail: (why: string) => UnderstudyError,
+): AsyncGenerator<Buffer> {
+  try {
+    yield* content;
+  } catch (cause) {
+    throw fail(cause instanceof Error ? cause.message : 'no reason given');
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,428 @@
+import { type KeptSubscribers, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
+import type { RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
+import { redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
+import type { History } from '../../../reconcilers/lineage/history.ts';
+import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../../ports/redis-node.ts';
+import type { SignOfLife } from '../../ports/sign-of-life.ts';
+import { type Answer, type Answers, type Command, list, textOf } from './answers.ts';
+import { fewClients, type ListedClient } from './client-list.ts';
+import { Demotion } from './clients/demotion.ts';
+import { UserAccess } from './clients/user-access.ts';
+import { ControllerList } from './controller-list.ts';
+import { EpochClaim, failureOf } from './epoch-claim.ts';
+import { GuardProbe } from './guard/guard-probe.ts';
+import { ReplicationLogin } from './guard/guard-users.ts';
+import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
+import { signInKey } from './key-sign.ts';
+import { openWindow, runWhileOpen } from './late-commands.ts';
+import { LinkAddress } from './membership/link-address.ts';
+import { NodePassword } from './node-password.ts';
+import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
+import { positionIn, positionQuestions } from './position.ts';
+import { BriefLook } from './probe/brief-look.ts';
+import { historyOfInfo, parseInfo } from './probe/info.ts';
+import { Look } from './probe/look.ts';
+import { WriteTrial } from './probe/write-trial.ts';
+import { RedisReason } from './refusals.ts';
+import { dropLink, forceResync, killReplica } from './replication-link.ts';
+import { LastLook, pauseCommands } from './role-change.ts';
+import { savedFile, startSave } from './snapshot.ts';
+import { type Connection, foreignView, garbledView } from './transport/connection.ts';
+import type { Deadline } from './transport/deadline.ts';
+import { HeldConnection } from './transport/held-connection.ts';
+
+/**
+ * A Redis server (6.2 or later) over one lasting connection. No call rejects. A call that changes something takes at most
+ * `commandTimeoutMs` plus `allowanceMs()`, including a new connection and a repeated claim if needed. Its command is never
+ * sent twice. Outcomes give a reason of RedisReason; `refused` with NotConnected or NotClaimed means that nothing was sent.
+ */
+export class RedisNode implements Required<RedisNodePort> {
+  readonly #held: HeldConnection;
+  readonly #claim: EpochClaim;
+  readonly #controllers: ControllerList;
+  readonly #demotion = new Demotion({
+    send: (commands) => this.#send(commands),
+    list: (commands, timeoutMs) => this.#list(commands, timeoutMs),
+    onKilled: () => this.#controllers.noteClientsKilled(),
+  });
+  readonly #lastLook = new LastLook();
+  readonly #commandTimeoutMs: number;
+  readonly #connectTimeoutMs: number;
+  readonly #look: Look;
+  readonly #writes: WriteTrial | undefined;
+  readonly #guard: ResyncGuard;
+  readonly #login: ReplicationLogin | undefined;
+  readonly password: NodePassword | undefined;
+  readonly access: UserAccess;
+  readonly #options: RedisNodeOptions;
+  readonly #link: LinkAddress;
+  #reached: Pick<RedisData, 'ip' | 'isBehindProxy'> | undefined;
+  #isGuarded = false;
+  #clients = 0;
+
+  constructor(options: RedisNodeOptions) {
+    this.#options = options;
+    this.#link = new LinkAddress(options, (commands) => this.query(commands));
+    this.#held = new HeldConnection(options);
+    this.access = new UserAccess({
+      username: options.username,
+      query: (commands) => {
+        // The next probe must not recall older users.
+        this.#look.changing();
+        return this.query(commands).then((reply) => (reply.kind === 'done' ? reply.value : undefined));
+      },
+      list: (commands, timeoutMs) => this.#list(commands, timeoutMs),
+    });
+    this.#writes = options.triesWrites === true ? new WriteTrial(options) : undefined;
+    this.#controllers = new ControllerList(options);
+    this.#claim = new EpochClaim(this.#held, options.connectionName, (connection, first, deadline) =>
+      this.#controllers.read(connection, first, deadline),
+    );
+    this.#commandTimeoutMs = options.commandTimeoutMs ?? defaultTimeoutMs;
+    this.#connectTimeoutMs = options.connectTimeoutMs ?? defaultTimeoutMs;
+    const { password, formerPasswords = [], username, isRotating = false } = options;
+    this.#login = password === undefined ? undefined : new ReplicationLogin(username ?? '', password);
+    this.password =
+      password === undefined
+        ? undefined
+        : new NodePassword({
+            username,
+            current: password,
+            former: formerPasswords,
+            isRotating,
+            addedHash: options.addedHash,
+          });
+    const probe = new GuardProbe({ ...options, node: '', peers: [], ...options.member, username });
+    this.#guard = new ResyncGuard(probe, () => this.#pipeline());
+    this.#look = new Look(options.managedSettings, this.password, options.member && probe);
+  }
+
+  /** Looks in one round trip over the lasting connection. If that ends meanwhile, it connects and asks again. */
+  async observe(mayRecall = false): Promise<RedisView> {
+    const seen = await this.#link.notedIn(await this.#observe(mayRecall));
+    let view = seen.state === 'answers' && this.#reached !== undefined ? { ...seen, ...this.#reached } : seen;
+    if (view.state === 'answers') {
+      this.#isGuarded = view.guard?.isOn === true;
+      this.#clients = view.clients ?? 0;
+      const subscribers = this.#demotion.note(view);
+      if (subscribers !== undefined) view = { ...view, subscribers };
+    }
+    return this.#writes?.notedIn(view) ?? view;
+  }
+
+  async #observe(mayRecall: boolean): Promise<RedisView> {
+    const deadline = this.#held.roundTrip.deadline(
+      this.#connectTimeoutMs + this.#commandTimeoutMs,
+      connectTrips,
+    );
+    for (let attempt = 1; attempt <= 3; attempt += 1) {
+      const opened = await this.#held.get(deadline);
+      if (opened.kind === 'none') return opened.view;
+      const timeoutMs = Math.min(this.#commandTimeoutMs + this.allowanceMs(), deadline.left);
+      // No time is left, because this controller was busy. Nothing was asked, so nothing is known about the server.
+      if (timeoutMs <= 0) return { state: 'silent' };
+      const { connection } = opened;
+      const { changes } = this.#look;
+      this.#noteReached(connection);
+      const commands = this.#look.commands(connection, mayRecall);
+      const reply = await connection.run(commands, timeoutMs);
+      if (reply.kind === 'answered') {
+        this.#lastLook.over(connection);
+        const answers = this.#look.settle(connection, commands, reply.answers);
+        if (commands.at(-1) === BriefLook.question) {
+          const view = this.#look.recalled(answers);
+          if (view === undefined) continue;
+          return view;
+        }
+        const view = this.#look.view(answers, this.#login, {
+          passwordAsked: this.password?.question !== undefined,
+          password: this.password?.standing(answers, connection.isFormer),
+          certificate: connection.certificate,
+          changes,
+        });
+        return this.#unlessTaken(connection, view);
+      }
+      if (reply.kind === 'late') return { state: 'silent' };
+      if (reply.kind === 'garbled') return garbledView;
+    }
+    return { state: 'unusable', detail: 'it closes its connections' };
+  }
+
+  #noteReached({ resolvedIp: ip, isBehindProxy }: Connection): void {
+    this.#reached = ip === undefined ? undefined : { ip, ...(isBehindProxy && { isBehindProxy }) };
+    if (ip !== undefined) this.#options.membership?.noteReached(this.#options, ip);
+  }
+
+  /** Another group may have marked the server since the login. */
+  #unlessTaken(connection: Connection, view: RedisView): RedisView {
+    const standing = this.#options.membership?.standingOf(this.#options, this.#look);
+    if (view.state !== 'answers' || standing !== 'foreign') return view;
+    connection.close();
+    return foreignView;
+  }
+
+  /** The options for a further connection to the very server that was checked. Rejects if there is none. */
+  async checkedOptions(): Promise<RedisNodeOptions> {
+    const { host, tls } = this.#options;
+    const opened = await this.#held.get(this.#deadline(checkTimeoutMs));
+    if (opened.kind === 'none') throw new Error(`it ${redisTrouble(opened.view)}`);
+    const secure = tls && { tls: { serverName: host, ...tls } };
+    return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
+  }
+
+  claim(epoch: number): Promise<Outcome> {
+    return this.#controllers.patiently(() => this.#claim.claim(epoch, this.#deadline()));
+  }
+
+  /** The controllers' connections, ours included. Only a controller that `hasArrived` waits for a scan. */
+  async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
+    const opened = await this.#claim.connected(this.#deadline());
+    if (opened.kind !== 'ready') return opened;
+    const { connection } = opened;
+    const read = () => this.#controllers.read(connection, [], this.#deadline());
+    if (hasArrived) this.#controllers.forgetUnlessRecent();
+    const reply = await (hasArrived ? this.#controllers.patiently(read) : read());
+    if (reply.kind !== 'done') return reply;
+    this.#controllers.prepare();
+    return { kind: 'done', value: { found: reply.value, ownId: connection.identity.id } };
+  }
+
+  async position(): Promise<Reply<ReplicationPosition>> {
+    // After a timeout in a handover, this has to connect first.
+    const deadline = this.#held.roundTrip.deadline(this.#commandTimeoutMs, connectTrips + 1);
+    const opened = await this.#claim.connected(deadline);
+    if (opened.kind !== 'ready') return opened;
+    const own: Command[] = [...positionQuestions, ['info', 'stats']];
+    const reply = await opened.connection.run([...own, ...this.#demotion.questions], deadline.left);
+    const failure = failureOf(reply);
+    if (failure !== undefined) return failure;
+    this.#lastLook.over(opened.connection);
+    const answers = reply.kind === 'answered' ? reply.answers : [];
+    this.#demotion.take(answers.slice(own.length));
+    this.#demotion.notePosition(answers.slice(0, own.length));
+    return positionIn(answers.slice(0, own.length));
+  }
+
+  /** Runs read-only commands, which need no claim. An error reply counts as an answer. */
+  async query(commands: readonly Command[], timeoutMs?: number): Promise<Reply<readonly Answer[]>> {
+    const deadline = this.#deadline(timeoutMs);
+    const opened = await this.#claim.connected(deadline);
+    if (opened.kind !== 'ready') return opened;
+    return replyOf(await opened.connection.run(commands, deadline.left));
+  }
+
+  /** A long reply gets a connection of its own, so that no probe waits behind it. */
+  async #list(commands: readonly Command[], timeoutMs: number): Promise<readonly Answer[] | undefined> {
+    const reply =
+      this.#clients <= fewClients
+        ? await this.query(commands)
+        : replyOf(await this.#held.once(commands, timeoutMs));
+    return reply.kind === 'done' ? reply.value : undefined;
+  }
+
+  surveyClients(): Promise<void> {
+    // The programs are down meanwhile.
+    return this.#demotion.survey(this.#commandTimeoutMs / 2);
+  }
+
+  async pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>> {
+    const own = [...pauseCommands(milliseconds), ...positionQuestions];
+    const reply = await this.#send([...own, ...this.#demotion.questions], 'looksAtIt');
+    if (reply.kind !== 'done') return reply;
+    this.#demotion.take(reply.value.slice(own.length));
+    return positionIn(reply.value.slice(1, own.length));
+  }
+
+  async resumeWrites(heldBy?: 'pause' | 'failover'): Promise<Outcome> {
+    const outcome = await this.#change(heldBy === 'failover' ? ['failover', 'ABORT'] : ['client', 'UNPAUSE']);
+    if (outcome.kind === 'done') this.#writes?.forget();
+    return outcome;
+  }
+
+  async follow(primary: Endpoint, how?: 'verbatim'): Promise<Outcome> {
+    const membership = this.#isGuarded && how === undefined ? this.#options.membership : undefined;
+    const { host, port } = membership?.resolved(this.#options, primary) ?? primary;
+    const reply = await this.#changeRole([...this.#demotion.begin(), ['replicaof', host, port]]);
+    if (reply.kind !== 'done') return reply;
+    return { kind: 'done', ...(reply.value && { detail: { offset: reply.value.offset } }) };
+  }
+
+  async promote(pauseMs?: number): Promise<Outcome> {
+    this.#demotion.notePromotion();
+    const reply = await this.#changeRole([...pauseCommands(pauseMs), ['replicaof', 'NO', 'ONE']]);
+    return reply.kind === 'done' ? { kind: 'done', ...(reply.value && { promoted: reply.value }) } : reply;
+  }
+
+  async #changeRole(commands: readonly Command[]): Promise<Reply<History | undefined>> {
+    const reply = await this.#send([...commands, ['info', 'replication']], 'onlyAsLookedAt');
+    if (reply.kind !== 'done') return reply;
+    return { kind: 'done', value: historyOfInfo(parseInfo(textOf(reply.value.at(-1)))) };
+  }
+
+  dropClients(keep?: KeptSubscribers): Promise<Outcome> {
+    return this.#demotion.dropClients(keep);
+  }
+
+  dropLink(): Promise<Outcome> {
+    return dropLink((commands) => this.#send(commands, 'onlyAsLookedAt'));
+  }
+
+  resyncFrom(primary: Endpoint): Promise<Outcome> {
+    return forceResync((commands) => this.#send(commands, 'onlyAsLookedAt'), primary);
+  }
+
+  dropReplica(address: string): Promise<Outcome> {
+    return this.#change(killReplica(address));
+  }
+
+  persistConfig(): Promise<Outcome> {
+    return this.#guard.save('configRewrites');
+  }
+
+  admitReplicas(replicas: readonly string[], runId: string): Promise<Outcome> {
+    return this.#guard.admit(replicas, runId);
+  }
+
+  setGuard(on: boolean): Promise<Outcome> {
+    return this.#guard.set(on);
+  }
+
+  /** Sends one CONFIG SET for each setting, since Redis 6.2 accepts only one pair, and stops at the first refusal. */
+  async setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome> {
+    for (const [name, value] of Object.entries(settings)) {
+      const outcome = await this.#change(['config', 'SET', name, value]);
+      if (outcome.kind !== 'done') return { ...outcome, message: `${name}: ${outcome.message}` };
+    }
+    return { kind: 'done' };
+  }
+
+  /** CONFIG SET masterauth and masteruser; the server's refusal is reported without the secret. */
+  async setReplicationLogin(): Promise<Outcome> {
+    return this.#login === undefined ? noPassword : this.#guard.correctLogin(this.#login);
+  }
+
+  async acceptPassword(): Promise<Outcome> {
+    const password = this.password;
+    if (password === undefined) return noPassword;
+    const outcome = await this.#changePassword(password.acceptCommands());
+    if (outcome.kind !== 'done') return outcome;
+    const opened = await this.#claim.connected(this.#deadline());
+    if (opened.kind !== 'ready' || !opened.connection.isFormer) return outcome;
+    const login = await this.#change(password.loginCommand());
+    if (login.kind === 'done') opened.connection.isFormer = false;
+    return login;
+  }
+
+  async retirePassword(): Promise<Outcome> {
+    const password = this.password;
+    if (password === undefined) return noPassword;
+    const opened = await this.#pipeline();
+    const found = opened.kind === 'done' ? await opened.value([password.inventory]) : opened;
+    if (found.kind !== 'done') return found;
+    return this.#changePassword(password.retireCommands(found.value[0]));
+  }
+
+  async setPasswordHash(hash: string, isAccepted: boolean): Promise<Outcome> {
+    const password = this.password;
+    if (password === undefined) return noPassword;
+    const found = await this.#send([['config', 'GET', 'aclfile']]);
+    if (found.kind !== 'done') return found;
+    const outcome = await this.#changePassword(password.hashCommands(hash, isAccepted));
+    return outcome.kind === 'done'
+      ? { ...outcome, detail: { aclFile: list(found.value[0])[1] ?? '' } }
+      : outcome;
+  }
+
+  /** Redis 7 has functions besides scripts. Its refusal says when the other command is needed. */
+  async endScript(): Promise<Outcome> {
+    const script = failureOf(await this.#held.once([['script', 'KILL']]));
+    if (script?.message.includes('FUNCTION KILL') !== true) return script ?? { kind: 'done' };
+    return failureOf(await this.#held.once([['function', 'KILL']])) ?? { kind: 'done' };
+  }
+
+  startSave(): Promise<Outcome> {
+    return startSave((commands) => this.#send(commands));
+  }
+
+  savedFile(): Promise<Reply<string>> {
+    return savedFile((commands) => this.#send(commands));
+  }
+
+  async signOfLife(key: string): Promise<Reply<SignOfLife>> {
+    const reply = await this.query([['time'], ['exists', key], ['getrange', key, 0, 63]]);
+    return reply.kind === 'done' ? signInKey(reply.value) : reply;
+  }
+
+  expectRoleChange(): void {
+    openWindow(this.#held);
+  }
+
+  allowanceMs(): number {
+    return this.#held.roundTrip.allowanceMs(commandTrips);
+  }
+
+  onLost(listener: () => void): void {
+    this.#held.onLost(listener);
+  }
+
+  close(): void {
+    this.#held.close();
+    this.#controllers.close();
+    this.#writes?.close();
+  }
+
+  #deadline(timeoutMs: number = this.#commandTimeoutMs): Deadline {
+    return this.#held.roundTrip.deadline(timeoutMs, commandTrips);
+  }
+
+  /** Changes the password and saves it with ACL SAVE. Without an ACL file, CONFIG REWRITE saves the users instead. */
+  async #changePassword(commands: readonly Command[]): Promise<Outcome> {
+    if (commands.length === 0) return { kind: 'done' };
+    const changed = await this.#change(...commands);
+    if (changed.kind !== 'done') return changed;
+    return this.#guard.save('aclSaves');
+  }
+
+  async #pipeline(): Promise<Reply<Pipeline>> {
+    const deadline = this.#deadline();
+    const ready = await this.#claim.ready(deadline);
+    if (ready.kind !== 'ready') return ready;
+    const run = async (commands: readonly Command[]): ReturnType<Pipeline> => {
+      this.#look.changing();
+      return replyOf(await runWhileOpen(ready.connection, commands, deadline.left));
+    };
+    return { kind: 'done', value: Object.assign(run, { connection: ready.connection }) };
+  }
+
+  async #change(...commands: readonly Command[]): Promise<Outcome> {
+    const reply = await this.#send(commands);
+    return reply.kind === 'done' ? { kind: 'done' } : reply;
+  }
+
+  async #send(
+    commands: readonly Command[],
+    how?: 'looksAtIt' | 'onlyAsLookedAt',
+  ): Promise<Reply<readonly Answer[]>> {
+    const deadline = this.#deadline();
+    const ready = await this.#claim.ready(deadline);
+    if (ready.kind !== 'ready') return ready;
+    this.#look.changing();
+    const refusal = how === 'onlyAsLookedAt' ? this.#lastLook.refusal(ready.connection) : undefined;
+    if (refusal !== undefined) return refusal;
+    const reply = await runWhileOpen(ready.connection, commands, deadline.left);
+    const failure = failureOf(reply);
+    if (failure !== undefined) return failure;
+    if (how === 'looksAtIt') this.#lastLook.over(ready.connection);
+    return { kind: 'done', value: reply.kind === 'answered' ? reply.answers : [] };
+  }
+}
+
+const checkTimeoutMs = 10_000;
+
+const noPassword = refused(RedisReason.InvalidSetting, 'spec.redis.auth gives no password to set.');
+
+/** An error reply counts as an answer. */
+function replyOf(reply: Answers): Reply<readonly Answer[]> {
+  if (reply.kind === 'answered') return { kind: 'done', value: reply.answers };
+  return failureOf(reply) ?? unknown('No answer came.');
+}

@@ -1,0 +1,50 @@
+import type { Outcome } from '../../../reconcilers/action.ts';
+import type { Endpoint } from '../../ports/redis-node.ts';
+import { type Answer, type Command, list, type Send, textOf } from './answers.ts';
+
+/** Which step of connecting to its primary a replica is at. The answer: slave, host, port, state, offset. */
+export const linkQuestion: Command = ['role'];
+
+export const isInHandshake = (answer: Answer | undefined): boolean => list(answer)[3] === 'handshake';
+
+/** In the handshake, or about to begin it. */
+export const isConnecting = (answer: Answer | undefined): boolean =>
+  isInHandshake(answer) || list(answer)[3] === 'connecting';
+
+/** Closes a replica's connection to its primary. Redis keeps the replication ID and offset, and reconnects. */
+export async function dropLink(send: Send): Promise<Outcome> {
+  const reply = await send([
+    ['client', 'LIST', 'TYPE', 'master'],
+    ['client', 'KILL', 'TYPE', 'master'],
+  ]);
+  if (reply.kind !== 'done') return reply;
+  const address = /\bladdr=(\S+)/.exec(textOf(reply.value[0]))?.[1];
+  return address === undefined ? { kind: 'done' } : { kind: 'done', detail: { address } };
+}
+
+/** Outlasts the commands that follow it in the same write (ms). */
+const resyncPauseMs = 5_000;
+
+/**
+ * A promotion changes the replication ID, which rules out a partial resync. The pause keeps clients from writing in between,
+ * as MULTI would, which the controller's user may not run.
+ */
+export async function forceResync(send: Send, { host, port }: Endpoint): Promise<Outcome> {
+  const reply = await send([
+    ['client', 'PAUSE', resyncPauseMs, 'WRITE'],
+    ['replicaof', 'NO', 'ONE'],
+    ['replicaof', host, port],
+    ['client', 'UNPAUSE'],
+  ]);
+  return reply.kind === 'done' ? { kind: 'done' } : reply;
+}
+
+/** Behind NAT the primary knows the replica by another address, and this closes nothing. */
+export const killReplica = (address: string): Command => [
+  'client',
+  'KILL',
+  'TYPE',
+  'replica',
+  'ADDR',
+  address,
+];

@@ -1,0 +1,34 @@
+import { type Outcome, refused } from '../../../reconcilers/action.ts';
+import { snapshotCauses } from '../../../reconcilers/facts/causes/failed-save.ts';
+import type { Reply } from '../../ports/redis-node.ts';
+import { list, type Send, textOf } from './answers.ts';
+import { parseInfo } from './probe/info.ts';
+import { RedisReason } from './refusals.ts';
+
+const busy = refused(
+  RedisReason.SaveBusy,
+  'Redis is still writing another snapshot or its append-only file (INFO persistence shows which).',
+);
+
+/** BGSAVE. A snapshot that is already being written does not count, since it began before this call. */
+export async function startSave(send: Send): Promise<Outcome> {
+  const begun = await send([['bgsave']]);
+  if (begun.kind === 'refused' && /in progress|child process/.test(begun.message)) return busy;
+  return begun.kind === 'done' ? { kind: 'done' } : begun;
+}
+
+export async function savedFile(send: Send): Promise<Reply<string>> {
+  const reply = await send([
+    ['info', 'persistence'],
+    ['config', 'GET', 'dir'],
+    ['config', 'GET', 'dbfilename'],
+  ]);
+  if (reply.kind !== 'done') return reply;
+  const [info, ...place] = reply.value;
+  const persistence = parseInfo(textOf(info));
+  if (persistence.get('rdb_bgsave_in_progress') === '1') return busy;
+  if (persistence.get('rdb_last_bgsave_status') !== 'ok')
+    return refused(RedisReason.SnapshotFailed, `Redis could not write its snapshot. ${snapshotCauses}`);
+  const [directory, file] = place.map((answer) => list(answer)[1] ?? '');
+  return { kind: 'done', value: `${directory}/${file}` };
+}

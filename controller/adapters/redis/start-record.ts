@@ -1,0 +1,85 @@
+/** Builds the start record of a running server (docs/design/start-hook.md). */
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { ServerView } from '../../../reconcilers/facts/observation.ts';
+import { deviatingSettings } from '../../../reconcilers/plan/settings/costly-settings.ts';
+import { appliedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
+import type { StartRecord } from '../../ports/host.ts';
+import { list } from './answers.ts';
+import { listUsers } from './guard/guard-state.ts';
+import { guardUser, isGuardUser } from './guard/guard-users.ts';
+import type { Membership } from './membership/membership.ts';
+import type { RedisNode } from './redis-node.ts';
+
+interface Server {
+  readonly name: string;
+  readonly redis: Pick<RedisNode, 'query' | 'password'>;
+  readonly membership?: Membership | undefined;
+}
+
+export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: ServerView): StartRecord {
+  const mark = server.membership?.markOf(server.name);
+  return {
+    ...(view.guard?.isOn === true && { user: guardUser(server.name), ...(mark && { mark }) }),
+    ...(view.role === 'replica' && { replicaOf: view.of }),
+    minReplicas: view.role === 'primary' ? Number(view.config['min-replicas-to-write'] ?? 0) : 0,
+    hasPassword: spec.redis.auth !== undefined,
+    peers: spec.nodes.flatMap(({ name, redis: { host, port } }) =>
+      name === server.name ? [] : [{ name, host, port }],
+    ),
+    directives: () => directivesOf(spec, server, view),
+  };
+}
+
+async function directivesOf(
+  spec: FailoverGroupSpec,
+  { redis, membership }: Server,
+  view: ServerView,
+): ReturnType<StartRecord['directives']> {
+  const { password } = redis;
+  const reply = await redis.query([listUsers, ...(password?.isChanging ? [password.inventory] : [])]);
+  if (reply.kind !== 'done') return reply;
+  const users = list(reply.value[0]);
+  // With the guard off, a replica that was away still logs in as its guard user.
+  const admitted = users.filter((line) => {
+    const [, name, state] = line.split(' ');
+    return view.guard?.isOn !== true && isGuardUser(name) && state === 'on';
+  });
+  const settings = [...appliedSettings(spec, view.config), ...deviatingSettings(spec, view)].flatMap(
+    ([name, value]) => linesOf(name, value),
+  );
+  const marks = spec.nodes.flatMap(({ name }) => {
+    const mark = membership?.markOf(name);
+    return mark ? [`# mark ${guardUser(name)} ${mark}`] : [];
+  });
+  const own = password?.directive(users, reply.value[1]);
+  return {
+    kind: 'done',
+    value: [
+      `# ${view.configFile ?? ''}`,
+      ...marks,
+      ...settings,
+      ...admitted,
+      ...(own === undefined ? [] : [own]),
+    ],
+  };
+}
+
+/** Settings whose value is several arguments in a file, and how many Redis 6.2 accepts in one line. */
+const wordsPerLine: ReadonlyMap<string, number> = new Map([
+  ['save', 2],
+  ['client-output-buffer-limit', 4],
+  ['oom-score-adj-values', 3],
+  ['latency-tracking-info-percentiles', Number.POSITIVE_INFINITY],
+  ['shutdown-on-sigint', Number.POSITIVE_INFINITY],
+  ['shutdown-on-sigterm', Number.POSITIVE_INFINITY],
+]);
+
+function linesOf(name: string, value: string): string[] {
+  const size = wordsPerLine.get(name);
+  if (size === undefined || value === '') return [`${name} "${value.replace(/["\\]/g, '\\$&')}"`];
+  // Save points add up, unless the earlier ones are cleared.
+  const lines = name === 'save' ? ['save ""'] : [];
+  for (const words = value.split(' '); words.length > 0; )
+    lines.push([name, ...words.splice(0, size)].join(' '));
+  return lines;
+}

@@ -1,0 +1,138 @@
+import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import type { BulkClient, BulkCommand, BulkReply, OtherLogin } from '../../../ports/direct-client.ts';
+import type { RedisNodeOptions } from '../options.ts';
+import { tlsTerms } from './tls-terms.ts';
+
+const connectMs = 10_000;
+const silenceMs = 60_000;
+const longestLine = 65_536;
+const [dollar, star, carriageReturn, lineFeed] = [36, 42, 13, 10];
+
+/** A pipeline for millions of keys. ioredis spends more CPU on each command's object, promise and timer than all else here. */
+export class BulkConnection implements BulkClient {
+  readonly #socket: Socket;
+  readonly #chunks: AsyncIterator<Buffer>;
+  #timeoutMs = connectMs;
+
+  private constructor(socket: Socket) {
+    this.#socket = socket.setNoDelay().on('error', () => undefined);
+    this.#chunks = socket[Symbol.asyncIterator]();
+    socket.on('timeout', () => socket.destroy(new Error(`timed out after ${this.#timeoutMs / 1000} s`)));
+  }
+
+  static async open(options: RedisNodeOptions, other?: OtherLogin): Promise<BulkClient> {
+    const { host, port } = options;
+    const { username = 'default' } = other ?? options;
+    const password = other?.password ?? options.password?.reveal();
+    const tls = tlsTerms(options);
+    const client = new BulkConnection(
+      tls === undefined ? connect({ host, port }) : connectTls({ host, port, ...tls }),
+    );
+    const [reply] = await client.send([
+      password === undefined ? ['PING'] : ['AUTH', Buffer.from(username), Buffer.from(password)],
+    ]);
+    client.#timeoutMs = silenceMs;
+    if (!/^-(WRONGPASS|NOAUTH)/.test(String(reply))) return client;
+    client.close();
+    throw new Error(String(reply).slice(1));
+  }
+
+  async send(commands: Iterable<BulkCommand>): Promise<BulkReply[]> {
+    const { bytes, count } = encode(commands);
+    this.#socket.setTimeout(this.#timeoutMs).write(bytes);
+    try {
+      const replies = await this.#receive(count);
+      this.#socket.setTimeout(0);
+      return replies;
+    } catch (cause) {
+      this.close();
+      throw cause;
+    }
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  async #receive(count: number): Promise<BulkReply[]> {
+    const replies: BulkReply[] = [];
+    let buffer: Buffer = Buffer.alloc(0);
+    for (let at = 0; replies.length < count; ) {
+      const lineEnd = endOfLine(buffer, at);
+      const isBulk = lineEnd > 0 && buffer[at] === dollar;
+      const length = isBulk ? Number(textOf(buffer, at + 1, lineEnd - 2)) : -1;
+      if (!Number.isInteger(length) || (lineEnd === 0 && buffer.length - at > longestLine))
+        throw new Error('the reply is not in the Redis protocol');
+      const end = lineEnd === 0 ? buffer.length + 1 : lineEnd + (length < 0 ? 0 : length + 2);
+      if (end > buffer.length) {
+        buffer = await this.#extend(buffer.subarray(at), end - at);
+        at = 0;
+        continue;
+      }
+      if (isBulk) replies.push(length < 0 ? null : buffer.subarray(lineEnd, end - 2));
+      else replies.push(textOf(buffer, at, end - 2));
+      at = end;
+    }
+    return replies;
+  }
+
+  async #extend(start: Buffer, wanted: number): Promise<Buffer> {
+    const parts = [start];
+    for (let length = start.length; length < wanted; ) {
+      const next = await this.#chunks.next();
+      if (next.done === true) throw new Error('the connection was closed');
+      parts.push(next.value);
+      length += next.value.length;
+    }
+    return Buffer.concat(parts);
+  }
+}
+
+/** Room for a type character, a length and two line ends. */
+const framingBytes = 16;
+
+/** Takes the commands one at a time, so that none lives long enough to burden the garbage collector. */
+function encode(commands: Iterable<BulkCommand>): { bytes: Buffer; count: number } {
+  let out = Buffer.allocUnsafe(65_536);
+  let [at, count] = [0, 0];
+  for (const command of commands) {
+    let end = at + framingBytes;
+    for (const argument of command) end += argument.length + framingBytes;
+    if (end > out.length) out = Buffer.concat([out], end + out.length);
+    at = writeHeader(out, at, star, command.length);
+    for (const argument of command)
+      at = writeLine(out, writeHeader(out, at, dollar, argument.length), argument);
+    count += 1;
+  }
+  return { bytes: out.subarray(0, at), count };
+}
+
+// For a few bytes, the loops below are several times faster than Buffer's methods.
+
+function writeHeader(out: Buffer, at: number, type: number, length: number): number {
+  out[at] = type;
+  return writeLine(out, at + 1, String(length));
+}
+
+function writeLine(out: Buffer, at: number, content: string | Buffer): number {
+  if (typeof content !== 'string') out.set(content, at);
+  else for (let index = 0; index < content.length; index += 1) out[at + index] = content.charCodeAt(index);
+  const end = at + content.length;
+  out[end] = carriageReturn;
+  out[end + 1] = lineFeed;
+  return end + 2;
+}
+
+/** The position after the next line feed, or 0. */
+function endOfLine(buffer: Buffer, from: number): number {
+  for (let at = from; at < buffer.length; at += 1) if (buffer[at] === lineFeed) return at + 1;
+  return 0;
+}
+
+function textOf(buffer: Buffer, from: number, to: number): string {
+  if (to - from > 4) return buffer.toString('latin1', from, to);
+  let text = '';
+  for (let at = from; at < to; at += 1) text += String.fromCharCode(buffer[at] as number);
+  return text;
+}

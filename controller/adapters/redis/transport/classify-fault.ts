@@ -1,0 +1,132 @@
+import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
+import { firstError } from '../../../ports/error-code.ts';
+import { RedisReason } from '../refusals.ts';
+
+/** Every view of a Redis that gave no usable answer. */
+export type NoAnswer = Exclude<RedisView, { state: 'answers' }>;
+
+/** The code of a failed system call, such as ECONNREFUSED. */
+function codeOf(cause: unknown): string | undefined {
+  const error = firstError(cause);
+  if (!(error instanceof Error)) return undefined;
+  return 'code' in error && typeof error.code === 'string' ? error.code : undefined;
+}
+
+const unanswered = new Set(['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'EHOSTDOWN', 'ENETDOWN']);
+
+/** Why a TCP or TLS connection failed. The codes are those of errno(3) and of Node's `dns` and `tls`. */
+export function viewOfConnectError(error: unknown): NoAnswer {
+  const code = codeOf(error);
+  if (code === 'ECONNREFUSED') return { state: 'refused' };
+  if (code !== undefined && unanswered.has(code)) return { state: 'silent' };
+  // With Docker's DNS and mDNS, a machine's name disappears when the machine stops. So this counts as silence.
+  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
+    return { state: 'silent', detail: `its host name does not resolve (${code})` };
+  const remedy = tlsFault(code, error);
+  return { state: 'unusable', detail: remedy ?? `no connection: ${code ?? 'unknown error'}` };
+}
+
+/** Whether the server ended an open connection. That alone does not prove that no server is listening. */
+export function isClosedByPeer(error: unknown): boolean {
+  return codeOf(error) === 'ECONNRESET' || codeOf(error) === 'EPIPE';
+}
+
+/** The fault in a server's TLS and how to fix it; codes are those of OpenSSL's X509_V_ERR_* and of Node's `tls`. */
+function tlsFault(code: string | undefined, error: unknown): string | undefined {
+  switch (code) {
+    case undefined:
+      return undefined;
+    case 'ERR_TLS_CERT_ALTNAME_INVALID':
+      return `its certificate is issued for ${namesIn(error)}: set spec.redis.tls.serverName to a name in it`;
+    case 'CERT_HAS_EXPIRED':
+      return 'its certificate, or that of its authority, has expired: renew it';
+    case 'CERT_NOT_YET_VALID':
+      return 'its certificate is not valid yet: is the clock of this machine right?';
+    case 'DEPTH_ZERO_SELF_SIGNED_CERT':
+    case 'SELF_SIGNED_CERT_IN_CHAIN':
+    case 'UNABLE_TO_GET_ISSUER_CERT':
+    case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
+    case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
+    case 'CERT_SIGNATURE_FAILURE':
+      return `its certificate is by an authority that is not trusted here (${code}): give that authority's certificate in spec.redis.tls.caFrom`;
+    case 'ERR_SSL_WRONG_VERSION_NUMBER':
+    case 'ERR_SSL_PACKET_LENGTH_TOO_LONG':
+      return `it does not speak TLS on this port (${code}): give its tls-port in spec.nodes[].redis.port, or remove spec.redis.tls`;
+  }
+  if (/CERTIFICATE_REQUIRED|ALERT_HANDSHAKE_FAILURE/.test(code))
+    return `it asks its clients for certificates (${code}): set tls-auth-clients no there`;
+  return undefined;
+}
+
+function namesIn(error: unknown): string {
+  const certificate = error instanceof Error && 'cert' in error ? error.cert : undefined;
+  const names =
+    typeof certificate === 'object' && certificate !== null && 'subjectaltname' in certificate
+      ? String(certificate.subjectaltname)
+      : '';
+  return names === '' ? 'another name' : names.slice(0, 200);
+}
+
+/** Translates an error reply by its first word. The words are those of Redis's `shared` replies (server.c). */
+export function viewOfErrorReply(message: string): NoAnswer {
+  switch (firstWord(message)) {
+    case 'LOADING':
+      return { state: 'loading' };
+    case 'BUSY':
+      return { state: 'busy' };
+    case 'NOAUTH':
+      return { state: 'unauthorised', detail: 'it asks for a password and none is configured' };
+    case 'WRONGPASS':
+      return { state: 'unauthorised', detail: 'it refuses the password or the user' };
+    case 'NOPERM':
+      return { state: 'unauthorised', detail: wordsOfErrorReply(message) };
+  }
+  if (/without any password configured|no password is set/.test(message))
+    return { state: 'unauthorised', detail: 'it asks for no password although one is configured' };
+  return { state: 'unusable', detail: wordsOfErrorReply(message) };
+}
+
+/** The error reply and the next step. NOPERM names the command that the user may not run. */
+export function wordsOfErrorReply(message: string): string {
+  const missing = /^ERR unknown command ['`]([^'`]*)['`]/.exec(message)?.[1];
+  if (missing !== undefined)
+    return `it has no command '${missing}', which Understudy needs: look for rename-command in its redis.conf`;
+  if (message.startsWith('ERR max number of clients reached'))
+    return 'all its connections are in use: end some clients there, or raise maxclients';
+  if (firstWord(message) !== 'NOPERM') return message;
+  return `its user lacks a right that docs/redis-acl.md lists: ${message}`;
+}
+
+/** Why a server refused a command that it has understood. */
+export function reasonOfErrorReply(message: string): RedisReason {
+  switch (firstWord(message)) {
+    case 'NOAUTH':
+    case 'WRONGPASS':
+    case 'NOPERM':
+      return RedisReason.NotAuthorised;
+    case 'LOADING':
+      return RedisReason.StillLoading;
+  }
+  if (message.includes('without a config file')) return RedisReason.NoConfigFile;
+  // Since 7.0 every such message contains CONFIG SET. 6.2 uses one of the other two.
+  if (/CONFIG SET|Invalid argument|Unsupported CONFIG parameter/.test(message))
+    return RedisReason.InvalidSetting;
+  return RedisReason.CommandRefused;
+}
+
+/** Redis ends the reply to a failed CONFIG REWRITE with the text of strerror(3). */
+const errnos: Readonly<Record<string, string>> = {
+  'Permission denied': 'EACCES',
+  'Operation not permitted': 'EPERM',
+  'No space left on device': 'ENOSPC',
+  'Disk quota exceeded': 'EDQUOT',
+  'Read-only file system': 'EROFS',
+  'Device or resource busy': 'EBUSY',
+  'Input/output error': 'EIO',
+  'No such file or directory': 'ENOENT',
+};
+
+export const errnoOfErrorReply = (reply: string): string | undefined =>
+  Object.entries(errnos).find(([text]) => reply.includes(text))?.[1];
+
+const firstWord = (message: string): string => message.split(' ', 1)[0] ?? '';

@@ -1,0 +1,363 @@
+import type { ConnectionOptions } from 'node:tls';
+import { Redis, Command as RedisCommand } from 'ioredis';
+import type { Validity } from '../../../../reconcilers/facts/observation.ts';
+import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
+import type { Standing } from '../membership/membership.ts';
+import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
+import { isClosedByPeer, type NoAnswer, viewOfConnectError, viewOfErrorReply } from './classify-fault.ts';
+import { Deadline } from './deadline.ts';
+import { answersPlainly } from './port-checks.ts';
+import { type RoundTrip, supportedRoundTripMs } from './round-trip.ts';
+import { connectorOver, TcpSocket } from './tcp-socket.ts';
+import { ServerCertificate } from './tls-terms.ts';
+
+/** A connection as its server knows it. Ids start again when a server restarts, so the address is needed too. */
+export interface ClientIdentity {
+  readonly id: number;
+  /** `ip:port` of our end. */
+  readonly address: string;
+}
+
+/** The options of a connection. */
+export interface ConnectionTerms extends RedisNodeOptions {
+  /** Made from `tls` by tlsTerms. Absent: without TLS. */
+  readonly secure?: ConnectionOptions;
+  /** Is told how long each handshake and reply took. */
+  readonly roundTrip: RoundTrip;
+}
+
+export type Opened =
+  | { readonly kind: 'open'; readonly connection: Connection }
+  | { readonly kind: 'none'; readonly view: NoAnswer }
+  /** The server accepted the connection and closed it before it answered the login. */
+  | { readonly kind: 'closed' };
+
+type Result = readonly [error: Error | null, value?: unknown];
+
+type Settled = 'connected' | 'failed' | 'plain' | 'late';
+
+/** A way to send commands: what a claim needs of a connection. */
+export interface Wire {
+  readonly identity: ClientIdentity;
+  isFormer: boolean;
+  run(commands: readonly Command[], timeoutMs: number): Promise<Answers>;
+}
+
+/** One authenticated connection, used until it is lost. It never reconnects, and never queues or repeats a command. */
+export class Connection implements Wire {
+  /** The TCP socket itself, below TLS. */
+  readonly #tcp = new TcpSocket();
+  readonly #redis: Redis;
+  readonly #options: ConnectionTerms;
+  #identity: ClientIdentity = { id: 0, address: '' };
+  /** The connection logged in with the previous password. */
+  isFormer = false;
+  /** As of the login. */
+  standing: Standing | undefined;
+  /** The server has another address than the one that was dialled. */
+  isBehindProxy = false;
+  /** Sent once, right behind the next commands. Nobody waits for their answers. */
+  trailing: readonly Command[] | undefined;
+  #certificate: ServerCertificate | undefined;
+  #error: unknown;
+  #onLost: (() => void) | undefined;
+
+  private constructor(options: ConnectionTerms) {
+    this.#options = options;
+    this.#redis = new Redis({ ...ioredisOptions(options), Connector: connectorOver(this.#tcp, options) });
+    this.#redis.on('error', (error) => {
+      this.#error = error;
+    });
+    this.#redis.on('close', () => {
+      const onLost = this.#onLost;
+      this.#onLost = undefined;
+      onLost?.();
+    });
+  }
+
+  /**
+   * Connects and logs in. `predecessor` is this adapter's previous connection. The server ends it first, so that no command
+   * sent over it can take effect after a command sent over the new one.
+   */
+  static async open(options: ConnectionTerms, predecessor?: ClientIdentity): Promise<Opened> {
+    const connection = new Connection(options);
+    const deadline = new Deadline(longestLoginMs(options));
+    const outcome = await connection.#connect(deadline);
+    if (outcome === 'connected') return connection.#logIn(predecessor, deadline);
+    connection.close();
+    const isUnresolved = options.membership?.names.isWaitingFor(options.host) === true;
+    if (outcome === 'late')
+      return { kind: 'none', view: isUnresolved ? unresolvedView : { state: 'silent' } };
+    if (outcome === 'plain') return { kind: 'none', view: withoutTlsView };
+    return connection.#whyFailed();
+  }
+
+  /**
+   * Logs in and runs the commands over a separate connection, which is not named. The usual login names its connection, and
+   * a server that is busy with a script refuses that.
+   */
+  static async once(options: ConnectionTerms, commands: readonly Command[]): Promise<Answers> {
+    const connection = new Connection(options);
+    try {
+      const outcome = await connection.#connect(new Deadline(longestLoginMs(options)));
+      if (outcome !== 'connected') return { kind: 'notSent' };
+      const login = authentication(options);
+      const reply = await connection.run(
+        [...login, ...commands],
+        (options.commandTimeoutMs ?? defaultTimeoutMs) + options.roundTrip.allowanceMs(commandTrips),
+      );
+      return reply.kind === 'answered' ? { ...reply, answers: reply.answers.slice(login.length) } : reply;
+    } finally {
+      connection.close();
+    }
+  }
+
+  get identity(): ClientIdentity {
+    return this.#identity;
+  }
+
+  /** The address that the host name has led to; undefined if the host is an address. */
+  get resolvedIp(): string | undefined {
+    const { remoteAddress } = this.#tcp;
+    return remoteAddress === this.#options.host ? undefined : remoteAddress;
+  }
+
+  /** The validity of the server's certificate; undefined without TLS. */
+  get certificate(): Validity | undefined {
+    const { host, port, secure } = this.#options;
+    if (secure === undefined) return undefined;
+    this.#certificate ??= new ServerCertificate(this.#redis.stream, { ...secure, host, port });
+    return this.#certificate.validity(Date.now());
+  }
+
+  get isOpen(): boolean {
+    const { stream, status } = this.#redis;
+    return status === 'ready' && stream.writable && this.#tcp.writable;
+  }
+
+  /** Called once when the connection ends, except after `close` or a timeout. */
+  set onLost(listener: () => void) {
+    this.#onLost = listener;
+  }
+
+  /** Sends the commands in one write and gives their answers in order, one each. */
+  run(commands: readonly Command[], timeoutMs: number): Promise<Answers> {
+    // Every command passes here and is written at once, so after this check nothing is sent.
+    if (!this.isOpen || timeoutMs <= 0) return Promise.resolve({ kind: 'notSent' });
+    const { promise, resolve } = Promise.withResolvers<Answers>();
+    const timer = setTimeout(() => {
+      this.close();
+      resolve({ kind: 'late' });
+    }, timeoutMs);
+    const sentAt = performance.now();
+    this.#send(commands).then(
+      (results) => {
+        const reply = this.#read(results);
+        if (reply.kind === 'answered') this.#options.roundTrip.noteReply(performance.now() - sentAt);
+        resolve(reply);
+      },
+      () => resolve({ kind: 'lost' }),
+    );
+    if (this.trailing !== undefined) void this.#send(this.trailing);
+    this.trailing = undefined;
+    return promise.finally(() => clearTimeout(timer));
+  }
+
+  /** Like ioredis's pipeline, but without its support for clusters, transactions and scripts, which would slow every look. */
+  #send(commands: readonly Command[]): Promise<readonly Result[]> {
+    let request = '';
+    const gathered = {
+      isPipeline: true as const,
+      destination: { redis: this.#redis },
+      write: (text: string | Buffer) => {
+        request += text;
+      },
+    };
+    const results = commands.map(([name, ...words]) => {
+      const command = new RedisCommand(name, words, { replyEncoding: 'utf8' });
+      this.#redis.sendCommand(command, gathered);
+      return command.promise.then(
+        (value): Result => [null, value],
+        (error: Error): Result => [error],
+      );
+    });
+    this.#redis.stream.write(request);
+    return Promise.all(results);
+  }
+
+  /** Ends it now. ioredis's own disconnect() says goodbye first and waits 2 s for a peer that may be hung. */
+  close(): void {
+    this.#onLost = undefined;
+    this.#tcp.reset();
+  }
+
+  /** The TCP handshake has a short limit of its own, so that a host that returns is found without TCP's backoff. */
+  async #connect(deadline: Deadline): Promise<Settled> {
+    const { roundTrip, secure, connectTimeoutMs = defaultTimeoutMs } = this.#options;
+    const begunAt = performance.now();
+    const accepted = new Promise<'accepted'>((resolve) =>
+      this.#tcp.once('connect', () => resolve('accepted')),
+    );
+    const connected = this.#redis.connect().then(
+      () => 'connected' as const,
+      () => 'failed' as const,
+    );
+    const tcp = await roundTrip
+      .deadline(connectTimeoutMs, 1)
+      .race(Promise.race([accepted, connected]), 'late' as const);
+    if (tcp === 'late' || tcp === 'failed') return tcp;
+    const acceptedAt = performance.now();
+    roundTrip.noteHandshake(acceptedAt - begunAt);
+    if (secure === undefined) return deadline.race(connected, 'late');
+    const outcome = await this.#secured(connected, roundTrip.deadline(connectTimeoutMs / 2, 2), deadline);
+    if (outcome === 'connected') roundTrip.noteHandshake(performance.now() - acceptedAt);
+    return outcome;
+  }
+
+  /** `plain`: TLS was not established when it was `due`, and the server answers without TLS. */
+  async #secured(connected: Promise<Settled>, due: Deadline, deadline: Deadline): Promise<Settled> {
+    const soon = await due.race(connected, 'late' as const);
+    if (soon !== 'late') return soon;
+    const given = new AbortController();
+    const plain: Promise<Settled> = answersPlainly(this.#options, given.signal).then((yes) =>
+      yes ? 'plain' : connected,
+    );
+    const outcome = await deadline.race<Settled, 'late'>(Promise.race([connected, plain]), 'late');
+    given.abort();
+    return outcome;
+  }
+
+  async #logIn(
+    predecessor: ClientIdentity | undefined,
+    deadline: Deadline,
+    options: RedisNodeOptions = this.#options,
+  ): Promise<Opened> {
+    const sentAt = performance.now();
+    const reply = await this.run(logInCommands(options, predecessor), deadline.left);
+    if (reply.kind === 'answered') {
+      this.#options.roundTrip.noteHandshake(performance.now() - sentAt);
+      const fault = reply.answers.find((answer) => 'error' in answer);
+      if (fault === undefined) return this.#unlessForeign(reply.answers);
+      const [former, ...earlier] = options.formerPasswords ?? [];
+      const refused = viewOfErrorReply(fault.error).state === 'unauthorised';
+      if (refused && former !== undefined) {
+        this.isFormer = true;
+        return this.#logIn(predecessor, deadline, { ...options, password: former, formerPasswords: earlier });
+      }
+      this.close();
+      return { kind: 'none', view: viewOfErrorReply(fault.error) };
+    }
+    this.close();
+    // With TLS 1.3 a server refuses the client's certificate, or its absence, only after the handshake.
+    if (reply.kind === 'lost') return this.#whyFailed();
+    return { kind: 'none', view: reply.kind === 'garbled' ? garbledView : { state: 'silent' } };
+  }
+
+  /** A connection ends with its server's process, so this check holds for every command over it. */
+  #unlessForeign(answers: readonly Answer[]): Opened {
+    const { membership, port } = this.#options;
+    const [masterauth, announced] = answers.slice(-3, -1).map((answer) => list(answer)[1]);
+    this.standing = membership?.standingOf(this.#options, { masterauth, announced });
+    if (this.standing === 'foreign') {
+      this.close();
+      return { kind: 'none', view: foreignView };
+    }
+    this.#identity = identityOf(answers.at(-1));
+    const ownAddress = /\bladdr=(\S+)/.exec(textOf(answers.at(-1)))?.[1]?.replace(/[[\]]/g, '');
+    this.isBehindProxy = ownAddress !== `${this.#tcp.remoteAddress}:${port}`;
+    return { kind: 'open', connection: this };
+  }
+
+  #read(results: readonly Result[]): Answers {
+    const answers: Answer[] = [];
+    for (const [error, value] of results) {
+      if (error === null) answers.push({ value });
+      // The error object contains the command, which may include a password, so only its text is passed on.
+      else if (error.name === 'ReplyError') answers.push({ error: this.#redacted(error.message) });
+      // ioredis's decoder gives its error no name, so the message has to tell.
+      else return { kind: error.message.startsWith('Unknown RESP type') ? 'garbled' : 'lost' };
+    }
+    return { kind: 'answered', answers };
+  }
+
+  #redacted(text: string): string {
+    const { password, formerPasswords = [] } = this.#options;
+    return [password ?? [], formerPasswords].flat().reduce((told, secret) => secret.redact(told), text);
+  }
+
+  #whyFailed(): Opened {
+    if (this.#error === undefined || isClosedByPeer(this.#error)) return { kind: 'closed' };
+    return { kind: 'none', view: viewOfConnectError(this.#error) };
+  }
+}
+
+/**
+ * A server that has accepted the connection gets the time of the longest round trip, since behind a proxy the TCP handshake
+ * says nothing about the distance. A caller with less time leaves the login to go on, and a later call uses it.
+ */
+const longestLoginMs = ({ connectTimeoutMs = defaultTimeoutMs }: RedisNodeOptions): number =>
+  connectTimeoutMs + connectTrips * supportedRoundTripMs;
+
+export const garbledView: NoAnswer = { state: 'unusable', detail: 'it does not speak the Redis protocol' };
+
+/** The node itself may be anywhere, and in any state. */
+export const foreignView: NoAnswer = {
+  state: 'silent',
+  detail: 'another server has its address',
+  isForeign: true,
+};
+
+const unresolvedView: NoAnswer = { state: 'silent', detail: 'DNS does not answer for its name' };
+
+const withoutTlsView: NoAnswer = {
+  state: 'unusable',
+  detail:
+    'it does not speak TLS on this port: give its tls-port in spec.nodes[].redis.port, or remove spec.redis.tls',
+};
+
+function logInCommands(options: RedisNodeOptions, predecessor: ClientIdentity | undefined): Command[] {
+  const commands = authentication(options);
+  commands.push(['client', 'SETNAME', options.connectionName]);
+  if (predecessor !== undefined)
+    commands.push(['client', 'KILL', 'ID', predecessor.id, 'ADDR', predecessor.address]);
+  if (options.membership !== undefined)
+    commands.push(['config', 'GET', 'masterauth'], ['config', 'GET', 'replica-announce-ip']);
+  commands.push(['client', 'INFO']);
+  return commands;
+}
+
+function authentication({ username, password }: RedisNodeOptions): Command[] {
+  if (password === undefined) return [];
+  return [['auth', ...(username === undefined ? [] : [username]), password.reveal()]];
+}
+
+/** CLIENT INFO, since 6.2: one line as CLIENT LIST has them. */
+function identityOf(answer: Answer | undefined): ClientIdentity {
+  const line = textOf(answer);
+  return {
+    id: Number(/\bid=(\d+)/.exec(line)?.[1] ?? 0),
+    address: /\baddr=(\S+)/.exec(line)?.[1] ?? '',
+  };
+}
+
+/** We log in ourselves: ioredis would keep the password in its options and print warnings. */
+function ioredisOptions(options: ConnectionTerms) {
+  const { host, port, secure } = options;
+  return {
+    host,
+    port,
+    // The flat replies that every version since 6.0 gives.
+    protocol: 2 as const,
+    lazyConnect: true,
+    connectTimeout: longestLoginMs(options),
+    retryStrategy: () => null,
+    maxRetriesPerRequest: 0,
+    autoResendUnfulfilledCommands: false,
+    enableOfflineQueue: false,
+    enableReadyCheck: false,
+    disableClientInfo: true,
+    noDelay: true,
+    keepAlive: 1_000,
+    ...(secure && { tls: secure }),
+  };
+}

@@ -1,0 +1,46 @@
+import { connect } from 'node:net';
+import type { Endpoint } from '../../../ports/redis-node.ts';
+
+const limitMs = 1_000;
+
+/** Whether a TCP connection from this machine to the address opens within a second. */
+export function acceptsConnection({ host, port }: Endpoint): Promise<boolean> {
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const socket = connect({ host, port, timeout: limitMs }, () => resolve(true));
+  socket.on('error', () => resolve(false)).on('timeout', () => resolve(false));
+  return promise.finally(() => socket.destroy());
+}
+
+const pings = 5;
+
+/** How long (ms) the fastest of a few PINGs takes; undefined if none is answered. A refusal is an answer too. */
+export function fastestPingMs({ host, port }: Endpoint): Promise<number | undefined> {
+  const { promise, resolve } = Promise.withResolvers<number | undefined>();
+  const times: number[] = [];
+  let sentAt = 0;
+  const ping = (): void => {
+    sentAt = performance.now();
+    socket.write('PING\r\n');
+  };
+  const socket = connect({ host, port, noDelay: true, timeout: limitMs }, ping);
+  socket.on('data', () => (times.push(performance.now() - sentAt) < pings ? ping() : socket.destroy()));
+  socket.on('error', () => undefined).on('timeout', () => socket.destroy());
+  socket.on('close', () => resolve(times.length === 0 ? undefined : Math.min(...times)));
+  return promise;
+}
+
+/**
+ * Whether a server speaks Redis's protocol without TLS. Such a server stays silent when a client starts TLS, just like a
+ * server that hangs. Only this check tells the two apart. It ends with the signal at the latest.
+ */
+export async function answersPlainly({ host, port }: Endpoint, signal: AbortSignal): Promise<boolean> {
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const socket = connect({ host, port, signal }, () => socket.write('PING\r\n'));
+  // +PONG, or -NOAUTH and the like; TLS begins its alerts with 0x15.
+  socket.once('data', (data) => resolve(data[0] === 0x2b || data[0] === 0x2d));
+  socket.on('error', () => resolve(false));
+  socket.on('close', () => resolve(false));
+  const answer = await promise;
+  socket.destroy();
+  return answer;
+}

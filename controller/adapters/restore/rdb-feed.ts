@@ -1,0 +1,132 @@
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { pipeline } from 'node:stream/promises';
+import type { Endpoint } from '../../ports/redis-node.ts';
+import type { Secret } from '../../ports/secret.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { withoutMark } from '../redis/membership/group-mark.ts';
+import { requests } from '../redis/transport/resp-request.ts';
+
+/** Time limit for a replica to request the data, in ms. */
+const connectMs = 15_000;
+const maxConnections = 16;
+
+export interface FeedOptions {
+  readonly listen: { readonly host?: string; readonly port: number };
+  /** Any of these is accepted. Empty: the group has no password. */
+  readonly passwords: readonly Secret[];
+  readonly replicationId: string;
+  readonly offset: number;
+  /** Throws at its end if the data is damaged. */
+  readonly rdb: () => AsyncIterable<Buffer>;
+  /** The commands that the replica gets once it has loaded the RDB. */
+  readonly laterWrites?: (() => AsyncIterable<Buffer>) | undefined;
+  readonly signal: AbortSignal;
+  readonly onFailure: (cause: 'notConnected' | 'notLoaded' | Error) => void;
+}
+
+const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
+
+/**
+ * Acts as a primary for one full resync, and resolves to its port. A replica flushes its data before it parses an RDB and
+ * retries for ever, so a second request is refused.
+ */
+export async function serveRdb(options: FeedOptions): Promise<number> {
+  const { listen, passwords, replicationId, signal, onFailure } = options;
+  let isSent = false;
+  const converse = async (socket: Socket): Promise<void> => {
+    let isAuthenticated = passwords.length === 0;
+    let owed: FeedOptions['laterWrites'];
+    for await (const [name = '', ...args] of requests(socket)) {
+      const command = name.toUpperCase();
+      if (command === 'AUTH') {
+        const given = digest(withoutMark(args.at(-1) ?? ''));
+        isAuthenticated ||= passwords.some((one) => timingSafeEqual(digest(one.reveal()), given));
+      }
+      if (socket.writableNeedDrain) return;
+      if (command === 'PING') socket.write('+PONG\r\n');
+      else if (!isAuthenticated) return;
+      else if (command === 'PSYNC') {
+        if (args[0] === replicationId && options.laterWrites === undefined) return;
+        if (isSent) return onFailure('notLoaded');
+        isSent = true;
+        socket.setTimeout(0);
+        await pipeline(fullResync(options), socket, { end: false });
+        owed = options.laterWrites;
+      } else if (args[0]?.toUpperCase() !== 'ACK') socket.write('+OK\r\n');
+      else if (owed !== undefined) {
+        // Before its first ACK, a replica would take these for a part of the RDB.
+        await pipeline(owed(), socket, { end: false });
+        owed = undefined;
+      }
+    }
+  };
+  const sockets = new Set<Socket>();
+  const server = createServer((socket) => {
+    sockets.add(socket);
+    socket.on('error', () => undefined).on('close', () => sockets.delete(socket));
+    socket.setTimeout(connectMs, () => socket.destroy());
+    // A replica whose connection breaks connects again, which reports the failure.
+    void converse(socket)
+      .catch(() => undefined)
+      .finally(() => socket.destroy());
+  });
+  server.maxConnections = maxConnections;
+  await once(server.listen({ ...listen, signal }), 'listening', { signal });
+  server.on('error', onFailure);
+  const timer = setTimeout(() => isSent || onFailure('notConnected'), connectMs);
+  signal.addEventListener('abort', () => {
+    clearTimeout(timer);
+    for (const socket of sockets) socket.destroy();
+  });
+  return (server.address() as AddressInfo).port;
+}
+
+/** The replica accepts the transfer only with the closing mark, which damaged data never gets. */
+async function* fullResync({
+  replicationId,
+  offset,
+  rdb,
+  onFailure,
+}: FeedOptions): AsyncGenerator<Buffer | string> {
+  const mark = randomBytes(20).toString('hex');
+  yield `+FULLRESYNC ${replicationId} ${offset}\r\n$EOF:${mark}\r\n`;
+  try {
+    yield* rdb();
+  } catch (cause) {
+    onFailure(cause instanceof Error ? cause : new Error(String(cause)));
+    throw cause;
+  }
+  yield mark;
+}
+
+const routeMs = 10_000;
+
+interface FeedAddress {
+  readonly listen: FeedOptions['listen'];
+  /** The host that the node connects to. */
+  readonly host: string;
+}
+
+/** UNDERSTUDY_RESTORE_ADDRESS, for a controller behind NAT or a firewall. Otherwise any port of the address that faces the node. */
+export async function feedAddress(node: Endpoint): Promise<FeedAddress> {
+  const fixed = process.env.UNDERSTUDY_RESTORE_ADDRESS;
+  if (fixed) {
+    const [, host, digits] = /^\[?([\w.:-]+?)\]?:(\d+)$/.exec(fixed) ?? [];
+    const port = Number(digits);
+    if (host !== undefined && port > 0 && port < 65_536) return { host, listen: { port } };
+    throw new UnderstudyError(
+      'BadUsage',
+      `The controller's UNDERSTUDY_RESTORE_ADDRESS must be HOST:PORT, but is "${fixed}".`,
+    );
+  }
+  const socket = connect(node);
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(routeMs) });
+    const host = socket.localAddress ?? '127.0.0.1';
+    return { host, listen: { host, port: 0 } };
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,154 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
+import { isLarge, jobKey } from '../../../reconcilers/facts/replication/restoring.ts';
+import { formatBytes } from '../../../reconcilers/report/quantities.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { RedisNodePort } from '../../ports/redis-node.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { noteRestored } from '../backup/backups.ts';
+import { byteCount, oneChunk, watched } from '../backup/chunks.ts';
+import { findCopy } from '../backup/find-copy.ts';
+import { inStore } from '../backup/in-store.ts';
+import { whyNotLoadable } from '../backup/loadable.ts';
+import { inspectRdb } from '../backup/rdb/read-rdb.ts';
+import { readRedisSecrets } from '../secrets/redis-secrets.ts';
+import { feedAddress, serveRdb } from './rdb-feed.ts';
+import type { RestoreContext } from './restore-work.ts';
+import { saveAhead, saveCurrent } from './undo-backup.ts';
+
+interface Job extends RestoreContext {
+  readonly secrets: Pick<SecretsPort, 'read'>;
+}
+
+/** Does the slow part of the recorded step. Needs no redis-server and no temporary file. */
+export async function runRestoreJob(context: Job): Promise<void> {
+  const { step, members } = context.restore;
+  const nodes = context.nodes.map((node) =>
+    members.includes(node.name) ? patientNode(node, context.signal) : node,
+  );
+  const job = { ...context, nodes };
+  if (step === 'Prepare') await check(job);
+  if (step === 'SaveCurrent') await backUp(job);
+  if (step === 'Load') await feed(job);
+  if (step === 'Replicate') await markUndo(job);
+}
+
+const storeOf = ({ group, secrets, nodes, restore }: Job) => ({
+  group,
+  secrets,
+  nodes,
+  to: restore.directory,
+});
+
+function nodeOf({ nodes }: Job, wanted: string): GroupNode {
+  const node = nodes.find(({ name }) => name === wanted);
+  if (node === undefined) throw new UnderstudyError('BackupFailed', `${wanted} was removed from the group.`);
+  return node;
+}
+
+async function check(job: Job): Promise<void> {
+  const { restore, status, nodes, signal } = job;
+  const copy = await findCopy(storeOf(job), status, restore.backup);
+  const summary = await inspectRdb(watched(copy.open(), () => signal.throwIfAborted()));
+  if (copy.laterWrites !== undefined) await byteCount(copy.laterWrites());
+  // The memory of a preserved snapshot is only an estimate.
+  const isPreserved = status.preserved?.some((kept) => keptId(kept) === copy.id);
+  const bytes = isPreserved ? copy.rdbBytes : copy.memoryBytes;
+  for (const node of nodes.filter(({ name }) => restore.members.includes(name))) {
+    const why = (await whyNotLoadable(summary, node)) ?? (await whyTooSmall(node, bytes));
+    if (why !== undefined)
+      return job.report({ failure: { kind: 'Failed', message: `${copy.id} cannot be restored: ${why}` } });
+  }
+  await feedAddress(nodeOf(job, restore.to).endpoint);
+  // The backup of the current data goes to this store. Credentials that cannot delete are enough for that.
+  await inStore(storeOf(job), async (store) => {
+    const name = `${randomUUID()}.probe`;
+    await store.write(name, oneChunk('probe'));
+    await store.remove(name).catch(() => undefined);
+    if (isLarge(restore.bytes)) await saveAhead({ ...undoTerms(job), store, before: copy.id });
+  });
+  job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes } });
+}
+
+/** used_memory includes replication buffers, which maxmemory does not count. */
+const memorySlack = 1.1;
+
+async function whyTooSmall({ name, redis }: GroupNode, bytes: number): Promise<string | undefined> {
+  const view = await redis.observe();
+  const limit = view.state === 'answers' ? view.maxMemoryBytes : undefined;
+  if (limit === undefined || bytes <= limit * memorySlack) return undefined;
+  return `it needs ${formatBytes(bytes)}, and maxmemory on ${name} is ${formatBytes(limit)}. Raise that first.`;
+}
+
+const undoTerms = (job: Job) => ({
+  group: job.group.metadata.name,
+  primary: nodeOf(job, job.restore.original.node),
+  signal: job.signal,
+});
+
+async function backUp(job: Job): Promise<void> {
+  const before = job.restore.backup ?? '';
+  const backup = await inStore(storeOf(job), (store) => saveCurrent({ ...undoTerms(job), store, before }));
+  job.report({ backup: { id: backup.id, memoryBytes: backup.memoryBytes } });
+}
+
+async function feed(job: Job): Promise<void> {
+  const { group, secrets, status, restore, signal, report } = job;
+  const { to, failure, backup, before } = restore;
+  const copy = await findCopy(storeOf(job), status, failure === undefined ? backup : before);
+  const { password, formerPasswords } = await readRedisSecrets(group, secrets);
+  const { host, listen } = await feedAddress(nodeOf(job, restore.to).endpoint);
+  const { laterWrites } = copy;
+  // The same in every process, so that a new controller recognises a finished load. A load in two parts starts over.
+  const seed = laterWrites === undefined ? jobKey(restore) : randomUUID();
+  const replicationId = createHash('sha256').update(seed).digest('hex').slice(0, 40);
+  // The RDB stays on the node's disk with its own offset. After a restart, that must not look newer than the replicas.
+  const offset = Math.max(copy.offset ?? 0, status.primaryLastSeen?.offset ?? 0) + 1;
+  const end = laterWrites && { offset: offset + (await byteCount(laterWrites())) };
+  const port: number = await serveRdb({
+    listen,
+    signal,
+    replicationId,
+    offset,
+    laterWrites,
+    passwords: password === undefined ? [] : [password, ...formerPasswords],
+    rdb: () => copy.open(),
+    onFailure: (cause) => {
+      const messages = {
+        notConnected: `${to} did not connect to ${host}:${port}. Check the firewalls and masterauth on ${to}, or set UNDERSTUDY_RESTORE_ADDRESS=HOST:PORT for the ${restore.supplied ? 'command' : 'controller'}.`,
+        notLoaded: `${to} could not load ${copy.id}. Its Redis log has the reason.`,
+      };
+      report({
+        failure: { kind: 'Failed', message: cause instanceof Error ? cause.message : messages[cause] },
+      });
+    },
+  });
+  report({ feed: { host, port, replicationId, ...end } });
+}
+
+async function markUndo(job: Job): Promise<void> {
+  const { before: id, backup: before, failure } = job.restore;
+  if (id !== undefined && failure === undefined)
+    await inStore(storeOf(job), (store) => noteRestored(store, { id, before }));
+  job.report({});
+}
+
+const patienceMs = 20_000;
+const retryMs = 200;
+
+/** A node whose probes are retried for a while when they time out: a timeout does not show that Redis is down. */
+export function patientNode(node: GroupNode, signal: AbortSignal): GroupNode {
+  const observe: RedisNodePort['observe'] = async () => {
+    const deadline = performance.now() + patienceMs;
+    for (;;) {
+      const view = await node.redis.observe();
+      if (view.state !== 'silent' || signal.aborted || performance.now() > deadline) return view;
+      await delay(retryMs);
+    }
+  };
+  const get = (redis: RedisNodePort, name: keyof RedisNodePort) =>
+    name === 'observe' ? observe : redis[name]?.bind(redis);
+  return { ...node, redis: new Proxy(node.redis, { get }) };
+}

@@ -1,0 +1,18 @@
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import type { Restore } from '../../../crd/requests/restore-request.ts';
+import type { Status } from '../../../crd/status.ts';
+import type { RestoreJob } from '../../../reconcilers/facts/replication/restoring.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+
+export interface RestoreContext {
+  readonly group: FailoverGroup;
+  readonly status: Status;
+  readonly restore: Restore;
+  readonly nodes: readonly GroupNode[];
+  /** Aborted when the step is over. */
+  readonly signal: AbortSignal;
+  readonly report: (result: Omit<RestoreJob, 'key'>) => void;
+}
+
+/** The slow part of a step. It changes no node, and may be repeated. */
+export type RestoreWork = (context: RestoreContext) => Promise<void>;

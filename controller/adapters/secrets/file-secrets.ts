@@ -1,0 +1,102 @@
+import { readFileSync, unwatchFile, watchFile } from 'node:fs';
+import { resolve } from 'node:path';
+import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
+import { attempt } from '../../ports/error-code.ts';
+import { Secret } from '../../ports/secret.ts';
+import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.ts';
+import { GroupPasswords } from './group-passwords.ts';
+import { connectionSecrets } from './redis-secrets.ts';
+import { resolveSecret, type SecretSurroundings, withoutNewline } from './resolve-secret.ts';
+import { readablePath } from './secret-path.ts';
+import { decodeSecret } from './secret-text.ts';
+import { WatchedSecret } from './watched-secret.ts';
+
+/** How often (ms) a file is checked for changes. The time and size of a link's target count, so a swapped link is noticed. */
+const lookMs = 900;
+/** New content counts once it has not changed for this long (ms): before that, it may be half written. */
+const settleMs = 250;
+
+/** One file that some group names. */
+interface Watched {
+  readonly secret: WatchedSecret;
+  readonly stop: () => void;
+}
+
+/** Secrets in files, which are watched, and in environment variables, which cannot change. */
+export class FileSecrets implements SecretsPort {
+  readonly #surroundings: SecretSurroundings;
+  readonly #passwords: GroupPasswords;
+  readonly #watched = new Map<string, Watched>();
+  #listener: () => void = () => undefined;
+
+  /** `keepIn`: a folder where passwords are kept for the next process. Absent: they are not kept. */
+  constructor(surroundings: SecretSurroundings, keepIn?: string) {
+    this.#surroundings = surroundings;
+    this.#passwords = new GroupPasswords(keepIn);
+  }
+
+  async read(source: SecretSource, place: SecretPlace): Promise<SecretValue> {
+    const current = await resolveSecret(source, place, this.#surroundings);
+    this.#surroundings.masker?.add(current);
+    const file = source.file === undefined ? undefined : resolve(this.#surroundings.folder, source.file);
+    const value = file === undefined ? { current } : this.#valueOf(file, current, place);
+    if (place.passwordOf === undefined) return value;
+    const former = await this.#passwords.remember(place.passwordOf, value.current.reveal(), file);
+    return { ...value, former: former.map((password) => new Secret(password)) };
+  }
+
+  differsInWhitespace({ file = '' }: SecretSource): boolean {
+    return this.#watched.get(resolve(this.#surroundings.folder, file))?.secret.differsInWhitespace === true;
+  }
+
+  version({ spec }: FailoverGroup): string {
+    const changes = connectionSecrets(spec).map(({ file }) =>
+      file === undefined
+        ? 0
+        : (this.#watched.get(resolve(this.#surroundings.folder, file))?.secret.changes ?? 0),
+    );
+    return changes.join(' ');
+  }
+
+  onChange(listener: () => void): void {
+    this.#listener = listener;
+  }
+
+  close(): void {
+    this.#listener = () => undefined;
+    for (const { stop } of this.#watched.values()) stop();
+    this.#watched.clear();
+  }
+
+  #valueOf(file: string, read: Secret, { isPassword = false, passwordOf }: SecretPlace): SecretValue {
+    const inUse = passwordOf && this.#passwords.recall(passwordOf, file)[0];
+    const { secret } =
+      this.#watched.get(file) ?? this.#watch(file, new WatchedSecret(read.reveal(), isPassword, inUse));
+    secret.note(read.reveal());
+    return secret.valueFor(read);
+  }
+
+  #watch(file: string, secret: WatchedSecret): Watched {
+    const path = readablePath(file, this.#surroundings.env);
+    const look = (): void => this.#look(file, path);
+    watchFile(path, { interval: lookMs, persistent: false }, look);
+    const watched = { secret, stop: () => unwatchFile(path, look) };
+    this.#watched.set(file, watched);
+    return watched;
+  }
+
+  #look(file: string, path: string): void {
+    const watched = this.#watched.get(file);
+    const text = textIn(path);
+    setTimeout(() => {
+      // Closed meanwhile, or the file has changed again: then another look follows.
+      if (watched === undefined || this.#watched.get(file) !== watched || textIn(path) !== text) return;
+      if (watched.secret.note(text)) this.#listener();
+    }, settleMs).unref();
+  }
+}
+
+/** undefined when the file cannot be read. It may be back soon. */
+function textIn(file: string): string | undefined {
+  return attempt(() => withoutNewline(decodeSecret(readFileSync(file))));
+}

@@ -1,0 +1,84 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { attempt } from '../../ports/error-code.ts';
+import { writeDurably } from '../files/durable-write.ts';
+
+/** The current password and four previous ones: the controller can log in to a node that missed that many changes. */
+const maxPasswords = 5;
+/** How long (ms) a file of 0.3.0 stays after its first use, for the other groups that name the same source. */
+const handOverMs = 60_000;
+
+export const newestPasswords = (...lists: (readonly string[])[]): string[] =>
+  [...new Set(lists.flat())].slice(0, maxPasswords);
+
+/** `owner`: see `ownerOf`. `passwords`: the newest first. */
+const entrySchema = z.object({ owner: z.array(z.string()), passwords: z.array(z.string()) });
+type Entry = z.infer<typeof entrySchema>;
+
+/** Releases up to 0.3.0 kept passwords by the file that they came from. */
+const bySourceSchema = z.object({
+  value: z.string().optional(),
+  former: z.string().optional(),
+  earlier: z.array(z.string()).optional(),
+});
+
+const nameOf = ({ metadata }: FailoverGroup): string => `${metadata.namespace ?? ''}/${metadata.name}`;
+
+/** A name can be reused. It is still the same group if it has the same UID or, without one, one of the same servers. */
+function ownerOf({ metadata: { uid }, spec }: FailoverGroup): string[] {
+  return uid === undefined ? spec.nodes.map(({ redis }) => `${redis.host}:${redis.port}`) : [uid];
+}
+
+/** The recent Redis passwords of each group, whichever sources its spec has named. */
+export class GroupPasswords {
+  readonly #folder: string | undefined;
+  readonly #entries = new Map<string, Entry>();
+
+  /** `folder` keeps them for the next process. It is in memory (systemd's RuntimeDirectory), so a reboot empties it. */
+  constructor(folder?: string) {
+    this.#folder = folder;
+  }
+
+  /** The newest first. `sourceFile`: the file that the password comes from now. */
+  recall(group: FailoverGroup, sourceFile?: string): readonly string[] {
+    const name = nameOf(group);
+    const entry = this.#entries.get(name) ?? parseFile(this.#path('passwords', name), entrySchema);
+    if (entry === undefined) return sourceFile === undefined ? [] : this.#keptBySource(sourceFile);
+    return ownerOf(group).some((one) => entry.owner.includes(one)) ? entry.passwords : [];
+  }
+
+  /** Records the current password before it is used, and returns the previous ones. Never rejects. */
+  async remember(group: FailoverGroup, password: string, sourceFile?: string): Promise<readonly string[]> {
+    const name = nameOf(group);
+    const passwords = newestPasswords([password], this.recall(group, sourceFile));
+    const entry = { owner: ownerOf(group), passwords };
+    this.#entries.set(name, entry);
+    const [path, text] = [this.#path('passwords', name), JSON.stringify(entry)];
+    // A failed write is ignored: only a process that starts in the middle of a password change needs the file.
+    if (path !== undefined && text !== attempt(() => readFileSync(path, 'utf8')))
+      await writeDurably(path, text, 0o600).catch(() => undefined);
+    return passwords.slice(1);
+  }
+
+  #keptBySource(sourceFile: string): readonly string[] {
+    const path = this.#path('password', sourceFile);
+    const kept = parseFile(path, bySourceSchema);
+    if (path === undefined || kept === undefined) return [];
+    // It does not say whose passwords it holds, so it must be gone before another group can name that source.
+    setTimeout(() => void rm(path, { force: true }).catch(() => undefined), handOverMs).unref();
+    return [kept.value ?? [], kept.former ?? [], kept.earlier ?? []].flat();
+  }
+
+  #path(prefix: string, key: string): string | undefined {
+    const hash = createHash('sha256').update(key).digest('hex').slice(0, 16);
+    return this.#folder === undefined ? undefined : join(this.#folder, `${prefix}-${hash}`);
+  }
+}
+
+function parseFile<T>(path: string | undefined, schema: z.ZodType<T>): T | undefined {
+  return path === undefined ? undefined : attempt(() => schema.parse(JSON.parse(readFileSync(path, 'utf8'))));
+}

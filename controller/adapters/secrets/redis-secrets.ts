@@ -1,0 +1,62 @@
+import type { FailoverGroup, FailoverGroupSpec, SecretSource } from '../../../crd/failover-group.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
+import type { Secret } from '../../ports/secret.ts';
+import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.ts';
+
+const field = 'spec.redis.auth.passwordFrom';
+
+/** What the connections of a group to Redis are made with. */
+interface RedisSecrets {
+  readonly password?: Secret;
+  /** All that is known about `password`. */
+  readonly source?: SecretValue;
+  readonly formerPasswords: readonly Secret[];
+  /** Certificate of the authority (PEM). */
+  readonly authority?: Secret;
+}
+
+/** Reads the present secrets. If one has changed, `SecretsPort.version` changes too. Throws UnderstudyError. */
+export async function readRedisSecrets(
+  group: FailoverGroup,
+  secrets: Pick<SecretsPort, 'read'>,
+): Promise<RedisSecrets> {
+  const { auth, tls } = group.spec.redis;
+  const { namespace } = group.metadata;
+  const read = async (source: SecretSource | undefined, place: SecretPlace): Promise<Partial<SecretValue>> =>
+    source === undefined ? {} : secrets.read(source, { ...place, namespace });
+  const source = await read(auth?.passwordFrom, { field, isPassword: true, passwordOf: group });
+  const { current: password, former = [] } = source;
+  const before = await read(auth?.formerPasswordFrom, {
+    field: 'spec.redis.auth.formerPasswordFrom',
+    isPassword: true,
+  });
+  const { current: authority } = await read(tls?.caFrom, { field: 'spec.redis.tls.caFrom' });
+  const formerPasswords = [before.current ?? [], former].flat();
+  return {
+    ...(password === undefined ? {} : { password, source: { ...source, current: password } }),
+    formerPasswords,
+    ...(authority === undefined ? {} : { authority }),
+  };
+}
+
+/** Every secret that connections use. When one changes, the connections are replaced. */
+export function connectionSecrets({ redis, ssh }: FailoverGroupSpec): SecretSource[] {
+  return [
+    redis.auth?.passwordFrom,
+    redis.auth?.formerPasswordFrom,
+    redis.tls?.caFrom,
+    ssh?.privateKeyFrom,
+    ssh?.knownHostsFrom,
+  ].filter((source) => source !== undefined);
+}
+
+/** Warns of an edit of the password that was not taken as a new one. */
+export function passwordFindings(
+  { spec, metadata }: FailoverGroup,
+  secrets: Pick<SecretsPort, 'differsInWhitespace'>,
+): readonly Finding[] {
+  const source = spec.redis.auth?.passwordFrom;
+  if (source === undefined || secrets.differsInWhitespace?.(source, metadata.namespace) !== true) return [];
+  const message = `${field} differs from the password in use only in leading or trailing white space, so the password was not changed. Undo that edit, or save a different password.`;
+  return [{ reason: Reason.PasswordWhitespace, subject: field, message }];
+}

@@ -1,0 +1,112 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { SecretSource } from '../../../crd/failover-group.ts';
+import { maskValue } from '../../../crd/mask.ts';
+import { commandLine } from '../../../reconcilers/facts/shell-word.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import { type Masker, Secret } from '../../ports/secret.ts';
+import type { SecretPlace } from '../../ports/secrets.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { originOf, readablePath, secretOrigin, serviceOf, type UnitText } from './secret-path.ts';
+import { decodeSecret, isMisread, notUtf8, SavedSecret, whyNoSecret, withoutBom } from './secret-text.ts';
+
+/** Where secrets come from when there is no cluster. */
+export interface SecretSurroundings {
+  /** Relative paths start here: the folder of the group's file. */
+  readonly folder: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** For commands: while a service is stopped, its systemd credentials are read from the files that they are copied from. */
+  readonly unitText?: UnitText;
+  /** Learns of each secret that `FileSecrets` reads. */
+  readonly masker?: Masker | undefined;
+}
+
+/** Reads a secret; the empty lines around a file's text are cut off. Throws UnderstudyError. */
+export async function resolveSecret(
+  source: SecretSource,
+  place: SecretPlace,
+  { folder, env, unitText }: SecretSurroundings,
+): Promise<Secret> {
+  const { field } = place;
+  if (source.file !== undefined)
+    return new SavedSecret(await fromFile(resolve(folder, source.file), place, env, unitText));
+  if (source.env !== undefined) return new Secret(fromEnvironment(source.env, place, env));
+  throw new UnderstudyError(
+    'NotSupported',
+    `${field}: {secret: …} is read in a Kubernetes cluster only; use {file: …} or {env: …} here.`,
+  );
+}
+
+/** The last line end and the blank lines around a secret are no part of it. Spaces on its own line may be. */
+export function withoutNewline(text: string): string {
+  return text.replace(/^(\ufeff?)\s*\n/, '$1').replace(/(\S[^\S\r\n]*)[\r\n]\s*$/, '$1');
+}
+
+async function fromFile(
+  named: string,
+  place: SecretPlace,
+  env: SecretSurroundings['env'],
+  unitText?: UnitText,
+): Promise<string> {
+  const loadedFrom =
+    unitText === undefined || existsSync(named) ? undefined : await originOf(named, unitText);
+  const file = loadedFrom ?? secretOrigin(named);
+  let text: string;
+  try {
+    text = decodeSecret(await readFile(readablePath(file, env)));
+  } catch (cause) {
+    const code = codeOf(cause);
+    const message = `${place.field}: ${maskValue(file)} cannot be read (${code}). ${remedyFor(file, code, unitText !== undefined)}`;
+    throw new UnderstudyError('SecretUnavailable', message, { cause });
+  }
+  return usable(withoutNewline(text), file, place);
+}
+
+function remedyFor(file: string, code: string, isForPerson: boolean): string {
+  const service = serviceOf(file);
+  if (code === 'EACCES' && isForPerson) return 'Run this command as root, or fix its permissions.';
+  if (code === 'EACCES')
+    return 'Fix its permissions. The service reads secrets from /etc/understudy, which needs: systemctl status understudy-secrets';
+  return service === undefined || code !== 'ENOENT'
+    ? 'Fix its path or its permissions.'
+    : `It exists only while ${service} runs. To start that, run: ${commandLine(['systemctl', 'start', service])}`;
+}
+
+function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundings['env']): string {
+  const value = env[name];
+  if (value !== undefined) return usable(value, `$${name}`, place);
+  // A name that is not in upper case may be the secret itself.
+  const shown = /^[A-Z_]+[A-Z\d_]{0,4}$|^[A-Z\d]+_[A-Z\d_]+$/.test(name) ? name : 'that it names';
+  const message = `${place.field}: the environment variable ${shown} is not set. Set it for this command and for the controller.`;
+  throw new UnderstudyError('SecretUnavailable', message);
+}
+
+/** The text, if it can be the secret. Otherwise throws UnderstudyError, and open connections keep the previous secret. */
+export function usable(text: string, origin: string, { field, isPassword = false }: SecretPlace): string {
+  const why = whyNoSecret(withoutBom(text), isPassword);
+  if (why === undefined) return text;
+  const service = serviceOf(origin);
+  const remedy =
+    service === undefined
+      ? 'put the secret itself there. Until then the one before stays in use, if there was one.'
+      : `it is a copy. Nothing is changed on the servers until you put the secret itself into the file that LoadCredential= names (${commandLine(['systemctl', 'cat', service])}) and run: ${commandLine(['systemctl', 'restart', service])}`;
+  throw new UnderstudyError('SecretUnavailable', `${field}: ${origin} ${why}: ${remedy}`);
+}
+
+/** The text of a file that an option of the command line names. Throws UnderstudyError. */
+export async function textIn(file: string, option: string): Promise<string> {
+  try {
+    return withoutBom(decodeSecret(await readFile(readablePath(file))));
+  } catch (cause) {
+    const code = codeOf(cause);
+    throw new UnderstudyError('BadUsage', `${option}: ${file} cannot be read (${code}).`, { cause });
+  }
+}
+
+/** The same for a password or token. */
+export async function passwordTextIn(file: string, option: string): Promise<string> {
+  const text = await textIn(file, option);
+  if (!isMisread(text, true)) return text;
+  throw new UnderstudyError('BadUsage', `${option}: ${file} ${notUtf8}.`);
+}

@@ -1,0 +1,61 @@
+import { Secret } from '../../ports/secret.ts';
+import type { SecretValue } from '../../ports/secrets.ts';
+import { whyNoSecret, withoutBom } from './secret-text.ts';
+
+/** The value of one source of a secret. A text that cannot be the secret, such as a template, never replaces it. */
+export class WatchedSecret {
+  readonly isPassword: boolean;
+  #value: string | undefined;
+  /** The last usable text. For a password, a change of only its outer white space leaves `#value` alone. */
+  #text: string | undefined;
+  /** The present text is missing or cannot be the secret. */
+  #isSpoilt = false;
+  /** How many changes were noticed. */
+  changes = 0;
+
+  /** `inUse`: the password as the servers knew it last. It stays if `value` differs from it only in outer white space. */
+  constructor(value: string | undefined, isPassword: boolean, inUse?: string) {
+    this.isPassword = isPassword;
+    this.#value = inUse;
+    this.note(value);
+    this.changes = 0;
+  }
+
+  get differsInWhitespace(): boolean {
+    return this.#text !== undefined && this.#text !== withoutBom(this.#value ?? '');
+  }
+
+  /** The value to use for a secret that was just read. */
+  valueFor(read: Secret): SecretValue {
+    const isRespelled = this.#isSame(read.reveal()) && read.reveal() !== this.#value;
+    const respell = (accepted: Secret): void => {
+      if (this.#isSame(accepted.reveal())) this.#value = accepted.reveal();
+    };
+    return {
+      current: isRespelled ? new Secret(this.#value ?? '') : read,
+      saved: read,
+      respell,
+    };
+  }
+
+  /** Takes the present text. True when something changed. */
+  note(saved: string | undefined): boolean {
+    const text = saved === undefined ? undefined : withoutBom(saved);
+    const isSpoilt = !this.#isSecret(text);
+    const isSameText = text === this.#text;
+    if (!isSpoilt) this.#text = text;
+    if (isSpoilt === this.#isSpoilt && (isSpoilt || isSameText)) return false;
+    this.#isSpoilt = isSpoilt;
+    if (!isSpoilt && !this.#isSame(text)) this.#value = text;
+    this.changes += 1;
+    return true;
+  }
+
+  #isSame(text: string | undefined): boolean {
+    return this.isPassword ? text?.trim() === this.#value?.trim() : text === this.#value;
+  }
+
+  #isSecret(text: string | undefined): boolean {
+    return text !== undefined && whyNoSecret(text, this.isPassword) === undefined;
+  }
+}

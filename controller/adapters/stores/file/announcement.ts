@@ -1,0 +1,92 @@
+import { createHash } from 'node:crypto';
+import { realpathSync, statSync } from 'node:fs';
+import { connect, createServer, type Server } from 'node:net';
+import { basename, dirname, join, resolve } from 'node:path';
+import { codeOf } from '../../../ports/error-code.ts';
+import { expiredSeconds } from '../../../ports/presence.ts';
+
+const replyMs = 1_000;
+/** No path has this character. */
+const silent = '\0';
+
+/** The path with its folder's links resolved. Synchronous, like the check of the locks in that folder: it runs twice a second. */
+function realPathOf(path: string): string {
+  try {
+    if (statSync(path).isDirectory()) return realpathSync.native(path);
+    return join(realpathSync.native(dirname(path)), basename(path));
+  } catch {
+    return resolve(path);
+  }
+}
+
+/** Abstract Unix sockets (unix(7)) for the path as given, and for the real one. */
+function addressesOf(path: string, real: string = realPathOf(path)): string[] {
+  return [...new Set([resolve(path), real])].map(
+    (name) => `\0understudy:${createHash('sha256').update(name).digest('hex').slice(0, 32)}`,
+  );
+}
+
+/** Shows every local user that a controller runs, and where its state is. Not a lock: any user may listen there. */
+export class Announcement {
+  readonly #servers = new Map<string, Server>();
+  #known: { readonly path: string; readonly real: string; readonly addresses: readonly string[] } | undefined;
+
+  /** Call it again after a link in `path` may have changed. */
+  async refresh(path: string, stateDir: string): Promise<void> {
+    const real = realPathOf(path);
+    if (this.#known?.path !== path || this.#known.real !== real)
+      this.#known = { path, real, addresses: addressesOf(path, real) };
+    const { addresses } = this.#known;
+    for (const [address, server] of this.#servers) {
+      if (addresses.includes(address)) continue;
+      server.close();
+      this.#servers.delete(address);
+    }
+    for (const address of addresses) {
+      if (this.#servers.has(address)) continue;
+      const server = createServer((socket) =>
+        socket.on('error', () => undefined).end(stateDir, () => socket.destroy()),
+      );
+      server.on('error', () => server.listening || this.#servers.delete(address));
+      this.#servers.set(address, server.listen(address));
+    }
+  }
+
+  close(): void {
+    for (const server of this.#servers.values()) server.close();
+    this.#servers.clear();
+  }
+}
+
+/** What a controller sends first. `silent`: the kernel has accepted the connection, and the controller has not. */
+async function ask(path: string, event: 'connect' | 'data', ms = replyMs): Promise<string | undefined> {
+  for (const address of addressesOf(path)) {
+    const socket = connect(address).setTimeout(ms);
+    const reply = await new Promise<string | undefined>((done) => {
+      socket.once(event, (data?: Buffer) => done(data?.toString() ?? ''));
+      socket.on('close', () => done(undefined));
+      // EAGAIN: the queue of unaccepted connections is full.
+      socket.on('error', (error) => done(codeOf(error) === 'EAGAIN' ? silent : undefined));
+      // If this process was the slow one, the reply is read first.
+      socket.on('timeout', () => setImmediate(done, silent));
+    });
+    socket.destroy();
+    if (reply !== undefined) return reply;
+  }
+  return undefined;
+}
+
+/** Whether a controller on this machine works on this path. Any user may ask. */
+export async function isControllerRunning(path: string): Promise<boolean> {
+  return (await ask(path, 'connect')) !== undefined;
+}
+
+/** Whether that controller's event loop stands still. */
+export async function isControllerSilent(path: string): Promise<boolean> {
+  return (await ask(path, 'data', expiredSeconds * 1000)) === silent;
+}
+
+export async function announcedStateDir(path: string): Promise<string | undefined> {
+  const reply = await ask(path, 'data');
+  return reply === silent ? undefined : reply;
+}

@@ -1,0 +1,163 @@
+import { constants } from 'node:fs';
+import { access, mkdir, stat } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { codeOf } from '../../../ports/error-code.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { onBeat } from '../../time/shared-beat.ts';
+import { Announcement, isControllerRunning } from './announcement.ts';
+import { type Claim, claimsOn } from './find-state.ts';
+import { groupFilesIn } from './group-text.ts';
+import { folderLockName, isLockHeld, LockFile, lockNameOf } from './lock-file.ts';
+import { createDefaultStateDir, knownStateDirs, type StateDirs } from './state-dir.ts';
+
+const renewMs = 500;
+
+export interface ClaimedPath {
+  /** The path itself, or the folder of a file. */
+  readonly folder: string;
+  readonly dirs: StateDirs;
+  readonly warning: string | undefined;
+  release(): Promise<void>;
+}
+
+const alreadyRunning = (path: string): UnderstudyError =>
+  new UnderstudyError(
+    'AlreadyRunning',
+    `Another controller on this machine already manages ${path}. Stop that one first, or keep using it.`,
+  );
+
+const useStateDir = 'Pass --state-dir with a persistent, writable directory outside the checkout.';
+
+async function chooseStateDir(folder: string, usual: string | undefined, given: string | undefined) {
+  if (given !== undefined) return { current: resolve(given), warning: undefined };
+  const code = await access(folder, constants.W_OK).then(() => undefined, codeOf);
+  if (code === undefined) {
+    const warning = `The state is kept in ${folder}, where Git can delete it, because this user has no writable home directory. ${useStateDir}`;
+    return { current: usual ?? folder, warning: usual === undefined ? warning : undefined };
+  }
+  // In a container the home directory is not persistent, so it must not hold the only copy.
+  if (usual === undefined || !process.env.STATE_DIRECTORY)
+    throw new UnderstudyError(
+      'BadUsage',
+      `${folder} is not writable (${code}), so status cannot be recorded. ${useStateDir}`,
+    );
+  const warning = `${folder} is not writable (${code}), so status is only in ${usual}. To choose another directory, pass --state-dir.`;
+  return { current: usual, warning };
+}
+
+/** One controller's lock in each of several directories. */
+class Locks {
+  readonly #held = new Map<string, LockFile>();
+
+  holds(path: string): boolean {
+    try {
+      return this.#held.get(path)?.isAt(path) || [...this.#held.values()].some((lock) => lock.isAt(path));
+    } catch {
+      return false;
+    }
+  }
+
+  /** False if another process holds it. */
+  async take(path: string, claim?: Claim): Promise<boolean> {
+    if (this.holds(path)) return true;
+    const lock = await LockFile.take(path);
+    if (lock === undefined) return false;
+    this.#held.get(path)?.release();
+    this.#held.set(path, lock);
+    if (claim !== undefined) this.sign(claim);
+    return true;
+  }
+
+  sign(claim: Claim): void {
+    for (const lock of this.#held.values()) lock.write(JSON.stringify(claim));
+  }
+
+  release(): void {
+    for (const lock of this.#held.values()) lock.release();
+    this.#held.clear();
+  }
+}
+
+/**
+ * Gives a file or folder to this controller. It locks the state directory, which Git cannot touch, and if possible the
+ * default one and the folder, where commands and other controllers look. Throws UnderstudyError.
+ */
+export async function claimPath(path: string, stateDir?: string): Promise<ClaimedPath> {
+  const isFolder = (await stat(path)).isDirectory();
+  const folder = isFolder ? path : dirname(path);
+  const name = isFolder ? folderLockName : lockNameOf(path);
+  const overlapping = new Map<string, string>(
+    isFolder
+      ? (await groupFilesIn(path)).map((file) => [lockNameOf(file), file])
+      : [[folderLockName, folder]],
+  ).set(name, path);
+  const usual = await createDefaultStateDir(folder);
+  const { current, warning } = await chooseStateDir(folder, usual, stateDir);
+  const claims = await claimsOn(folder, [...overlapping.keys()]);
+  const previous = new Set([...claims.map((one) => one.stateDir), ...(await knownStateDirs(folder))]);
+  previous.delete(current);
+  const places = new Set([current, usual ?? current, folder]);
+  const locks = new Locks();
+  const take = async (dir: string, claim?: Claim): Promise<boolean> => {
+    if (dir !== folder) await mkdir(dir, { recursive: true });
+    return locks.take(join(dir, name), claim);
+  };
+  try {
+    for (const dir of places) {
+      const isTaken = await take(dir).catch(async (cause: unknown) => {
+        if (cause instanceof UnderstudyError) throw cause;
+        if (dir === current)
+          throw new UnderstudyError('BadUsage', `${dir} is not writable (${codeOf(cause)}). ${useStateDir}`, {
+            cause,
+          });
+        // Another user's lock file cannot be tested.
+        const exists = await stat(join(dir, name)).then(Boolean, () => false);
+        return !(exists && (await isControllerRunning(path)));
+      });
+      if (!isTaken)
+        throw alreadyRunning(dir === current && stateDir !== undefined ? `the state in ${dir}` : path);
+    }
+    for (const dir of new Set([...places, ...previous]))
+      for (const [other, what] of overlapping)
+        if (!locks.holds(join(dir, other)) && (await isLockHeld(join(dir, other))))
+          throw alreadyRunning(what);
+  } catch (error) {
+    locks.release();
+    throw error;
+  }
+  const claim = { folder, stateDir: current, time: Math.max(Date.now(), (claims[0]?.time ?? 0) + 1) };
+  locks.sign(claim);
+  const stop = await keepClaim(path, claim, async () => {
+    for (const dir of places) if (!locks.holds(join(dir, name))) await take(dir, claim).catch(() => false);
+  });
+  return {
+    folder,
+    dirs: { current, previous: [...previous] },
+    warning,
+    release: () => stop().then(() => locks.release()),
+  };
+}
+
+/** Locks and announces again after a clean or a link swap, until the returned function is called. */
+async function keepClaim(
+  path: string,
+  claim: Claim,
+  relock: () => Promise<void>,
+): Promise<() => Promise<void>> {
+  const announcement = new Announcement();
+  const announce = (): Promise<void> => announcement.refresh(path, claim.stateDir);
+  await announce();
+  let renewing: Promise<void> | undefined;
+  const stop = onBeat(renewMs, () => {
+    renewing ??= relock()
+      .then(announce)
+      .finally(() => {
+        renewing = undefined;
+      });
+  });
+  return async () => {
+    stop();
+    await renewing;
+    announcement.close();
+  };
+}

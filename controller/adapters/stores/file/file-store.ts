@@ -1,0 +1,286 @@
+import { stat } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { setTimeout as delay, setImmediate as turn } from 'node:timers/promises';
+import type { Status } from '../../../../crd/status.ts';
+import { type Outcome, refused } from '../../../../reconcilers/action.ts';
+import { runOn, say, theController } from '../../../../reconcilers/facts/advice.ts';
+import { groupInForce } from '../../../../reconcilers/facts/members.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
+import type { FindingSource } from '../../../ports/finding-source.ts';
+import type { StoredGroup, StorePort } from '../../../ports/store.ts';
+import { untilBeat } from '../../time/shared-beat.ts';
+import { FolderWatch } from './folder-watch.ts';
+import { GroupFile } from './group-file.ts';
+import { groupFilesIn } from './group-text.ts';
+import { type IgnoredGroup, ignoredIn } from './ignored-groups.ts';
+import { type ManagedGroup, openGroups } from './managed-group.ts';
+import { optionsAmong, optionsForFile, serviceFolder } from './options-for-file.ts';
+import type { StateDirs } from './state-dir.ts';
+import { statusFileOf } from './status-file.ts';
+
+/** How often files are checked when the watch reports nothing, or while a file still changes (ms). */
+const pollMs = 1_000;
+const movingMs = 10;
+/** A file that never stops changing delays the start by at most this many checks. */
+const maxStartChecks = 100;
+/** A group's own files are checked synchronously, so the event loop gets a turn after this many groups. */
+const groupsPerTurn = 20;
+/** The time between searches for ignored groups (ms). It grows with the cost of a search. */
+const searchMs = { least: 5_000, most: 300_000, perMsSpent: 200 };
+
+/** A file whose document is not in force, and why. */
+interface FileProblem {
+  readonly file: string;
+  readonly problem: string;
+}
+
+interface FileStoreOptions {
+  /** Absent: the state is kept only beside the files. */
+  readonly dirs?: StateDirs;
+  /** Called once for each new problem of a file whose group is not managed. */
+  readonly onSkipped?: (skipped: FileProblem) => void;
+}
+
+/** Groups in one YAML file, or in all YAML files of a folder. */
+export class FileStore implements StorePort {
+  readonly #path: string;
+  readonly #files = new Map<string, GroupFile>();
+  /** The file in use for each group, by the group's name. */
+  readonly #owners = new Map<string, ManagedGroup>();
+  readonly #options: FileStoreOptions;
+  #folder = '';
+  #skipped: readonly FileProblem[] = [];
+  /** Groups whose state is moving to another file name. */
+  readonly #leaving = new Set<string>();
+  /** Files left out because their status file would be the same as another file's. */
+  #shadowed: readonly FileProblem[] = [];
+  #ignored: readonly IgnoredGroup[] = [];
+  #searchAt = 0;
+  readonly #watch: FolderWatch;
+  #onChange: (key: string) => void = () => undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #looking: Promise<unknown> | undefined;
+  #lookOnceMore = false;
+  #stopped = false;
+
+  constructor(path: string, options: FileStoreOptions = {}) {
+    this.#options = options;
+    this.#path = resolve(path);
+    this.#watch = new FolderWatch(() => this.#lookNow());
+  }
+
+  /** Rejects when the path cannot be read at all. */
+  async start(onChange: (key: string) => void): Promise<void> {
+    this.#folder = (await stat(this.#path)).isDirectory() ? this.#path : dirname(this.#path);
+    // While this is set, the watch starts no look of its own.
+    this.#looking = this.#lookUntilSettled();
+    await this.#looking.finally(() => {
+      this.#looking = undefined;
+    });
+    this.#onChange = onChange;
+    this.#schedule(this.#lookOnceMore ? movingMs : untilBeat(pollMs));
+  }
+
+  /** The first look may meet a file in the middle of being written. */
+  async #lookUntilSettled(): Promise<void> {
+    for (let checks = 0; (await this.#look()) === 'moving' && checks < maxStartChecks; checks += 1)
+      await delay(movingMs);
+  }
+
+  keys(): readonly string[] {
+    return [...this.#owners.keys()];
+  }
+
+  get(key: string): StoredGroup | undefined {
+    const owner = this.#owners.get(key);
+    if (owner === undefined) return undefined;
+    const { group, record, source } = owner;
+    const problem = this.#problemOf(source);
+    // The reader's directory and environment are unknown, so only the service's own folder goes without saying.
+    const inFolder =
+      this.#path === serviceFolder ? optionsAmong(this.#files.size + this.#shadowed.length, key) : undefined;
+    return groupInForce({
+      key,
+      group,
+      status: record.value.status,
+      version: record.version,
+      commandOptions: optionsForFile(source.file, serviceFolder, inFolder),
+      ...(problem === undefined ? {} : { problem }),
+      ...(this.#skipped.length === 0 ? {} : { skippedFiles: this.#skipped }),
+    });
+  }
+
+  /** A file without a valid group has no status. The other groups report it as `skippedFiles`. */
+  rejected(): undefined {
+    return undefined;
+  }
+
+  /** Nothing can keep a group whose file is removed, so its leases stay on the nodes. */
+  async claim(): Promise<Outcome> {
+    return { kind: 'done' };
+  }
+
+  async letGo(): Promise<Outcome> {
+    return { kind: 'done' };
+  }
+
+  /** The file in use for a group. */
+  fileOf(key: string): string | undefined {
+    return this.#owners.get(key)?.source.file;
+  }
+
+  /** The file's own problem, and the other files that define the same group: each of them reports it. */
+  #problemOf(file: GroupFile): string | undefined {
+    const name = file.group?.metadata.name;
+    const owner = name === undefined ? undefined : this.#owners.get(name);
+    const twins = [...this.#files.values()]
+      .filter((other) => other !== file && !other.isMissing && other.group?.metadata.name === name)
+      .map((other) => other.file);
+    const twin =
+      owner === undefined || file.isMissing || twins.length === 0
+        ? undefined
+        : `${file.file}: the group ${name} is also defined in ${twins.join(', ')}. ${owner.source.file} is used. Rename one of the groups.`;
+    const state = owner?.source === file ? [owner.record.problem, owner.requests.problem] : [];
+    const problems = [file.problem, ...state, twin].filter((problem) => problem !== undefined);
+    return problems.length === 0 ? undefined : problems.join('\n');
+  }
+
+  async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
+    const owner = this.#owners.get(key);
+    if (owner === undefined) return refused('NotFound', `There is no group ${key}.`);
+    if (this.#leaving.has(key)) return refused('Conflict', `The file of ${key} was renamed or removed.`);
+    return owner.record.write(status, version);
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    clearTimeout(this.#timer);
+    this.#watch.close();
+    await this.#looking;
+    await Promise.all([...this.#files.values()].map((file) => file.kept.settled()));
+    await Promise.all([...this.#owners.values()].map((owner) => owner.settled()));
+  }
+
+  get #dirs(): StateDirs {
+    return this.#options.dirs ?? { current: this.#folder, previous: [] };
+  }
+
+  #lookNow(): void {
+    if (this.#looking === undefined) this.#schedule(0);
+    else this.#lookOnceMore = true;
+  }
+
+  #schedule(milliseconds: number): void {
+    clearTimeout(this.#timer);
+    if (this.#stopped) return;
+    this.#timer = setTimeout(() => {
+      this.#looking = this.#look().finally(() => {
+        this.#looking = undefined;
+        this.#schedule(this.#lookOnceMore ? movingMs : untilBeat(pollMs));
+      });
+    }, milliseconds);
+  }
+
+  async #look(): Promise<'moving' | 'settled'> {
+    this.#lookOnceMore = false;
+    let isMoving = false;
+    for (const file of await this.#listed())
+      if (!this.#files.has(file)) this.#files.set(file, new GroupFile(file, this.#dirs));
+    const touched = new Set<string>();
+    for (const file of [...this.#files.values()]) {
+      const before = file.group?.metadata.name;
+      const taken = await file.look(performance.now());
+      if (taken === 'lookAgain') isMoving = true;
+      if (taken === 'gone') {
+        this.#files.delete(file.file);
+        await file.kept.forget();
+      }
+      if (taken === 'changed' || taken === 'gone')
+        for (const name of [before, file.group?.metadata.name]) if (name !== undefined) touched.add(name);
+    }
+    for (const key of await this.#assign()) touched.add(key);
+    void this.#nameIgnored();
+    const hasSkipped = this.#noteSkipped();
+    for (const [index, [key, owner]] of [...this.#owners].entries()) {
+      if (index % groupsPerTurn === groupsPerTurn - 1) await turn();
+      if ((await owner.refresh()) || hasSkipped) touched.add(key);
+    }
+    await this.#watch.follow(this.#watched(), [...this.#files.values()].map(({ inode }) => inode).join());
+    for (const key of touched) this.#onChange(key);
+    this.#lookOnceMore ||= isMoving;
+    return isMoving ? 'moving' : 'settled';
+  }
+
+  /** Chooses one file for every group name. A file in use stays in use. Returns the names whose file changed. */
+  async #assign(): Promise<string[]> {
+    for (const [key, owner] of this.#owners) {
+      if (this.#files.has(owner.source.file) && owner.source.group?.metadata.name === key) continue;
+      this.#leaving.add(key);
+      // The loop may remove the watchdogs of a group that is gone, while its record stays.
+      if (![...this.#files.values()].some(({ group }) => group?.metadata.name === key))
+        await owner.record.forgetLeases();
+      await owner.settled();
+    }
+    const isVacant = (key: string): boolean => !this.#owners.has(key) || this.#leaving.has(key);
+    const files = [...this.#files.values()].filter(({ group }) => group && isVacant(group.metadata.name));
+    const opened = await openGroups(files, this.#dirs);
+    // In one step, so that a group whose file was renamed never seems to be gone.
+    const moved = [...this.#leaving, ...opened.keys()];
+    for (const key of this.#leaving) this.#owners.delete(key);
+    for (const [key, owner] of opened) this.#owners.set(key, owner);
+    this.#leaving.clear();
+    return moved;
+  }
+
+  /** Returns whether the list of skipped files has changed. */
+  #noteSkipped(): boolean {
+    const before = this.#skipped;
+    const invalid = [...this.#files.values()].flatMap(({ file, group, problem }) =>
+      group === undefined && problem !== undefined ? [{ file, problem }] : [],
+    );
+    this.#skipped = [...invalid, ...this.#shadowed];
+    const added = this.#skipped.filter(({ problem }) => !before.some((old) => old.problem === problem));
+    for (const skipped of added) this.#options.onSkipped?.(skipped);
+    return added.length > 0 || before.length !== this.#skipped.length;
+  }
+
+  /** Runs beside the checks, so that a large folder delays no edit. */
+  async #nameIgnored(): Promise<void> {
+    const [{ onSkipped }, begun, before] = [this.#options, performance.now(), this.#ignored];
+    if (onSkipped === undefined || this.#folder !== this.#path || begun < this.#searchAt) return;
+    this.#searchAt = Number.POSITIVE_INFINITY;
+    this.#ignored = await ignoredIn(this.#folder);
+    const { least, most, perMsSpent } = searchMs;
+    this.#searchAt = begun + Math.min(most, Math.max(least, perMsSpent * (performance.now() - begun)));
+    for (const { file, message } of this.#ignored)
+      if (!before.some((old) => old.file === file)) onSkipped({ file, problem: message });
+  }
+
+  async #listed(): Promise<string[]> {
+    if (this.#folder !== this.#path) return [this.#path];
+    const files = await groupFilesIn(this.#path).catch((): string[] => []);
+    const first = new Map<string, string>();
+    for (const file of files.sort()) first.set(statusFileOf(file), first.get(statusFileOf(file)) ?? file);
+    const shadowed = files.filter((file) => first.get(statusFileOf(file)) !== file);
+    this.#shadowed = shadowed.map((file) => ({
+      file,
+      problem: `${file}: its status file would be the one of ${first.get(statusFileOf(file))}. Rename the file.`,
+    }));
+    return [...first.values()];
+  }
+
+  #watched(): string[] {
+    return [...this.#files.keys(), this.#path, join(this.#dirs.current, '*')];
+  }
+}
+
+/** Keeps status small in a folder full of other files. The log names them all. */
+const maxFindings = 10;
+
+/** A skipped file has no status or sinks of its own, so the groups beside it report it. */
+export const skippedFileFindings: FindingSource = ({ skippedFiles = [] }) =>
+  skippedFiles.slice(0, maxFindings).map(({ file, problem }) => ({
+    reason: Reason.FileSkipped,
+    subject: file,
+    ...say`A file is skipped, so a group in it has no failover: ${problem.split('\n', 1).join().slice(0, 500)}\nFix or remove it. To check it, run: ${runOn(theController, 'understudy', 'validate', file)}`,
+  }));

@@ -1,0 +1,109 @@
+import { existsSync } from 'node:fs';
+import { readdir, readFile, realpath } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { z } from 'zod';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { announcedStateDir } from './announcement.ts';
+import { folderLockName, lockNameOf } from './lock-file.ts';
+import { preparedDraftOf } from './prepared-drafts.ts';
+import { knownStateDirs, sharesServer } from './state-dir.ts';
+import { peekStatusFile, type StatusRecord, statusFileOf } from './status-file.ts';
+
+const claimSchema = z.object({ folder: z.string(), stateDir: z.string(), time: z.number() });
+
+/** What a controller writes into its lock files. It stays there after the controller has exited. */
+export type Claim = z.infer<typeof claimSchema>;
+
+/** The claims on a folder under these lock names, newest first. */
+export async function claimsOn(folder: string, lockNames: readonly string[]): Promise<Claim[]> {
+  const read = async (lock: string): Promise<Claim[]> => {
+    const claim = claimSchema.parse(JSON.parse(await readFile(lock, 'utf8')));
+    // A copy of a folder contains the lock file of the original.
+    const isOurs = claim.folder === folder || (await realpath(claim.folder)) === (await realpath(folder));
+    return isOurs && existsSync(claim.stateDir) ? [claim] : [];
+  };
+  const dirs = [folder, ...(await knownStateDirs(folder))];
+  const locks = dirs.flatMap((dir) => lockNames.map((name) => join(dir, name)));
+  const claims = await Promise.all(locks.map((lock) => read(lock).catch(() => [])));
+  return claims.flat().sort((a, b) => b.time - a.time);
+}
+
+/** The state directory of the controller that manages this file, or last did. `given`: --state-dir. */
+export async function findStateDir(file: string, given?: string): Promise<string | undefined> {
+  if (given !== undefined) return resolve(given);
+  const folder = dirname(file);
+  const names = [lockNameOf(file), folderLockName];
+  const [claim] = await claimsOn(folder, names);
+  if (claim !== undefined) return claim.stateDir;
+  const hasLock = (dir: string): boolean => names.some((name) => existsSync(join(dir, name)));
+  // Any user can forge an announcement, so it is the last resort, for a folder that the controller cannot write to.
+  const announced = hasLock(folder)
+    ? undefined
+    : ((await announcedStateDir(file)) ?? (await announcedStateDir(folder)));
+  return announced !== undefined && hasLock(announced) ? announced : (await knownStateDirs(folder))[0];
+}
+
+/** The newest readable status file of a group. Pass `group` if the file is valid, to rule out another group's record. */
+export async function recordFileOf(file: string, stateDir?: string, group?: FailoverGroup): Promise<string> {
+  const dir = await findStateDir(file, stateDir);
+  const own = await newestRecord(file, [statusFileOf(file, dir)], group);
+  if (own !== undefined || group === undefined || dir === undefined) return own?.path ?? statusFileOf(file);
+  // The file may have been renamed since the controller last wrote.
+  const others = (await recordsIn([dir])).map(({ path }) => path);
+  return (await newestRecord(file, others, group))?.path ?? statusFileOf(file);
+}
+
+export interface FoundRecord {
+  readonly path: string;
+  readonly record: StatusRecord;
+}
+
+/** A record that is newer than the one in the status file, because a power loss has undone its rename. */
+export async function unrenamedRecord(path: string): Promise<StatusRecord | undefined> {
+  const draft = await peekStatusFile(preparedDraftOf(path));
+  const current = draft && (await peekStatusFile(path));
+  return draft && current && isNewer(draft, current) ? draft : undefined;
+}
+
+async function recordsAt(paths: readonly string[]): Promise<FoundRecord[]> {
+  const found: FoundRecord[] = [];
+  for (const path of new Set(paths)) {
+    const record = (await unrenamedRecord(path)) ?? (await peekStatusFile(path));
+    if (record !== undefined) found.push({ path, record });
+  }
+  return found;
+}
+
+/** Every readable record in these directories. */
+export async function recordsIn(dirs: readonly string[]): Promise<FoundRecord[]> {
+  const lists = dirs.map(async (dir) => (await readdir(dir).catch(() => [])).map((name) => join(dir, name)));
+  return recordsAt((await Promise.all(lists)).flat().filter((path) => path.endsWith('.status.json')));
+}
+
+function isNewer(a: StatusRecord, b: StatusRecord): boolean {
+  if (a.revision !== undefined && b.revision !== undefined) return a.revision > b.revision;
+  // Version 0.2.0 and earlier write no revision.
+  return ((a.status.epoch ?? 0) - (b.status.epoch ?? 0) || (a.revision ?? 0) - (b.revision ?? 0)) > 0;
+}
+
+/**
+ * The group's newest record: the one beside its file, or one of `others`. The former wins a tie, because an edit by hand
+ * or by an older release keeps the revision. A copy that a rollback brings back has a lower one.
+ */
+export async function newestRecord(
+  file: string,
+  others: readonly string[],
+  group?: FailoverGroup,
+): Promise<FoundRecord | undefined> {
+  const beside = statusFileOf(file);
+  const belongs = ({ path, record }: FoundRecord): boolean => {
+    if (group === undefined) return true;
+    const hasName = record.group === group.metadata.name;
+    if (path === beside) return hasName || sharesServer(group, record.servers);
+    return (hasName || basename(path) === basename(beside)) && sharesServer(group, record.servers);
+  };
+  let newest: FoundRecord | undefined;
+  for (const found of (await recordsAt([beside, ...others])).filter(belongs))
+    if (newest === undefined || isNewer(found.record, newest.record)) newest = found;
+  return newest;
+}

@@ -1,0 +1,187 @@
+import { readFile, rm, stat } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { formatProblem, type ParsedGroup, parseFailoverGroup } from '../../../../crd/parse.ts';
+import { writeDurably } from '../../files/durable-write.ts';
+import { isMissing, type Stamp, stampOf } from '../../files/stamp.ts';
+import { newestRecord } from './find-state.ts';
+import { hashOf } from './group-record.ts';
+import { danglingLink, isLink, parseUnlessStray, readGroupText } from './group-text.ts';
+import type { StateDirs } from './state-dir.ts';
+import { statusFileOf } from './status-file.ts';
+
+/** A file edited in place is read once it has not changed for this long (ms); one replaced by a rename, at once. */
+const settleMs = 25;
+/** A file that is gone for less than this (ms) is being replaced. */
+const goneMs = 200;
+/** Keeps log and status short; `validate` lists them all. */
+const maxProblems = 20;
+
+export type Taken = 'changed' | 'same' | 'gone' | 'lookAgain';
+
+/** One YAML file: the last valid document, and the problem of a newer one. */
+export class GroupFile {
+  readonly file: string;
+  readonly kept: KeptText;
+  #group: FailoverGroup | undefined;
+  #problem: string | undefined;
+  #readFault: string | undefined;
+  #stamp: Stamp | undefined;
+  #moving: { readonly stamp: Stamp; readonly since: number } | undefined;
+  #missingSince: number | undefined;
+  #text: string | undefined;
+  #parsed: { readonly text: string; readonly result: ParsedGroup } | undefined;
+
+  constructor(file: string, dirs: StateDirs) {
+    this.file = file;
+    this.kept = new KeptText(file, dirs);
+  }
+
+  /** The last valid document. */
+  get group(): FailoverGroup | undefined {
+    return this.#group;
+  }
+
+  get problem(): string | undefined {
+    return this.#readFault ?? this.#problem;
+  }
+
+  /** Changes when the file is replaced, or a link on the way to it gets another target. */
+  get inode(): bigint | undefined {
+    return this.#stamp?.inode;
+  }
+
+  /** The file has just disappeared: it is being replaced, renamed or removed. */
+  get isMissing(): boolean {
+    return this.#missingSince !== undefined;
+  }
+
+  /** Checks the file; costs one stat while nothing changes. `now` in ms of a monotonic clock. Never rejects. */
+  async look(now: number): Promise<Taken> {
+    const found = await stampOf(this.file);
+    if (found === 'missing') return this.#missing(now);
+    this.#missingSince = undefined;
+    if ('fault' in found) return this.#cannotRead(found.fault);
+    if (isDeepStrictEqual(found, this.#stamp)) return this.#readable();
+    const replaced = found.inode !== this.#stamp?.inode;
+    if (!replaced && !this.#hasSettled(found, now)) return 'lookAgain';
+    let text: string;
+    try {
+      text = await readGroupText(this.file);
+    } catch (error) {
+      if (isMissing(error)) return 'lookAgain';
+      return this.#cannotRead((error as Error).message);
+    }
+    const after = await stampOf(this.file);
+    if (after === 'missing' || 'fault' in after || !isDeepStrictEqual(found, after)) return 'lookAgain';
+    const healed = this.#readable() === 'changed';
+    const taken = await this.#take(text, found, now);
+    return healed && taken === 'same' ? 'changed' : taken;
+  }
+
+  async #missing(now: number): Promise<Taken> {
+    this.#missingSince ??= now;
+    if (now - this.#missingSince < goneMs) return 'lookAgain';
+    return (await isLink(this.file)) ? this.#cannotRead(danglingLink) : 'gone';
+  }
+
+  /** The last valid document stays in use until permissions or disk are fixed. */
+  async #cannotRead(why: string): Promise<Taken> {
+    const fault = `${this.file}: cannot be read (${why})`;
+    if (this.#readFault === fault) return 'same';
+    this.#readFault = fault;
+    this.#group ??= await this.kept.lastValid();
+    return 'changed';
+  }
+
+  #readable(): Taken {
+    if (this.#readFault === undefined) return 'same';
+    this.#readFault = undefined;
+    return 'changed';
+  }
+
+  #hasSettled(stamp: Stamp, now: number): boolean {
+    if (!isDeepStrictEqual(stamp, this.#moving?.stamp)) this.#moving = { stamp, since: now };
+    return this.#moving !== undefined && now - this.#moving.since >= settleMs;
+  }
+
+  async #take(text: string, stamp: Stamp, now: number): Promise<Taken> {
+    if (this.#parsed?.text !== text) this.#parsed = { text, result: parseUnlessStray(text, this.file) };
+    const parsed = this.#parsed.result;
+    // A file that is invalid, or does not end with a newline, may be half written. It counts once it has not changed
+    // for a while.
+    if (!(parsed.ok && text.endsWith('\n')) && !this.#hasSettled(stamp, now)) return 'lookAgain';
+    this.#stamp = stamp;
+    this.#moving = undefined;
+    if (text === this.#text) return 'same';
+    this.#text = text;
+    if (!parsed.ok) {
+      this.#problem = parsed.problems.slice(0, maxProblems).map(formatProblem).join('\n');
+      this.#group ??= await this.kept.lastValid();
+      return 'changed';
+    }
+    this.kept.keep(text);
+    const healed = this.#problem !== undefined;
+    this.#problem = undefined;
+    const before = JSON.stringify(this.#group);
+    this.#group = parsed.group;
+    return healed || JSON.stringify(this.#group) !== before ? 'changed' : 'same';
+  }
+}
+
+/**
+ * The last valid text of a group's file, kept beside its status. A controller that starts while the file has a mistake goes on
+ * with it: without, there would be no failover until somebody sees the mistake.
+ */
+export class KeptText {
+  readonly #file: string;
+  /** The status files that may have a text beside them: the current one first, then the copy beside the file. */
+  readonly #records: readonly [string, string, ...string[]];
+  #writing: Promise<void> = Promise.resolve();
+
+  constructor(file: string, { current, previous }: StateDirs) {
+    this.#file = file;
+    this.#records = [
+      statusFileOf(file, current),
+      statusFileOf(file),
+      ...previous.map((dir) => statusFileOf(file, dir)),
+    ];
+  }
+
+  /** The group that was in force when the last controller exited, and no older one. Never rejects. */
+  async lastValid(): Promise<FailoverGroup | undefined> {
+    const newest = await newestRecord(this.#file, this.#records);
+    for (const record of newest === undefined ? [] : this.#records) {
+      const text = await readBeside(record);
+      const parsed = parseFailoverGroup(text, this.#file);
+      if (!parsed.ok || hashOf(parsed.group.spec) !== newest?.record.specHash) continue;
+      this.keep(text);
+      return parsed.group;
+    }
+    return undefined;
+  }
+
+  /** Nobody waits for it, and a disk that is full does no harm now. */
+  keep(text: string): void {
+    this.#writing = this.#writing.then(() => this.#write(text)).catch(() => undefined);
+  }
+
+  /** Resolves when nothing is being written any more. */
+  async settled(): Promise<void> {
+    await this.#writing;
+  }
+
+  /** Somebody removed the group: a later file of this name is a new one. */
+  async forget(): Promise<void> {
+    await this.#writing;
+    await Promise.allSettled(this.#records.map((record) => rm(`${record}.spec`, { force: true })));
+  }
+
+  async #write(text: string): Promise<void> {
+    const { mode } = await stat(this.#file);
+    for (const record of this.#records.slice(0, 2))
+      if ((await readBeside(record)) !== text) await writeDurably(`${record}.spec`, text, mode & 0o666);
+  }
+}
+
+const readBeside = (record: string): Promise<string> => readFile(`${record}.spec`, 'utf8').catch(() => '');

@@ -1,0 +1,89 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  closeSync,
+  constants,
+  fchownSync,
+  fstatSync,
+  ftruncateSync,
+  openSync,
+  statSync,
+  writeSync,
+} from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { attempt } from '../../../ports/error-code.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+
+/** How often to try for the lock: a process that only checks whether it is taken holds it for a moment. */
+const attempts = 5;
+const pauseMs = 50;
+
+export const folderLockName = '.understudy.lock';
+export const lockNameOf = (file: string): string => `.${basename(file)}.lock`;
+
+/** A locked file. Only its owner and root can open it, so no other user can block a controller. */
+export class LockFile {
+  readonly #descriptor: number;
+
+  private constructor(descriptor: number) {
+    this.#descriptor = descriptor;
+  }
+
+  /** Undefined if another process holds the lock. Rejects if the file cannot be opened. */
+  static async take(path: string): Promise<LockFile | undefined> {
+    const { uid, gid } = statSync(dirname(path));
+    const file = openSync(path, constants.O_RDWR | constants.O_CREAT | constants.O_NOFOLLOW, 0o600);
+    let lock: LockFile | undefined;
+    try {
+      // A controller that root ran by hand must not lock the service out.
+      if (process.getuid?.() === 0) fchownSync(file, uid, gid);
+      for (let tries = 0; tries < attempts && lock === undefined; tries += 1)
+        if (await tryLock(file)) lock = new LockFile(file);
+        else await delay(pauseMs);
+      return lock;
+    } finally {
+      if (lock === undefined) closeSync(file);
+    }
+  }
+
+  /** False once the file was deleted, or the path leads elsewhere. */
+  isAt(path: string): boolean {
+    const [own, found] = [fstatSync(this.#descriptor), statSync(path, { throwIfNoEntry: false })];
+    return own.ino === found?.ino && own.dev === found.dev;
+  }
+
+  write(text: string): void {
+    // A full disk must not stop a controller from starting.
+    attempt(() => ftruncateSync(this.#descriptor, writeSync(this.#descriptor, text, 0)));
+  }
+
+  release(): void {
+    closeSync(this.#descriptor);
+  }
+}
+
+export async function isLockHeld(path: string): Promise<boolean> {
+  const file = attempt(() => openSync(path, constants.O_RDWR | constants.O_NOFOLLOW));
+  if (file === undefined) return false;
+  try {
+    return !(await tryLock(file));
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * Locks the open file; false when somebody else has the lock. The lock belongs to the open file description, which
+ * flock(1) shares with this process. So it outlasts flock, and the kernel releases it when this process ends, also after
+ * a crash.
+ */
+async function tryLock(file: number): Promise<boolean> {
+  const child = spawn('flock', ['-n', '3'], { stdio: ['ignore', 'ignore', 'ignore', file] });
+  try {
+    const [code] = await once(child, 'exit');
+    return code === 0;
+  } catch (cause) {
+    throw new UnderstudyError('NotSupported', 'flock is missing: apt-get install util-linux.', { cause });
+  }
+}

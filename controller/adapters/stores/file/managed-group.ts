@@ -1,0 +1,128 @@
+import { basename, dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { stampNow } from '../../files/stamp.ts';
+import { type FoundRecord, recordsIn } from './find-state.ts';
+import type { GroupFile } from './group-file.ts';
+import { GroupRecord } from './group-record.ts';
+import { type RequestPlace, readRequests, requestFilesOf, updateRequests } from './request-files.ts';
+import { applyOverlay, mergeOverlays, type Overlay, rebase } from './request-overlay.ts';
+import type { StateDirs } from './state-dir.ts';
+import { statusFileOf } from './status-file.ts';
+
+/** A group in force: the file that defines it, its record and its requests. */
+export class ManagedGroup {
+  readonly source: GroupFile;
+  readonly record: GroupRecord;
+  readonly requests = new GroupRequests();
+  readonly #dirs: StateDirs;
+  #document: FailoverGroup;
+
+  constructor(source: GroupFile, document: FailoverGroup, dirs: StateDirs) {
+    this.source = source;
+    this.record = new GroupRecord(source.file, dirs.current);
+    this.#document = document;
+    this.#dirs = dirs;
+  }
+
+  /** With its requests, and the generation that this store counts. */
+  get group(): FailoverGroup {
+    const group = this.requests.applyTo(this.#document);
+    return { ...group, metadata: { ...group.metadata, generation: this.record.value.generation } };
+  }
+
+  /** Loads the state, also from an earlier directory, file name or group name. */
+  async open(records: readonly FoundRecord[]): Promise<void> {
+    const [{ file }, group, { current, previous }] = [this.source, this.#document, this.#dirs];
+    const { metadata } = group;
+    await this.record.open(group, [
+      ...previous.map((dir) => statusFileOf(file, dir)),
+      ...records.filter(({ record }) => record.group === metadata.name).map(({ path }) => path),
+    ]);
+    const stateDirs = [current, ...previous];
+    for (const name of new Set([metadata.name, this.record.value.group ?? metadata.name]))
+      await this.requests.inherit({ file, group: { ...group, metadata: { ...metadata, name } }, stateDirs });
+    this.record.accept(group);
+  }
+
+  /** Takes up the file's document and new requests. Returns whether the requests changed. */
+  async refresh(): Promise<boolean> {
+    const { file, group = this.#document } = this.source;
+    const isChanged = await this.requests.refresh({ file, group, stateDirs: [this.#dirs.current] });
+    if (group !== this.#document) this.record.accept(group);
+    this.#document = group;
+    if (!this.source.isMissing) await this.record.repair();
+    return isChanged;
+  }
+
+  async settled(): Promise<void> {
+    await this.record.settled();
+    await this.requests.settled();
+  }
+}
+
+/** Opens one of these files for each group that they define, by the group's name. */
+export async function openGroups(
+  files: readonly GroupFile[],
+  dirs: StateDirs,
+): Promise<Map<string, ManagedGroup>> {
+  const opened = new Map<string, ManagedGroup>();
+  if (files[0] === undefined) return opened;
+  const records = await recordsIn([dirs.current, ...dirs.previous, dirname(files[0].file)]);
+  const revisions = new Map(
+    records.toReversed().map(({ path, record }) => [basename(path), record.revision ?? 1]),
+  );
+  // Of two files that define the same group, the one that a controller used last comes first.
+  const lastUse = ({ file }: GroupFile): number => revisions.get(basename(statusFileOf(file))) ?? 0;
+  for (const file of files.toSorted((a, b) => lastUse(b) - lastUse(a) || (a.file < b.file ? -1 : 1))) {
+    if (file.group === undefined || opened.has(file.group.metadata.name)) continue;
+    const managed = new ManagedGroup(file, file.group, dirs);
+    await managed.open(records);
+    opened.set(file.group.metadata.name, managed);
+  }
+  return opened;
+}
+
+/** The controller's view of one group's requests. It rewrites a copy that is missing or outdated. */
+class GroupRequests {
+  #overlay: Overlay = {};
+  #damaged: string | undefined;
+  #seen: unknown;
+  #writing: Promise<unknown> = Promise.resolve();
+
+  get problem(): string | undefined {
+    if (this.#damaged === undefined) return undefined;
+    return `${this.#damaged} cannot be read, so its requests (holds, drains) are not in force. Submit them again, or delete the file.`;
+  }
+
+  applyTo(group: FailoverGroup): FailoverGroup {
+    return applyOverlay(this.#overlay, group);
+  }
+
+  /** Takes over the requests from a previous directory or name. */
+  async inherit(place: RequestPlace): Promise<void> {
+    this.#overlay = mergeOverlays([this.#overlay, (await readRequests(place)).overlay]);
+  }
+
+  /** Returns whether anything changed. Never rejects. */
+  async refresh(place: RequestPlace): Promise<boolean> {
+    const seen = [place.group, requestFilesOf(place).map(stampNow)];
+    if (isDeepStrictEqual(seen, this.#seen) && this.#damaged === undefined) return false;
+    this.#seen = seen;
+    const before = [this.#overlay, this.#damaged];
+    const { overlay, damaged } = await readRequests(place);
+    this.#overlay = rebase(mergeOverlays([overlay, this.#overlay]), place.group);
+    const hasAny = Object.keys(this.#overlay).length > 0;
+    this.#damaged = hasAny ? undefined : damaged;
+    // Not awaited: a command may hold the lock.
+    if (hasAny)
+      this.#writing = this.#writing.then(() =>
+        updateRequests(place, (stored) => mergeOverlays([stored, this.#overlay])),
+      );
+    return !isDeepStrictEqual(before, [this.#overlay, this.#damaged]);
+  }
+
+  async settled(): Promise<void> {
+    await this.#writing;
+  }
+}

@@ -1,0 +1,125 @@
+import {
+  close,
+  constants,
+  fdatasync,
+  fstatSync,
+  ftruncateSync,
+  lstatSync,
+  openSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs';
+import { lstat, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { attempt } from '../../../ports/error-code.ts';
+import { flushFolder } from '../../files/durable-write.ts';
+
+/** After a power loss, this file may hold a newer text than `file`, or a torn one. Otherwise it is empty or missing. */
+export const preparedDraftOf = (file: string): string => join(dirname(file), `.${basename(file)}.next`);
+
+const { O_RDONLY, O_WRONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
+
+/** The actions that waited for a write get the disk and the processor to themselves for this long (ms). */
+const yieldMs = 30;
+
+interface Draft {
+  readonly file: string;
+  readonly path: string;
+  readonly inode: number;
+}
+
+/**
+ * Replaces a file and its copy after waiting for the disk once. The name of an empty draft is made durable in advance, so a
+ * text that is synced into it survives under that name or the file's, and nothing has to wait for the rename.
+ */
+export class PreparedDrafts {
+  readonly #files: readonly string[];
+  #drafts: readonly Draft[] = [];
+  #preparing: Promise<void> | undefined;
+
+  constructor(file: string, copy: string | undefined) {
+    this.#files = copy === undefined ? [file] : [file, copy];
+  }
+
+  /** Call it only after a successful write, since it discards what an earlier draft holds. Never rejects. */
+  async prepare(): Promise<void> {
+    if (this.#drafts.length > 0) return;
+    this.#preparing ??= Promise.allSettled(this.#files.map(createDraft)).then((results) => {
+      this.#preparing = undefined;
+      if (results[0]?.status === 'fulfilled')
+        this.#drafts = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+    });
+    await this.#preparing;
+  }
+
+  /** True once the text is durable and in place. False: the file is unchanged, and needs `writeDurably`. Never rejects. */
+  async commit(text: string): Promise<boolean> {
+    const drafts = this.#drafts;
+    this.#drafts = [];
+    const descriptors: number[] = [];
+    const written = await Promise.allSettled(
+      drafts.map(async ({ path, inode }) => {
+        const descriptor = openDraft(path, inode);
+        descriptors.push(descriptor);
+        writeFileSync(descriptor, text);
+        await promisify(fdatasync)(descriptor);
+      }),
+    );
+    const [own, copy] = drafts;
+    const isDone =
+      own !== undefined && written.every(({ status }) => status === 'fulfilled') && moveIntoPlace(own);
+    if (isDone && copy !== undefined) moveIntoPlace(copy);
+    for (const descriptor of descriptors) {
+      if (!isDone) attempt(() => ftruncateSync(descriptor));
+      closeLater(descriptor);
+    }
+    return isDone;
+  }
+
+  /** Waits until the last rename is durable, and removes the empty drafts. */
+  async discard(): Promise<void> {
+    await this.#preparing;
+    const drafts = this.#drafts;
+    this.#drafts = [];
+    await Promise.allSettled(drafts.map(({ path }) => rm(path)));
+  }
+}
+
+async function createDraft(file: string): Promise<Draft> {
+  const path = preparedDraftOf(file);
+  await delay(yieldMs);
+  // The last rename must be on the disk before its old name is used again.
+  await flushFolder(dirname(file));
+  await rm(path, { force: true });
+  await writeFile(path, '', { flag: 'wx', mode: 0o644, flush: true });
+  const { ino } = await lstat(path);
+  await flushFolder(dirname(file));
+  return { file, path, inode: ino };
+}
+
+/** Throws unless it is still the empty draft: root must not write through a link in the service's directory. */
+function openDraft(path: string, inode: number): number {
+  const descriptor = openSync(path, O_WRONLY | O_NOFOLLOW | O_NONBLOCK);
+  const { ino, size, nlink } = fstatSync(descriptor);
+  if (ino === inode && size === 0 && nlink === 1) return descriptor;
+  closeLater(descriptor);
+  throw new Error(`${path} was replaced`);
+}
+
+function moveIntoPlace({ file, path, inode }: Draft): boolean {
+  // While the old file is open, the rename does not wait for its blocks to be freed.
+  const old = attempt(() => openSync(file, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
+  try {
+    if (lstatSync(path).ino !== inode) return false;
+    renameSync(path, file);
+    return true;
+  } catch {
+    return false;
+  } finally {
+    if (old !== undefined) closeLater(old);
+  }
+}
+
+const closeLater = (descriptor: number): void => close(descriptor, () => undefined);

@@ -1,0 +1,63 @@
+import { statfsSync } from 'node:fs';
+import type { Status } from '../../../../crd/status.ts';
+import { runOn, say, theController } from '../../../../reconcilers/facts/advice.ts';
+import { type Found, reported } from '../../../../reconcilers/findings/reported.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
+import { attempt } from '../../../ports/error-code.ts';
+import type { FindingSource } from '../../../ports/finding-source.ts';
+
+const recheckMs = 1_000;
+
+/** Worst first. A level is reached below `bytes` or `inodes`; `share` caps the bytes on a small disk. */
+const levels = [
+  {
+    reason: Reason.ControllerDiskFull,
+    severity: 'critical',
+    is: 'full',
+    bytes: 2 ** 18,
+    share: 0.05,
+    inodes: 4,
+  },
+  {
+    reason: Reason.ControllerDiskLow,
+    severity: 'warning',
+    is: 'nearly full',
+    bytes: 1e8,
+    share: 0.1,
+    inodes: 100,
+  },
+] as const;
+
+/** The disk of the state directory is full, or nearly. The `listed` reason clears at twice its limit, so it does not flap. */
+function stateDiskFinding(dir: string, listed?: string): Found | undefined {
+  const disk = attempt(() => statfsSync(dir));
+  // A failed write reports what is wrong with the directory.
+  if (disk === undefined) return undefined;
+  const level = levels.find(({ reason, bytes, share, inodes }) => {
+    const margin = reason === listed ? 2 : 1;
+    const lacksBytes = disk.bavail < margin * Math.min(bytes / disk.bsize, share * disk.blocks);
+    // Btrfs has no inode limit, and reports 0.
+    return lacksBytes || (disk.files > 0 && disk.ffree < margin * inodes);
+  });
+  if (level === undefined) return undefined;
+  const advice = say`The controller's disk is ${level.is} (${dir}). Once its small reserve is used up, status cannot be saved, and then there is no failover. Free space there. To see what is used, run: ${runOn(theController, 'df', '-h', '--output=target,avail,pcent,ipcent', dir)}`;
+  const { reason, severity } = level;
+  const keeps = reason === Reason.ControllerDiskFull ? { condition: 'FailoverReady' } : {};
+  return { reason, severity, subject: 'controller', ...keeps, ...advice };
+}
+
+export function stateDiskFindings(dir: string): FindingSource {
+  let finding = stateDiskFinding(dir);
+  setInterval(() => {
+    finding = stateDiskFinding(dir, finding?.reason);
+  }, recheckMs).unref();
+  return () => (finding === undefined ? [] : [finding]);
+}
+
+/** The record as a command reads it. On a full disk, the controller may have been unable to record that. */
+export function withFullDisk(status: Status, dir: string | undefined): Status {
+  const found = dir === undefined ? undefined : stateDiskFinding(dir);
+  if (found?.reason !== Reason.ControllerDiskFull) return status;
+  const others = (status.findings ?? []).filter((one) => !levels.some(({ reason }) => reason === one.reason));
+  return { ...status, findings: [reported({}, found), ...others] };
+}

@@ -1,0 +1,143 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { z } from 'zod';
+import { withFormerNames } from '../../../../crd/former-names.ts';
+import { partlyRead, readStatus } from '../../../../crd/read-status.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { attempt } from '../../../ports/error-code.ts';
+import { writeDurably } from '../../files/durable-write.ts';
+import { readOrAbsent, stampNow } from '../../files/stamp.ts';
+import type { PreparedDrafts } from './prepared-drafts.ts';
+
+const recordSchema = z.looseObject({
+  generation: z.int().min(0),
+  specHash: z.string(),
+  status: z.unknown(),
+  revision: z.number().optional(),
+  group: z.string().optional(),
+  servers: z.array(z.string()).optional(),
+});
+
+/** The content of a group's status file. */
+export interface StatusRecord {
+  readonly generation: number;
+  /** Hash of the parsed spec with this generation. */
+  readonly specHash: string;
+  readonly status: Status;
+  /** Grows with every write, so that the newer of two copies is known. */
+  readonly revision?: number | undefined;
+  /** The group's name and Redis addresses, which identify the record after a rename. */
+  readonly group?: string | undefined;
+  readonly servers?: readonly string[] | undefined;
+}
+
+export interface ReadStatus {
+  readonly record: StatusRecord;
+  readonly version: string;
+  /** What was wrong with the file, and where it was put. */
+  readonly problem?: string;
+}
+
+/** The version of a file that cannot be read. No file on disk ever has this version, so none is overwritten. */
+export const unreadable = 'unreadable';
+export const absent: StatusRecord = { generation: 0, specHash: '', status: {} };
+
+/** `group.yaml` → `group.status.json`, in the same folder or in `dir`. */
+export function statusFileOf(file: string, dir = dirname(file)): string {
+  return join(dir, `${basename(file).replace(/\.ya?ml$/, '')}.status.json`);
+}
+
+const versionOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
+
+/** Reads the record. A file that cannot be parsed is moved aside; one that cannot be read stays. Never rejects. */
+export async function readStatusFile(file: string): Promise<ReadStatus> {
+  try {
+    return await readRecord(file);
+  } catch (error) {
+    const why = (error as Error).message;
+    const problem = `${file}: cannot be read (${why}). Nothing is changed on the nodes until it can.`;
+    return { record: absent, version: unreadable, problem };
+  }
+}
+
+/** The record, if it can be read and parsed. Changes nothing and never rejects. */
+export async function peekStatusFile(file: string): Promise<StatusRecord | undefined> {
+  return parseRecord(file, await readFile(file, 'utf8').catch(() => ''))?.record;
+}
+
+function parseRecord(file: string, text: string): ReadStatus | undefined {
+  const parsed = recordSchema.safeParse(attempt(() => JSON.parse(text)));
+  const read = parsed.success ? readStatus(parsed.data.status) : undefined;
+  if (!parsed.success || read === undefined) return undefined;
+  const why = partlyRead(read);
+  const problem = why === undefined ? {} : { problem: `${file}: ${why}` };
+  return { record: { ...parsed.data, status: read.status }, version: versionOf(text), ...problem };
+}
+
+async function readRecord(file: string): Promise<ReadStatus> {
+  const text = readOrAbsent(file);
+  if (text === undefined) return { record: absent, version: '' };
+  const parsed = parseRecord(file, text);
+  if (parsed !== undefined) return parsed;
+  const aside = await putAside(file);
+  const problem = `${file} cannot be understood and was moved to ${aside}. The controller reads the epoch and the primary from the nodes again.`;
+  return { record: absent, version: '', problem };
+}
+
+/** The version of the file on disk. If somebody deleted it (git clean), the `known` version still counts. */
+export function versionOnDisk(file: string, known: string): string {
+  const text = readOrAbsent(file);
+  if (text !== undefined) return versionOf(text);
+  return known === unreadable ? '' : known;
+}
+
+/** Writes the record to the disk and gives its new version. */
+export async function writeStatusFile(
+  file: string,
+  record: StatusRecord,
+  copy?: string,
+  drafts?: PreparedDrafts,
+): Promise<string> {
+  const stored = { ...record, status: withFormerNames(record.status) };
+  const text = `${JSON.stringify(stored, undefined, 2)}\n`;
+  if (!(await drafts?.commit(text))) await writeWithSpare(file, text, copy);
+  await keepSpare(spareOf(file));
+  void drafts?.prepare();
+  return versionOf(text);
+}
+
+/**
+ * What cannot be recorded is not done: on a full disk there would be no failover. So some room is kept for the record. Random
+ * bytes, since some file systems keep no room for others.
+ */
+const spareBytes = 262_144;
+const spareOf = (file: string): string => join(dirname(file), `.${basename(file)}.spare`);
+
+async function writeWithSpare(file: string, text: string, copy?: string): Promise<void> {
+  try {
+    await writeDurably(file, text, 0o644, { copy });
+  } catch (error) {
+    const isFull = ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
+    if (!isFull) throw error;
+    await rm(spareOf(file), { force: true });
+    await writeDurably(file, text, 0o644, { copy });
+  }
+}
+
+async function keepSpare(spare: string): Promise<void> {
+  const kept = stampNow(spare);
+  const isWhole = kept !== 'missing' && 'size' in kept && kept.size === BigInt(spareBytes);
+  // On a disk that is still full, as much as there is room for.
+  if (!isWhole) await writeFile(spare, randomBytes(spareBytes)).catch(() => undefined);
+}
+
+async function putAside(file: string): Promise<string> {
+  for (let number = 1; ; number += 1) {
+    const aside = `${file}.corrupt-${number}`;
+    if (existsSync(aside)) continue;
+    await rename(file, aside);
+    return aside;
+  }
+}

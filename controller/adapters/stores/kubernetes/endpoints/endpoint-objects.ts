@@ -1,0 +1,196 @@
+import { createHash } from 'node:crypto';
+import { isIPv4, isIPv6 } from 'node:net';
+import { apiGroup, kind } from '../../../../../crd/failover-group.ts';
+import type { KubeObject } from '../kube-access.ts';
+
+/** Where a Redis is reached: an IP address, never a name. */
+export interface Address {
+  readonly ip: string;
+  readonly port: number;
+  /** The node's name, for DNS. It is a DNS label (crd/spec/node-spec.ts), as the server requires. */
+  readonly hostname?: string;
+}
+
+/** The nodes of a group that clients in the cluster can find. */
+export interface Published {
+  readonly owner: { readonly name: string; readonly namespace: string; readonly uid: string };
+  readonly names: ServiceNames;
+  readonly epoch: number;
+  readonly primary: readonly Address[];
+  readonly replicas: readonly Address[];
+  /** Every node of the spec, whether it answers or not: whoever repairs a node needs its name. */
+  readonly nodes: readonly Address[];
+}
+
+export type OwnedKind = 'Service' | 'EndpointSlice';
+
+/** An object as the controller wants it, without the fields that only the server sets. */
+export interface OwnedObject {
+  readonly kind: OwnedKind;
+  readonly name: string;
+  /** Set on objects that depend on the primary. They never overwrite an object with a higher epoch. */
+  readonly epoch?: number;
+  readonly body: Readonly<Record<string, unknown>>;
+}
+
+export const managedBy = { 'app.kubernetes.io/managed-by': 'understudy' } as const;
+export const epochAnnotation = `${apiGroup}/epoch`;
+const serviceNameLabel = 'kubernetes.io/service-name';
+const sliceManagedByLabel = 'endpointslice.kubernetes.io/managed-by';
+const redisPort = 6379;
+
+/**
+ * The three Services and their EndpointSlices, the most urgent ones first; `apiVersion` is that of the slices. A change of
+ * primary leaves the nodes' own objects as they are.
+ */
+export function ownedObjects(published: Published, apiVersion: string): readonly OwnedObject[] {
+  const { names, replicas, nodes } = published;
+  return [
+    ...primarySlices(published, apiVersion),
+    ...slicesByPort(published, apiVersion, { service: names.replicas, addresses: replicas }),
+    service(published, names.primary),
+    service(published, names.replicas),
+    ...slicesByPort(published, apiVersion, { service: names.nodes, addresses: nodes }),
+    service(published, names.nodes, headless),
+  ];
+}
+
+/**
+ * DNS answers with the addresses of the nodes, each under its own name. CoreDNS leaves out endpoints that are not ready,
+ * whatever the Service says, so all of them are ready. Other readers of slices go by the Service.
+ */
+const headless = { clusterIP: 'None', publishNotReadyAddresses: true } as const;
+
+/** Clients of a ClusterIP always use port 6379. The node's real port is in the slice, under the same port name. */
+function service({ owner }: Published, name: string, more: object = {}): OwnedObject {
+  const ports = [{ name: 'redis', port: redisPort, protocol: 'TCP', targetPort: redisPort }];
+  const spec = { ...more, ports };
+  const body = { apiVersion: 'v1', kind: 'Service', metadata: metadata(owner, name, {}), spec };
+  return { kind: 'Service', name, body };
+}
+
+type Family = 'IPv4' | 'IPv6';
+const families: readonly Family[] = ['IPv4', 'IPv6'];
+const familyOf = ({ ip }: Address): Family => (isIPv4(ip) ? 'IPv4' : 'IPv6');
+
+/** One slice for each address family, whatever the port is: moving to another node takes one write. */
+function primarySlices(published: Published, apiVersion: string): OwnedObject[] {
+  const { names, primary } = published;
+  return families.flatMap((family) => {
+    const own = primary.filter((address) => familyOf(address) === family);
+    // Without a primary the slice stays, but empty: clients are refused, not sent to an old address.
+    const empty = primary.length === 0 && family === 'IPv4';
+    if (own.length === 0 && !empty) return [];
+    const name = `${names.primary}-${family.toLowerCase()}`;
+    return [slice(published, { apiVersion, name, service: names.primary, family, addresses: own })];
+  });
+}
+
+interface Behind {
+  readonly service: string;
+  readonly addresses: readonly Address[];
+}
+
+/** All endpoints of a slice share its ports, so there is one slice for each family and port. */
+function slicesByPort(
+  published: Published,
+  apiVersion: string,
+  { service: of, addresses: all }: Behind,
+): OwnedObject[] {
+  return families.flatMap((family) => {
+    const own = all.filter((address) => familyOf(address) === family);
+    const ports = [...new Set(own.map(({ port }) => port))].sort((a, b) => a - b);
+    return ports.map((port) => {
+      const name = `${of}-${family.toLowerCase()}-${port}`;
+      const addresses = own.filter((address) => address.port === port);
+      return slice(published, { apiVersion, name, service: of, family, addresses });
+    });
+  });
+}
+
+interface SliceTerms extends Behind {
+  readonly apiVersion: string;
+  readonly name: string;
+  readonly family: Family;
+}
+
+function slice({ owner, epoch }: Published, terms: SliceTerms): OwnedObject {
+  const { apiVersion, name, service: of, family, addresses } = terms;
+  const labels = { [serviceNameLabel]: of, [sliceManagedByLabel]: apiGroup };
+  const meta = { ...metadata(owner, name, labels), annotations: { [epochAnnotation]: String(epoch) } };
+  const endpoints = addresses
+    .toSorted((one, other) => one.ip.localeCompare(other.ip))
+    .map(({ ip, hostname }) => ({
+      addresses: [ip],
+      ...(hostname === undefined ? {} : { hostname }),
+      conditions: { ready: true },
+    }));
+  const ports = [{ name: 'redis', port: addresses[0]?.port ?? redisPort, protocol: 'TCP' }];
+  const body = { apiVersion, kind: 'EndpointSlice', metadata: meta, addressType: family, endpoints, ports };
+  return { kind: 'EndpointSlice', name, epoch, body };
+}
+
+function metadata(owner: Published['owner'], name: string, labels: Readonly<Record<string, string>>) {
+  const { name: group, namespace, uid } = owner;
+  const reference = { apiVersion: `${apiGroup}/v1alpha1`, kind, name: group, uid };
+  return {
+    name,
+    namespace,
+    labels: { ...managedBy, ...labels },
+    ownerReferences: [{ ...reference, controller: true, blockOwnerDeletion: true }],
+  };
+}
+
+/** Whether the object belongs to the group with that uid. No other object is ever written or deleted. */
+export function belongsTo(live: KubeObject, uid: string): boolean {
+  const { ownerReferences } = live.metadata;
+  return (
+    Array.isArray(ownerReferences) &&
+    ownerReferences.some(
+      (one: { uid?: unknown; controller?: unknown }) => one.uid === uid && one.controller === true,
+    )
+  );
+}
+
+/** The epoch under which the object was written; undefined when it has none, or one that is not a number. */
+export function epochOn(live: KubeObject): number | undefined {
+  const text = (live.metadata.annotations as Readonly<Record<string, string>> | undefined)?.[epochAnnotation];
+  return text !== undefined && /^\d{1,15}$/.test(text) ? Number(text) : undefined;
+}
+
+/** Whether an endpoint may have this address (k8s.io/kubernetes/pkg/apis/core/validation: ValidateNonSpecialIP). */
+export function isPublishable(ip: string): boolean {
+  if (isIPv4(ip)) return !/^(127\.|169\.254\.|0\.0\.0\.0$|224\.0\.0\.)/.test(ip);
+  return isIPv6(ip) && !/^(::|::1|fe[89ab].*|ff[0-9a-f]2:.*|::ffff:.*)$/i.test(ip);
+}
+
+/** The names of a group's Services. */
+export interface ServiceNames {
+  readonly primary: string;
+  readonly replicas: string;
+  /** Headless: DNS knows each node as NODE.NAME-nodes. */
+  readonly nodes: string;
+  /** The names do not contain the group's full name. */
+  readonly shortened: boolean;
+}
+
+/** A Service's name is a DNS label (RFC 1035) of at most 63 characters; no suffix is longer than this one. */
+const longestStem = 63 - '-replicas'.length;
+const hashLength = 8;
+
+/**
+ * `NAME-primary`, `NAME-replicas` and `NAME-nodes`, where NAME is the group's name. A name that is too long, begins with a
+ * digit or has dots is shortened, and a hash of the full name is added. So no two groups of a namespace share a Service.
+ */
+export function serviceNames(group: string): ServiceNames {
+  const fits = group.length <= longestStem && /^[a-z]([-a-z0-9]*[a-z0-9])?$/.test(group);
+  const stem = fits ? group : shortenedStem(group);
+  const [primary, replicas, nodes] = [`${stem}-primary`, `${stem}-replicas`, `${stem}-nodes`];
+  return { primary, replicas, nodes, shortened: !fits };
+}
+
+function shortenedStem(group: string): string {
+  const hash = createHash('sha256').update(group).digest('hex').slice(0, hashLength);
+  const plain = group.replace(/[^a-z0-9-]/g, '-').replace(/^(?![a-z])/, 'fg-');
+  return `${plain.slice(0, longestStem - hashLength - 1).replace(/-+$/, '')}-${hash}`;
+}

@@ -1,0 +1,209 @@
+import { isIP } from 'node:net';
+import type PQueue from 'p-queue';
+import { servicesAnnotation } from '../../../../../crd/annotations.ts';
+import type { Observation } from '../../../../../reconcilers/facts/observation.ts';
+import { Reason } from '../../../../../reconcilers/reasons.ts';
+import { offeredReplicas, type Routes } from '../../../../../reconcilers/routing/routes.ts';
+import type { Leadership } from '../../../leadership/leadership.ts';
+import type { KubeEvent, ObjectRef } from '../events/event-object.ts';
+import { type KeptEvent, KeptObject } from '../kept-object.ts';
+import type { KubeAccess } from '../kube-access.ts';
+import {
+  type Address,
+  isPublishable,
+  type OwnedObject,
+  ownedObjects,
+  type Published,
+  type ServiceNames,
+  serviceNames,
+} from './endpoint-objects.ts';
+import type { HostAddresses } from './host-addresses.ts';
+import { idOf, type OwnedMirror } from './owned-mirror.ts';
+
+/** A write, and its delay: the time (ms) from when it was due until it was done. */
+export interface Write {
+  readonly id: string;
+  readonly method: string;
+  readonly milliseconds: number;
+}
+
+/** The parts that the publishers of all groups share. */
+export interface PublisherContext {
+  readonly access: KubeAccess;
+  readonly mirror: OwnedMirror;
+  readonly hosts: HostAddresses;
+  readonly queue: PQueue;
+  readonly tell: (key: string, news: KubeEvent) => void;
+  readonly onWrite: (write: Write) => void;
+}
+
+/** The Services and slices of one group, as its endpoints require them. */
+export class PublishedGroup {
+  readonly uid: string;
+  endpoints: Routes;
+  /** False: the group has no Services. */
+  on: boolean;
+  readonly #identity: ObjectRef;
+  readonly #context: PublisherContext;
+  readonly #leadership: Leadership;
+  /** The objects that must be there, and those that must not, by id. */
+  readonly #kept = new Map<string, KeptObject>();
+  /** The news that was already reported, by subject. */
+  readonly #reported = new Map<string, string>();
+  /** By node: the address at which a probe last reached its host name. */
+  readonly #reached = new Map<string, { readonly host: string; readonly ip: string }>();
+
+  constructor(
+    identity: ObjectRef,
+    { endpoints, on }: { endpoints: Routes; on: boolean },
+    leadership: Leadership,
+    context: PublisherContext,
+  ) {
+    this.uid = identity.uid;
+    this.endpoints = endpoints;
+    this.on = on;
+    this.#identity = identity;
+    this.#leadership = leadership;
+    this.#context = context;
+  }
+
+  /** Writes the objects that differ; urgent writes go first. The addresses of the group's hosts must be known. */
+  publish(urgent: boolean): void {
+    const { mirror } = this.#context;
+    const { namespace, uid } = this.#identity;
+    const objects = this.on ? ownedObjects(this.#published(), mirror.sliceVersion) : [];
+    const wanted = new Map<string, OwnedObject>();
+    for (const object of objects) wanted.set(idOf(object.kind, namespace, object.name), object);
+    for (const [id, object] of wanted) this.#keeper(id).want({ uid, object }, urgent);
+    for (const id of new Set([...this.#kept.keys(), ...mirror.ownedBy(uid)]))
+      if (!wanted.has(id)) this.#keeper(id).want({ uid, object: undefined }, urgent);
+  }
+
+  /** Returns whether a node has answered at another address than before. */
+  noteReached({ nodes }: Observation): boolean {
+    let isChanged = false;
+    for (const { name, redis } of nodes) {
+      if (redis.state !== 'answers' || redis.ip === undefined) continue;
+      const host = this.endpoints.spec.nodes.find((node) => node.name === name)?.redis.host ?? '';
+      isChanged ||= this.#reached.get(name)?.ip !== redis.ip;
+      this.#reached.set(name, { host, ip: redis.ip });
+    }
+    return isChanged;
+  }
+
+  /** One of the group's objects changed, or was deleted (undefined). */
+  saw(id: string, live: Parameters<KeptObject['saw']>[0]): void {
+    this.#kept.get(id)?.saw(live);
+  }
+
+  /** Tries again: a name that was taken may be free. */
+  recheck(): void {
+    for (const keeper of this.#kept.values()) keeper.recheck();
+  }
+
+  stop(): void {
+    for (const keeper of this.#kept.values()) keeper.stop();
+  }
+
+  #published(): Published {
+    const { name } = this.#identity;
+    const { primary, epoch, spec } = this.endpoints;
+    return {
+      owner: this.#identity,
+      names: serviceNames(name),
+      epoch,
+      primary: primary === undefined ? [] : this.#addresses(primary),
+      replicas: offeredReplicas(this.endpoints).flatMap((node) => this.#addresses(node)),
+      nodes: spec.nodes.flatMap(({ name: hostname }) =>
+        this.#addresses(hostname).map((address) => ({ ...address, hostname })),
+      ),
+    };
+  }
+
+  #addresses(name: string): Address[] {
+    const { hosts } = this.#context;
+    const node = this.endpoints.spec.nodes.find((one) => one.name === name);
+    if (node === undefined) return [];
+    const { host, port } = node.redis;
+    const [reached, resolved = []] = [this.#reached.get(name), hosts.of(host)];
+    const ips = reached?.host === host ? withOtherFamily(reached.ip, resolved) : resolved;
+    const usable = ips.filter(isPublishable);
+    this.#tell(`host ${host}`, hostNews(host, { failed: hosts.hasFailed(host), ips, usable }));
+    return usable.map((ip) => ({ ip, port }));
+  }
+
+  #keeper(id: string): KeptObject {
+    const known = this.#kept.get(id);
+    if (known !== undefined) return known;
+    const { access, queue, mirror } = this.#context;
+    const tell = (event: KeptEvent): void => this.#note(id, event);
+    const terms = { access, queue, leadership: this.#leadership, path: mirror.pathOf(id), tell };
+    const keeper = new KeptObject(terms, mirror.get(id));
+    this.#kept.set(id, keeper);
+    return keeper;
+  }
+
+  #note(id: string, event: KeptEvent): void {
+    if (event.kind !== 'written') {
+      this.#tell(id, objectNews(id, event));
+      return;
+    }
+    const { method, milliseconds } = event;
+    this.#context.onWrite({ id, method, milliseconds });
+    const names = serviceNames(this.#identity.name);
+    const isFirst = method === 'POST' && id === idOf('Service', this.#identity.namespace, names.primary);
+    if (isFirst && names.shortened) this.#context.tell(this.#key, nameNews(names));
+  }
+
+  /** Reports news once, for as long as it stays the same. */
+  #tell(subject: string, news: KubeEvent | undefined): void {
+    if (news === undefined) this.#reported.delete(subject);
+    else if (this.#reported.get(subject) !== news.message) {
+      this.#reported.set(subject, news.message);
+      this.#context.tell(this.#key, news);
+    }
+  }
+
+  get #key(): string {
+    return `${this.#identity.namespace}/${this.#identity.name}`;
+  }
+}
+
+/** A probe uses only one address of a dual-stack host. The other counts while DNS agrees with the probe. */
+const withOtherFamily = (ip: string, resolved: readonly string[]): readonly string[] =>
+  resolved.includes(ip) ? resolved.filter((one) => one === ip || isIP(one) !== isIP(ip)) : [ip];
+
+/** The problem with the addresses of a host, or nothing. `usable`: the ones that an endpoint may have. */
+function hostNews(
+  host: string,
+  { failed, ips, usable }: { failed: boolean; ips: readonly string[]; usable: readonly string[] },
+): KubeEvent | undefined {
+  if (failed) {
+    const kept = ips.length === 0 ? 'no endpoint has it' : `its last addresses are kept (${ips.join(', ')})`;
+    const message = `${host} cannot be resolved here: ${kept}. Give the node an IP address, or a name that the cluster's DNS knows.`;
+    return { type: 'Warning', reason: Reason.HostUnresolved, message };
+  }
+  if (usable.length > 0) return undefined;
+  const message = `${host} (${ips.join(', ')}) does not lead to that node from a pod, and Kubernetes does not accept it as an endpoint. Clients in the cluster cannot find the node. Give the node an address that pods can reach.`;
+  return { type: 'Warning', reason: Reason.HostNotPublishable, message };
+}
+
+/** The reason why the object with that id cannot be kept as wanted, or nothing. */
+function objectNews(id: string, event: Exclude<KeptEvent, { kind: 'written' }>): KubeEvent | undefined {
+  if (event.kind === 'well') return undefined;
+  if (event.kind === 'taken') {
+    const message = `There is a ${id} that does not belong to this group: it is left unchanged, so clients do not find this group through it. Delete or rename it, or set the annotation ${servicesAnnotation}: "off".`;
+    return { type: 'Warning', reason: Reason.ServiceNameTaken, message };
+  }
+  const message =
+    event.kind === 'newer'
+      ? `${id} was written in epoch ${event.epoch}, which is higher than the group's own, so it is left unchanged. If no other controller manages this group (for example, after its status was restored from a backup), delete the object: the controller creates it again.`
+      : `${id} could not be written: ${event.fault.message}`;
+  return { type: 'Warning', reason: Reason.EndpointsNotWritten, message };
+}
+
+/** Reports the Services' names when they do not begin with the group's name. */
+function nameNews({ primary, replicas, nodes }: ServiceNames): KubeEvent {
+  const message = `The group's name is not valid for a Service, so its Services are called ${primary}, ${replicas} and ${nodes}.`;
+  return { type: 'Normal', reason: Reason.ServiceNameShortened, message };
+}

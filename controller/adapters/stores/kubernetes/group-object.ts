@@ -1,0 +1,144 @@
+import { apiGroup, type FailoverGroup } from '../../../../crd/failover-group.ts';
+import { withFormerNames } from '../../../../crd/former-names.ts';
+import { validateFailoverGroup } from '../../../../crd/parse.ts';
+import { partlyRead, readStatus } from '../../../../crd/read-status.ts';
+import type { Condition, Status } from '../../../../crd/status.ts';
+import { isSame } from '../../../../reconcilers/facts/is-same.ts';
+import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
+import { attempt } from '../../../ports/error-code.ts';
+import type { KubeObject } from './kube-access.ts';
+import { type Claim, claimOn } from './shards/claim.ts';
+
+/** Keeps a deleted object until the leases are removed from its nodes. */
+export const finalizer = `${apiGroup}/leases`;
+
+/** The collection of the groups in a namespace, or in the whole cluster. */
+export const groupsPath = (namespace: string | undefined): string =>
+  `/apis/${apiGroup}/v1alpha1${namespace === undefined ? '' : `/namespaces/${namespace}`}/failovergroups`;
+
+/** A FailoverGroup as read from the API. */
+export interface GroupObject {
+  readonly uid: string;
+  readonly generation: number;
+  readonly version: string;
+  readonly status: Status;
+  /** JSON, from status. */
+  readonly lastValidSpec: string | undefined;
+  /** From status (ms). */
+  readonly lastCheck: number | undefined;
+  readonly finalizers: readonly string[];
+  readonly deleting: boolean;
+  readonly claim: Claim;
+  readonly document:
+    | { readonly ok: true; readonly group: FailoverGroup }
+    | { readonly ok: false; readonly problem: string };
+  /** Set when the status is not as this version writes it: another version wrote it, or somebody edited it. */
+  readonly statusProblem?: string;
+}
+
+/** The metadata that belongs to the group. The rest is the server's, and changes with its version. */
+const metadataKept = ['name', 'namespace', 'labels', 'annotations', 'generation', 'uid'] as const;
+
+/** Reads an object as the API server delivers it. Never throws. */
+export function readGroupObject(object: KubeObject): GroupObject {
+  const { metadata, apiVersion, kind, spec } = object;
+  const { status, lastValidSpec, lastCheck } = fromStored(object.status);
+  const kept = Object.fromEntries(
+    metadataKept.flatMap((name) => (metadata[name] === undefined ? [] : [[name, metadata[name]]])),
+  );
+  const parsed = validateFailoverGroup({ apiVersion, kind, spec, metadata: kept });
+  const finalizers = Array.isArray(metadata.finalizers) ? metadata.finalizers.map(String) : [];
+  const read = readStatus(status);
+  return {
+    uid: String(metadata.uid ?? ''),
+    generation: typeof metadata.generation === 'number' ? metadata.generation : 0,
+    version: metadata.resourceVersion ?? '',
+    status: read?.status ?? {},
+    lastValidSpec,
+    lastCheck,
+    finalizers,
+    deleting: typeof metadata.deletionTimestamp === 'string',
+    claim: claimOn(object),
+    document: parsed.ok
+      ? parsed
+      : {
+          ok: false,
+          problem: parsed.problems.map(({ path, message }) => `${path} ${message}`).join('\n'),
+        },
+    ...statusProblem(read),
+  };
+}
+
+/** The object with an earlier spec (JSON), if that is valid. Its annotations are current, so requests still work. */
+export function withSpec(object: KubeObject, spec: string | undefined): FailoverGroup | undefined {
+  const read = attempt(() => readGroupObject({ ...object, spec: JSON.parse(spec ?? ''), status: undefined }));
+  return read?.document.ok ? read.document.group : undefined;
+}
+
+function statusProblem(read: ReturnType<typeof readStatus>): Pick<GroupObject, 'statusProblem'> {
+  const problem =
+    read === undefined
+      ? 'status cannot be understood. The controller reads the epoch and the primary from the nodes again.'
+      : partlyRead(read);
+  return problem === undefined ? {} : { statusProblem: problem };
+}
+
+/** Flux and other kstatus clients report an object with this condition as failed, with its message. */
+const stalledType = 'Stalled';
+
+/** Why a requested switchover was refused or rolled back. deploy/gitops/argo-cd/health.yaml has the same rule. */
+function failedRequest({ conditions = [], transition }: Status): Condition | undefined {
+  const find = (type: Condition['type']) => conditions.find((condition) => condition.type === type);
+  const requested = find('PrimaryAsRequested');
+  if (requested?.status !== 'False' || transition !== undefined) return undefined;
+  if (find('Paused')?.status === 'True' || find('PrimaryAvailable')?.status !== 'True') return undefined;
+  return requested.reason === Reason.FailedOver || requested.reason.endsWith('InProgress')
+    ? undefined
+    : requested;
+}
+
+/** Status as the API server stores it, with the parts that the reconciler never sees. */
+export function toStored(status: Status, lastValidSpec: string | undefined): object {
+  // A CRD that drops primaryLastSeen also rejects new condition types.
+  const failed = status.primaryLastSeen === undefined ? undefined : failedRequest(status);
+  return {
+    ...withFormerNames(status),
+    ...(failed && {
+      conditions: [...(status.conditions ?? []), { ...failed, type: stalledType, status: 'True' }],
+    }),
+    ...(lastValidSpec === undefined ? {} : { lastValidSpec }),
+    lastCheckTime: isoTime(Date.now()),
+  };
+}
+
+/** The object with another time of its last check. */
+export const checkedAt = (object: KubeObject, time: number): KubeObject => ({
+  ...object,
+  status: { ...(object.status as object), lastCheckTime: isoTime(time) },
+});
+
+/** Whether two versions of an object differ in the time of the last check, and in nothing else. */
+export function isOnlyChecked(before: KubeObject, after: KubeObject): boolean {
+  const content = (object: KubeObject): object => {
+    const { resourceVersion: _version, managedFields: _managers, ...metadata } = object.metadata;
+    return { metadata, spec: object.spec, status: checkedAt(object, 0).status };
+  };
+  const timeOf = ({ status }: KubeObject) => (status as Status | undefined)?.lastCheckTime;
+  return timeOf(before) !== timeOf(after) && isSame(content(before), content(after));
+}
+
+function fromStored(stored: unknown): { status: unknown } & Pick<GroupObject, 'lastValidSpec' | 'lastCheck'> {
+  if (typeof stored !== 'object' || stored === null || Array.isArray(stored))
+    return { status: stored, lastValidSpec: undefined, lastCheck: undefined };
+  const { lastValidSpec, lastCheckTime, ...status } = stored as Record<string, unknown>;
+  // The CRD's default.
+  if (status.observedGeneration === 0) delete status.observedGeneration;
+  if (Array.isArray(status.conditions))
+    status.conditions = status.conditions.filter((condition) => condition?.type !== stalledType);
+  return {
+    status,
+    lastValidSpec: typeof lastValidSpec === 'string' ? lastValidSpec : undefined,
+    lastCheck: typeof lastCheckTime === 'string' ? Date.parse(lastCheckTime) : undefined,
+  };
+}

@@ -1,0 +1,227 @@
+import type PQueue from 'p-queue';
+import { backoffMs } from '../../../../reconcilers/backoff.ts';
+import type { Leadership } from '../../leadership/leadership.ts';
+import { ApiFault, unlessNotFound } from './api-fault.ts';
+import { belongsTo, epochOn, type OwnedObject } from './endpoints/endpoint-objects.ts';
+import { type ApiCall, type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
+import { patchFor } from './object-patch.ts';
+
+/** The object that the group with that uid wants; undefined when there must be none of that name. */
+export interface Wish {
+  readonly uid: string;
+  readonly object: OwnedObject | undefined;
+}
+
+export type KeptEvent =
+  | { readonly kind: 'written'; readonly method: string; readonly milliseconds: number }
+  /** An object that is not the group's has this name. It is left alone. */
+  | { readonly kind: 'taken' }
+  /** The object was written under a higher epoch than ours. */
+  | { readonly kind: 'newer'; readonly epoch: number }
+  /** The server refuses the request, and would refuse it again. */
+  | { readonly kind: 'refused'; readonly fault: ApiFault }
+  | { readonly kind: 'well' };
+
+export interface KeeperTerms {
+  readonly access: Pick<KubeAccess, 'call'>;
+  readonly leadership: Leadership;
+  /** Limits the writes that are not urgent. */
+  readonly queue: PQueue;
+  /** Path of the object. */
+  readonly path: string;
+  readonly tell: (event: KeptEvent) => void;
+}
+
+/** Timeout of a request (ms). None is sent with less time left on the lease, so none outlasts it. */
+const callMs = 2_000;
+const firstBackoffMs = 50;
+const longestBackoffMs = 5_000;
+/** How long (ms) to wait after a change by somebody else, so that the watch catches up with our own writes. */
+const settleMs = 100;
+/** How long (ms) to wait before the next try when too little time is left on the lease. */
+const unledMs = 1_000;
+/** After this many conflicts in a row the write waits for a later try. */
+const mostConflicts = 5;
+
+/**
+ * Keeps one object of the cluster as wanted, and writes only when it differs. Every write is conditional on the version
+ * that was compared. No write replaces an object with a higher epoch, and none is sent without time left on the lease.
+ */
+export class KeptObject {
+  readonly #terms: KeeperTerms;
+  #live: KubeObject | undefined;
+  #wish: Wish | undefined;
+  #dueAt = 0;
+  #busy = false;
+  /** Begins the work that waits for its turn, at once. */
+  #begin: (() => void) | undefined;
+  /** Set when another object was wanted during the work: it has to run once more. */
+  #again: { readonly urgent: boolean } | undefined;
+  #failures = 0;
+  #timer: NodeJS.Timeout | undefined;
+  #stopped = false;
+
+  constructor(terms: KeeperTerms, live: KubeObject | undefined) {
+    this.#terms = terms;
+    this.#live = live;
+  }
+
+  /** Makes the object as wanted. An urgent write does not wait for its turn. */
+  want(wish: Wish, urgent = false): void {
+    this.#wish = wish;
+    this.#dueAt = performance.now();
+    this.#go(urgent);
+  }
+
+  /** The object as the mirror shows it. */
+  saw(live: KubeObject | undefined): void {
+    this.#live = live;
+    if (this.#busy) return;
+    this.#dueAt = performance.now();
+    this.#later(settleMs);
+  }
+
+  /** Tries again: a name that was taken may be free, and a write may have been put off. */
+  recheck(): void {
+    this.#go(false);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    clearTimeout(this.#timer);
+  }
+
+  #later(ms: number): void {
+    clearTimeout(this.#timer);
+    if (this.#stopped) return;
+    this.#timer = setTimeout(() => this.#go(false), ms);
+    this.#timer.unref();
+  }
+
+  #go(urgent: boolean): void {
+    if (this.#stopped) return;
+    if (this.#busy) {
+      // A write uses the newest wanted object at the time when it begins.
+      if (urgent && this.#begin !== undefined) this.#begin();
+      else this.#again = { urgent: urgent || this.#again?.urgent === true };
+      return;
+    }
+    clearTimeout(this.#timer);
+    if (this.#wish === undefined) return;
+    if (!this.#isTaken() && this.#next(this.#wish) === undefined) {
+      // A deposed leader would report every object as newer.
+      if (this.#leads()) this.#terms.tell(this.#standing());
+      return;
+    }
+    this.#busy = true;
+    let begun: Promise<void> | undefined;
+    const begin = (): Promise<void> => {
+      if (begun !== undefined) return begun;
+      this.#begin = undefined;
+      begun = this.#work().then(() => this.#ended());
+      return begun;
+    };
+    this.#begin = () => void begin();
+    if (urgent) void begin();
+    else void this.#terms.queue.add(begin);
+  }
+
+  #ended(): void {
+    this.#busy = false;
+    const again = this.#again;
+    this.#again = undefined;
+    if (again !== undefined) this.#go(again.urgent);
+  }
+
+  /** Never rejects: after a fault the rest is tried later. */
+  async #work(): Promise<void> {
+    const { tell } = this.#terms;
+    try {
+      if (this.#isTaken()) await this.#read();
+      for (let conflicts = 0; conflicts < mostConflicts; conflicts += 1) {
+        const call = this.#wish === undefined ? undefined : this.#next(this.#wish);
+        if (call === undefined || this.#stopped) break;
+        // Otherwise the next leader writes it.
+        if (!this.#leads()) return this.#later(unledMs);
+        if (!(await this.#send(call))) await this.#read();
+      }
+      this.#failures = 0;
+      tell(this.#standing());
+      // Somebody else keeps writing it.
+      if (this.#wish !== undefined && this.#next(this.#wish) !== undefined) this.#later(longestBackoffMs);
+    } catch (cause) {
+      const fault = cause instanceof ApiFault ? cause : new ApiFault('Unknown', 'unexpected', { cause });
+      this.#failures += 1;
+      if (fault.code === 'Invalid' || fault.code === 'Forbidden') tell({ kind: 'refused', fault });
+      this.#later(backoffMs(this.#failures, firstBackoffMs, longestBackoffMs));
+    }
+  }
+
+  #leads(): boolean {
+    return this.#terms.leadership.leftMs() >= callMs;
+  }
+
+  /** The request that is due, or nothing: the object is right, belongs to somebody else, or a newer leader has written it. */
+  #next({ uid, object }: Wish): ApiCall | undefined {
+    const { path } = this.#terms;
+    const live = this.#live;
+    if (live === undefined) {
+      if (object === undefined) return undefined;
+      return { method: 'POST', path: path.slice(0, path.lastIndexOf('/')), body: object.body };
+    }
+    if (!belongsTo(live, uid)) return undefined;
+    const { resourceVersion } = live.metadata;
+    if (object === undefined) {
+      const preconditions = { uid: live.metadata.uid, resourceVersion };
+      return { method: 'DELETE', path, body: { apiVersion: 'v1', kind: 'DeleteOptions', preconditions } };
+    }
+    if (newerThan(object, live) !== undefined) return undefined;
+    const patch = patchFor(live, object) as { metadata?: object } | undefined;
+    if (patch === undefined) return undefined;
+    const body = { ...patch, metadata: { ...patch.metadata, resourceVersion } };
+    return { method: 'PATCH', path, patch: PatchType.Merge, body };
+  }
+
+  /** Whether another owner's object has the name. Our mirrors may not show that object. */
+  #isTaken(): boolean {
+    if (this.#wish?.object === undefined || this.#live === undefined) return false;
+    return !belongsTo(this.#live, this.#wish.uid);
+  }
+
+  #standing(): KeptEvent {
+    if (this.#isTaken()) return { kind: 'taken' };
+    const object = this.#wish?.object;
+    const live = this.#live;
+    if (object === undefined || live === undefined) return { kind: 'well' };
+    const epoch = newerThan(object, live);
+    // The same content under a higher epoch is right.
+    if (epoch === undefined || patchFor(live, object) === undefined) return { kind: 'well' };
+    return { kind: 'newer', epoch };
+  }
+
+  /** False when the object has changed or gone since the request was decided. */
+  async #send(call: ApiCall): Promise<boolean> {
+    const since = this.#dueAt;
+    try {
+      const answer = await this.#terms.access.call({ ...call, timeoutMs: callMs });
+      this.#live = call.method === 'DELETE' ? undefined : answer;
+      const milliseconds = performance.now() - since;
+      this.#terms.tell({ kind: 'written', method: call.method, milliseconds });
+      return true;
+    } catch (cause) {
+      if (cause instanceof ApiFault && (cause.code === 'Conflict' || cause.code === 'NotFound')) return false;
+      throw cause;
+    }
+  }
+
+  async #read(): Promise<void> {
+    const { access, path } = this.#terms;
+    this.#live = await access.call({ method: 'GET', path, timeoutMs: callMs }).catch(unlessNotFound);
+  }
+}
+
+/** The higher epoch that the live object was written under, or nothing. */
+function newerThan({ epoch }: OwnedObject, live: KubeObject): number | undefined {
+  const written = epochOn(live);
+  return epoch !== undefined && written !== undefined && written > epoch ? written : undefined;
+}

@@ -1,0 +1,246 @@
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } from './api-fault.ts';
+import { KeptConnections } from './kept-connections.ts';
+import {
+  HttpMethod,
+  IsomorphicFetchHttpLibrary,
+  KubeConfig,
+  RequestContext,
+  type ResponseContext,
+  Watch,
+} from './kube-library.ts';
+
+/** The Content-Type of a patch (https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply). */
+export const PatchType = {
+  Merge: 'application/merge-patch+json',
+  Apply: 'application/apply-patch+yaml',
+} as const;
+
+/** A request. `path` begins with /api or /apis. */
+export interface ApiCall {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  readonly path: string;
+  readonly query?: Readonly<Record<string, string | number | boolean>>;
+  readonly body?: unknown;
+  /** Of a PATCH. */
+  readonly patch?: (typeof PatchType)[keyof typeof PatchType];
+  /** The Accept header. Absent: plain JSON. */
+  readonly accept?: string;
+  /** Absent: the access's own. */
+  readonly timeoutMs?: number;
+}
+
+/** One line of a watch. */
+export interface WatchEvent {
+  readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK';
+  readonly object: KubeObject;
+}
+
+/** What every object of the API has. */
+export interface KubeObject {
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly uid?: string;
+    readonly resourceVersion?: string;
+    readonly [key: string]: unknown;
+  };
+  readonly [key: string]: unknown;
+}
+
+/** Called after every request, for metrics and benches. */
+export type NoteCall = (call: {
+  readonly method: string;
+  readonly resource: string;
+  readonly code: string;
+}) => void;
+
+interface AccessOptions {
+  /** Absent: the kubeconfig's current one. */
+  readonly context?: string | undefined;
+  /** How long (ms) a request may take. */
+  readonly timeoutMs?: number;
+  readonly note?: NoteCall;
+}
+
+const defaultTimeoutMs = 5_000;
+/** The library aborts a watch that was silent for 30 s. The server ends each watch sooner, so only a dead one is aborted. */
+const watchSeconds = 25;
+const watchSlackMs = 3_000;
+
+/** Access to the API server. Every request has a timeout, and all share the same connections. */
+export class KubeAccess {
+  readonly #config: KubeConfig;
+  readonly #connections: KeptConnections;
+  readonly #server: string;
+  readonly #timeoutMs: number;
+  readonly #note: NoteCall;
+  readonly #library = new IsomorphicFetchHttpLibrary();
+  /** Namespace that the credentials belong to: the pod's own, or the context's. */
+  readonly namespace: string | undefined;
+
+  constructor(
+    config: KubeConfig,
+    { timeoutMs = defaultTimeoutMs, note = () => undefined }: AccessOptions = {},
+  ) {
+    const server = config.getCurrentCluster()?.server;
+    if (server === undefined)
+      throw new UnderstudyError(
+        'BadUsage',
+        'The kubeconfig names no cluster. Use --kubeconfig FILE or set KUBECONFIG.',
+      );
+    this.#config = config;
+    this.#connections = new KeptConnections(config);
+    this.#server = server.replace(/\/$/, '');
+    this.#timeoutMs = timeoutMs;
+    this.#note = note;
+    this.namespace = config.getContextObject(config.getCurrentContext())?.namespace;
+  }
+
+  /** Uses the given kubeconfig, else the one that kubectl would use, else the pod's service account. Throws UnderstudyError. */
+  static from(kubeconfig: string | undefined, options: AccessOptions = {}): KubeAccess {
+    const config = new KubeConfig();
+    try {
+      if (kubeconfig === undefined) config.loadFromDefault();
+      else config.loadFromFile(kubeconfig);
+    } catch (cause) {
+      const where = kubeconfig ?? 'the default kubeconfig';
+      throw new UnderstudyError(
+        'BadUsage',
+        `${where} cannot be read. Fix its path, permissions or content.`,
+        {
+          cause,
+        },
+      );
+    }
+    const { context } = options;
+    const names = config.getContexts().map(({ name }) => name);
+    if (context !== undefined && !names.includes(context))
+      throw new UnderstudyError(
+        'BadUsage',
+        `The kubeconfig has no context ${context}, only: ${names.join(', ')}.`,
+      );
+    if (context !== undefined) config.setCurrentContext(context);
+    return new KubeAccess(config, options);
+  }
+
+  /** The answer's JSON. Rejects with ApiFault only. */
+  async call<T = KubeObject>(call: ApiCall): Promise<T> {
+    const what = `${call.method} ${call.path}`;
+    const { givenUp } = this.#connections;
+    try {
+      const response = await this.#send(call);
+      const text = await response.body.text();
+      this.#note({
+        method: call.method,
+        resource: resourceOf(call.path),
+        code: String(response.httpStatusCode),
+      });
+      if (response.httpStatusCode < 200 || response.httpStatusCode > 299)
+        throw faultOfAnswer(response.httpStatusCode, text, what);
+      return JSON.parse(text) as T;
+    } catch (cause) {
+      const fault = faultOfNoAnswer(cause, what);
+      if (isLate(cause) || isUntrusted(cause)) this.#connections.giveUp(givenUp);
+      if (fault !== cause)
+        this.#note({ method: call.method, resource: resourceOf(call.path), code: fault.code });
+      throw fault;
+    }
+  }
+
+  /**
+   * Resolves when the server ends the watch or `signal` is aborted; rejects with ApiFault when the watch fails. The server
+   * is asked for bookmarks. A dead connection is noticed within 30 s, or as soon as another request on it gets no answer.
+   * `cut`: it did not end at the requested time, because the server has shut down or this process was frozen.
+   */
+  async watch(
+    path: string,
+    query: Readonly<Record<string, string>>,
+    { onEvent, signal }: { onEvent: (event: WatchEvent) => void; signal: AbortSignal },
+  ): Promise<'complete' | 'cut'> {
+    const dueAt = Date.now() + watchSeconds * 1000;
+    const what = `WATCH ${path}`;
+    const { givenUp } = this.#connections;
+    const over = AbortSignal.any([signal, givenUp]);
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const ended = (cause: unknown): void => {
+      if (isUntrusted(cause)) this.#connections.giveUp(givenUp);
+      if (cause === null || cause === undefined || signal.aborted) resolve();
+      else reject(watchFault(cause, what));
+    };
+    const stop = (): void => {
+      if (signal.aborted) resolve();
+      else reject(new ApiFault('Unknown', `${what}: its connection does not answer any more`));
+    };
+    if (over.aborted) stop();
+    over.addEventListener('abort', stop, { once: true });
+    const terms = { ...query, allowWatchBookmarks: true, timeoutSeconds: watchSeconds };
+    const begun = new Watch(this.#config).watch(
+      path,
+      terms,
+      (type: string, object: unknown) => {
+        // Events that were still in the buffer when the watch was stopped are ignored.
+        if (over.aborted) return;
+        if (type === 'ERROR') reject(faultOfStatus(object, what));
+        // The library swallows errors thrown in this callback, so the event is handled outside of it.
+        else queueMicrotask(() => onEvent({ type, object } as WatchEvent));
+      },
+      ended,
+    );
+    begun.then(
+      () => this.#note({ method: 'WATCH', resource: resourceOf(path), code: '200' }),
+      (cause: unknown) => reject(faultOfNoAnswer(cause, what)),
+    );
+    try {
+      // Not `begun`: the watch may have to end before the server has even answered.
+      await promise;
+      return signal.aborted || Math.abs(Date.now() - dueAt) < watchSlackMs ? 'complete' : 'cut';
+    } finally {
+      over.removeEventListener('abort', stop);
+      begun.then(
+        (controller) => controller.abort(),
+        () => undefined,
+      );
+    }
+  }
+
+  async #send({
+    method,
+    path,
+    query = {},
+    body,
+    patch,
+    accept = 'application/json',
+    timeoutMs = this.#timeoutMs,
+  }: ApiCall): Promise<ResponseContext> {
+    const url = new URL(this.#server + path);
+    for (const [name, value] of Object.entries(query)) url.searchParams.set(name, String(value));
+    const context = new RequestContext(url.toString(), HttpMethod[method]);
+    context.setHeaderParam('Accept', accept);
+    context.setHeaderParam('User-Agent', 'understudy');
+    if (body !== undefined) {
+      context.setHeaderParam('Content-Type', patch ?? 'application/json');
+      context.setBody(JSON.stringify(body));
+    }
+    context.setSignal(AbortSignal.timeout(Math.ceil(timeoutMs)));
+    await this.#config.applySecurityAuthentication(context);
+    return this.#library.send(context).toPromise();
+  }
+}
+
+/** Whether the request timed out. */
+function isLate(cause: unknown): boolean {
+  return cause instanceof Error && cause.name === 'TimeoutError';
+}
+
+function watchFault(cause: unknown, what: string): ApiFault {
+  const status = (cause as { statusCode?: unknown } | null)?.statusCode;
+  return typeof status === 'number' ? faultOfAnswer(status, '', what) : faultOfNoAnswer(cause, what);
+}
+
+/** `/apis/understudy.dev/v1alpha1/namespaces/prod/failovergroups/a/status` → `failovergroups/status`. */
+function resourceOf(path: string): string {
+  const parts = path.split('/').slice(path.startsWith('/apis/') ? 4 : 3);
+  const own = parts[0] === 'namespaces' && parts.length > 2 ? parts.slice(2) : parts;
+  return [own[0], own[2]].filter((part) => part !== undefined).join('/');
+}

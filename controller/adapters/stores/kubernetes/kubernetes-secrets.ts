@@ -1,0 +1,179 @@
+import type { FailoverGroup, SecretSource } from '../../../../crd/failover-group.ts';
+import { type Masker, Secret } from '../../../ports/secret.ts';
+import type { SecretPlace, SecretsPort, SecretValue } from '../../../ports/secrets.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { Deadline } from '../../redis/transport/deadline.ts';
+import { GroupPasswords } from '../../secrets/group-passwords.ts';
+import { connectionSecrets } from '../../secrets/redis-secrets.ts';
+import { usable, withoutNewline } from '../../secrets/resolve-secret.ts';
+import { decodeSecret, SavedSecret } from '../../secrets/secret-text.ts';
+import { WatchedSecret } from '../../secrets/watched-secret.ts';
+import { ApiFault } from './api-fault.ts';
+import type { KubeAccess, KubeObject } from './kube-access.ts';
+import type { PasswordStore } from './password-store.ts';
+import { Reflector } from './reflector.ts';
+
+/** Leaves out types of Secrets that are common in clusters and that no group uses. */
+const uninteresting = 'type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token';
+/** How long (ms) the first look into a namespace may take. */
+const firstListMs = 5_000;
+
+/**
+ * Mirrors the cluster's Secrets, namespace by namespace. A group can only use Secrets of its own namespace. It cannot
+ * use the controller's files and environment variables: otherwise anybody who may write a group could have the
+ * controller's own secrets sent to their host.
+ */
+export class KubernetesSecrets implements SecretsPort {
+  readonly #access: KubeAccess;
+  readonly #masker: Masker | undefined;
+  readonly #onFault: ((fault: ApiFault) => void) | undefined;
+  readonly #namespaces = new Map<string, { readonly reflector: Reflector; readonly listed: Promise<void> }>();
+  /** By namespace/name/key. */
+  readonly #watched = new Map<string, WatchedSecret>();
+  /** Outlasts a term, and serves while the `PasswordStore` cannot be read. */
+  readonly #seen = new GroupPasswords();
+  #passwords: PasswordStore | undefined;
+  #listener: () => void = () => undefined;
+
+  constructor(access: KubeAccess, onFault?: (fault: ApiFault) => void, masker?: Masker) {
+    this.#access = access;
+    this.#masker = masker;
+    this.#onFault = onFault;
+  }
+
+  async read(source: SecretSource, at: SecretPlace): Promise<SecretValue> {
+    const { secret } = source;
+    const { field, namespace } = at;
+    if (secret === undefined || namespace === undefined) {
+      const message = `${field}: in a cluster it comes from {secret: {name, key}} of the group's namespace; files and environment variables of the controller are not read.`;
+      throw new UnderstudyError('NotSupported', message);
+    }
+    const reflector = await this.#mirrored(namespace, field);
+    const place = `${field}: the Secret ${namespace}/${secret.name}`;
+    const object = reflector.get(`${namespace}/${secret.name}`);
+    const value = valueIn(object, secret.key);
+    const watched = this.#watch(`${namespace}/${secret.name}/${secret.key}`, value, at);
+    if (object === undefined) throw unavailable(`${place} does not exist. Create it.`);
+    if (value === undefined) throw unavailable(`${place} has no key "${secret.key}". Add it.`);
+    const origin = `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`;
+    const read = watched.valueFor(new SavedSecret(usable(value, origin, at)));
+    this.#masker?.add(read.current);
+    const { passwordOf: group } = at;
+    if (group === undefined) return read;
+    const current = read.current.reveal();
+    const seen = await this.#seen.remember(group, current);
+    const saved = (await this.#passwords?.remember(group.metadata.uid ?? '', current)) ?? [];
+    const [, ...former] = new Set([current, ...saved, ...seen]);
+    return { ...read, former: former.map((password) => new Secret(password)) };
+  }
+
+  differsInWhitespace({ secret }: SecretSource, namespace?: string): boolean {
+    return this.#watched.get(`${namespace}/${secret?.name}/${secret?.key}`)?.differsInWhitespace === true;
+  }
+
+  /**
+   * Secrets read after this call are no older than it, so that a new leader never logs in with an old password. Each
+   * read waits for its own namespace only: one namespace whose Secrets cannot be listed must not hold up every group.
+   */
+  refresh(passwords?: PasswordStore): void {
+    this.#passwords = passwords;
+    for (const [namespace, { reflector }] of this.#namespaces)
+      this.#namespaces.set(namespace, { reflector, listed: reflector.relist() });
+  }
+
+  version({ spec, metadata }: FailoverGroup): string {
+    const changes = connectionSecrets(spec).map(({ secret }) => {
+      const key = `${metadata.namespace ?? ''}/${secret?.name}/${secret?.key}`;
+      return this.#watched.get(key)?.changes ?? 0;
+    });
+    return `${changes.join(' ')}${this.#passwords?.isLate === true ? ' late' : ''}`;
+  }
+
+  /** One listener at a time: each term of leading has its own. */
+  onChange(listener: () => void): void {
+    this.#listener = listener;
+  }
+
+  close(): void {
+    this.#listener = () => undefined;
+    for (const { reflector } of this.#namespaces.values()) void reflector.stop();
+    this.#namespaces.clear();
+  }
+
+  async #mirrored(namespace: string, field: string): Promise<Reflector> {
+    const known = this.#namespaces.get(namespace) ?? this.#mirror(namespace);
+    if ((await new Deadline(firstListMs).race(known.listed, 'late')) === 'late')
+      throw unavailable(`${field}: the Secrets of the namespace ${namespace} cannot be read yet.`);
+    return known.reflector;
+  }
+
+  #mirror(namespace: string): { readonly reflector: Reflector; readonly listed: Promise<void> } {
+    const reflector = new Reflector(this.#access, {
+      path: `/api/v1/namespaces/${namespace}/secrets`,
+      query: { fieldSelector: uninteresting },
+      onChange: (key, object) => this.#take(key, object),
+      ...(this.#onFault === undefined ? {} : { onFault: this.#onFault }),
+    });
+    const mirror = { reflector, listed: reflector.start() };
+    this.#namespaces.set(namespace, mirror);
+    return mirror;
+  }
+
+  #watch(place: string, value: string | undefined, { isPassword = false }: SecretPlace): WatchedSecret {
+    const watched = this.#watched.get(place) ?? new WatchedSecret(value, isPassword);
+    this.#watched.set(place, watched);
+    return watched;
+  }
+
+  #take(secret: string, object: KubeObject | undefined): void {
+    const news = [...this.#watched].filter(
+      ([place, watched]) =>
+        place.startsWith(`${secret}/`) && watched.note(valueIn(object, place.slice(secret.length + 1))),
+    );
+    if (news.length > 0) this.#listener();
+  }
+}
+
+/** The decoded value of a key, without one trailing newline: `kubectl create secret --from-file` keeps the file's. */
+function valueIn(object: KubeObject | undefined, key: string): string | undefined {
+  const data = (object?.data ?? {}) as Readonly<Record<string, unknown>>;
+  const encoded = Object.hasOwn(data, key) ? data[key] : undefined;
+  return typeof encoded === 'string'
+    ? withoutNewline(decodeSecret(Buffer.from(encoded, 'base64')))
+    : undefined;
+}
+
+const unavailable = (message: string): UnderstudyError => new UnderstudyError('SecretUnavailable', message);
+
+/** Reads each secret once, for a command. The user who runs it needs only the right to get those Secrets. */
+export class SecretReader {
+  readonly #access: Pick<KubeAccess, 'call'>;
+  readonly #masker: Masker | undefined;
+
+  constructor(access: Pick<KubeAccess, 'call'>, masker?: Masker) {
+    this.#masker = masker;
+    this.#access = access;
+  }
+
+  async read({ secret }: SecretSource, at: SecretPlace): Promise<SecretValue> {
+    const { field, namespace = '' } = at;
+    if (secret === undefined)
+      throw new UnderstudyError(
+        'NotSupported',
+        `${field}: in a cluster it comes from {secret: {name, key}} of the group's namespace.`,
+      );
+    const { name, key } = secret;
+    const place = `the key "${key}" of the Secret ${namespace}/${name}`;
+    const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
+    const object = await this.#access.call({ method: 'GET', path }).catch((cause: unknown) => {
+      if (!(cause instanceof ApiFault)) throw cause;
+      throw new UnderstudyError('SecretUnavailable', `${field}: ${cause.message}.`, { cause });
+    });
+    const value = valueIn(object, key);
+    if (value === undefined)
+      throw new UnderstudyError('SecretUnavailable', `${field}: there is no ${place}. Add it.`);
+    const current = new SavedSecret(usable(value, place, at));
+    this.#masker?.add(current);
+    return { current };
+  }
+}

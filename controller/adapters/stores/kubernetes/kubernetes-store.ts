@@ -1,0 +1,370 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import PQueue from 'p-queue';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import type { Status } from '../../../../crd/status.ts';
+import type { Outcome } from '../../../../reconcilers/action.ts';
+import { groupInForce } from '../../../../reconcilers/facts/members.ts';
+import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
+import type { RejectedGroup, StoredGroup, StorePort } from '../../../ports/store.ts';
+import { ApiFault, crowded, nothingThere, outcomeOf } from './api-fault.ts';
+import {
+  checkedAt,
+  finalizer,
+  type GroupObject,
+  groupsPath,
+  isOnlyChecked,
+  readGroupObject,
+  toStored,
+  withSpec,
+} from './group-object.ts';
+import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
+import { PrunedStatuses } from './pruned-statuses.ts';
+import { Reflector, type ReflectorTerms } from './reflector.ts';
+import type { Annotations, Claim } from './shards/claim.ts';
+
+/** Each request in progress uses its own TLS connection: a thousand groups at once would exhaust both sides. */
+const writesAtOnce = 16;
+/** A write that has waited longer than this (ms) for its turn is dropped: it was decided on old facts. */
+const longestWaitMs = 5_000;
+/** How often to try again to save a spec that an old CRD drops. */
+const saveSpecMs = 60_000;
+/** How long (ms) a refused write waits to learn whether our own refresh was in its way. */
+const refreshWaitMs = 100;
+
+/** What is known of one object. */
+interface Known {
+  readonly raw: KubeObject;
+  readonly object: GroupObject;
+  /** The version that the loop sees. A new time of the last check does not change it, so that outdates no decision. */
+  readonly version: string;
+  /** The last valid document of this object; not of an earlier object with the same name. */
+  readonly good: FailoverGroup | undefined;
+  /** Its spec as JSON. */
+  readonly spec: string | undefined;
+}
+
+/** The versions of an object that the watch reported while a write of ours was in progress. */
+interface Flight {
+  readonly seen: Set<string | undefined>;
+  listed: boolean;
+}
+
+/**
+ * FailoverGroups in a Kubernetes cluster, mirrored; keys are `namespace/name`. Spec is never written. Status goes
+ * through the status subresource. Its precondition is the resourceVersion that the decision was based on.
+ */
+export class KubernetesStore implements StorePort {
+  readonly #access: KubeAccess;
+  readonly #reflector: Reflector;
+  readonly #known = new Map<string, Known>();
+  /** The version of our last write, by key, until the watch reports it. Events that arrive before that are older. */
+  readonly #awaited = new Map<string, string>();
+  /** The writes in progress and their keys. A shard's claim may be written during a pass. */
+  readonly #flights = new Map<Flight, string>();
+  readonly #writtenAt = new Map<string, number>();
+  readonly #refreshes = new Map<string, Promise<Outcome>>();
+  #dropsSpec = false;
+  readonly #pruned = new PrunedStatuses();
+  readonly #queue = new PQueue({ concurrency: writesAtOnce });
+  #onChange: (key: string) => void = () => undefined;
+  #onSeen: (key: string) => void = () => undefined;
+  #started: Promise<void> | undefined;
+  #listening = 0;
+
+  /** Without `namespace`, the store has the groups of the whole cluster. `selector` limits them by label. */
+  constructor(
+    access: KubeAccess,
+    namespace?: string,
+    onFault?: NonNullable<ReflectorTerms['onFault']>,
+    selector?: string,
+  ) {
+    this.#access = access;
+    this.#reflector = new Reflector(access, {
+      path: groupsPath(namespace),
+      ...(selector === undefined ? {} : { query: { labelSelector: selector } }),
+      onChange: (key, object) => this.#take(key, object),
+      ...(onFault === undefined ? {} : { onFault }),
+    });
+  }
+
+  /** Fills the mirror without reporting changes yet: a standby keeps it warm. Resolves with the first list. */
+  mirror(): Promise<void> {
+    this.#started ??= this.#reflector.start();
+    return this.#started;
+  }
+
+  /** When this resolves, the mirror is no older than this call: a new leader never acts on an old view. */
+  async start(onChange: (key: string) => void): Promise<void> {
+    this.#listening += 1;
+    const turn = this.#listening;
+    if (this.#started === undefined) await this.mirror();
+    else await this.#reflector.relist();
+    // The store may have been stopped meanwhile, or even started again with another listener.
+    if (turn === this.#listening) this.#onChange = onChange;
+  }
+
+  /** Also reports every change that comes from the cluster to somebody who only reads, as long as the mirror lasts. */
+  onSeen(listener: (key: string) => void): void {
+    this.#onSeen = listener;
+  }
+
+  /** Stops reporting changes. The mirror goes on. */
+  async stop(): Promise<void> {
+    this.#listening += 1;
+    this.#onChange = () => undefined;
+  }
+
+  /** Ends the mirror too. */
+  async close(): Promise<void> {
+    await this.stop();
+    await this.#reflector.stop();
+  }
+
+  get staleMs(): number | undefined {
+    return this.#reflector.staleMs;
+  }
+
+  get restarts(): number {
+    return this.#reflector.restarts;
+  }
+
+  keys(): readonly string[] {
+    return [...this.#known.keys()];
+  }
+
+  get(key: string): StoredGroup | undefined {
+    const known = this.#known.get(key);
+    if (known?.good === undefined) return undefined;
+    const { object, good, version } = known;
+    const { status, generation } = object;
+    const problem = problemOf(object);
+    const unknownToCrd = this.#pruned.field(key) ?? (this.#dropsSpec ? 'status.lastValidSpec' : undefined);
+    const [namespace, name] = key.split('/');
+    return groupInForce({
+      key,
+      commandOptions: optionsOf({ namespace, group: name }),
+      group: { ...good, metadata: { ...good.metadata, generation } },
+      status: this.#pruned.whole(key, status),
+      version,
+      ...(problem === undefined ? {} : { problem }),
+      ...(unknownToCrd === undefined ? {} : { unknownToCrd }),
+      ...(object.deleting ? { retiring: true } : {}),
+    });
+  }
+
+  rejected(key: string): RejectedGroup | undefined {
+    const known = this.#known.get(key);
+    if (known === undefined || known.good !== undefined) return undefined;
+    const { version } = known;
+    const { status, generation } = known.object;
+    const problem = problemOf(known.object) ?? '';
+    const retiring = known.object.deleting ? { retiring: true } : {};
+    return { key, generation, status, version, problem, ...retiring };
+  }
+
+  /** The object's uid, also when its document is invalid. Events and owned objects refer to the group by it. */
+  uid(key: string): string | undefined {
+    return this.#known.get(key)?.object.uid;
+  }
+
+  /** `status.lastCheckTime` (ms). */
+  lastCheckOf(key: string): number | undefined {
+    return this.#known.get(key)?.object.lastCheck;
+  }
+
+  /** Writes that time alone. The loop does not notice it. */
+  async refreshCheck(key: string, time: number): Promise<Outcome> {
+    const raw = this.#known.get(key)?.raw;
+    if (raw === undefined) return nothingThere(key);
+    if (this.#queue.size > 0 || [...this.#flights.values()].includes(key)) return crowded;
+    const body = checkedAt(raw, time);
+    const refresh = this.#send(key, () => this.#access.call({ method: 'PUT', path: statusPath(key), body }));
+    this.#refreshes.set(key, refresh);
+    return refresh.finally(() => this.#refreshes.delete(key));
+  }
+
+  /** Does not wait for a refresh in progress, and is repeated if that one arrives first. */
+  async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
+    const refresh = this.#refreshes.get(key);
+    const sent = this.#resourceVersion(key, version);
+    const outcome = await this.#putStatus(key, status, sent);
+    if (refresh === undefined || outcome.kind !== 'refused' || outcome.reason !== 'Conflict') return outcome;
+    await Promise.race([refresh, delay(refreshWaitMs)]);
+    const refreshed = this.#resourceVersion(key, version);
+    return refreshed === sent || refreshed === version ? outcome : this.#putStatus(key, status, refreshed);
+  }
+
+  #resourceVersion(key: string, version: string): string {
+    const known = this.#known.get(key);
+    return known?.version === version ? known.object.version : version;
+  }
+
+  async #putStatus(key: string, status: Status, version: string): Promise<Outcome> {
+    const [namespace, name] = key.split('/');
+    const path = statusPath(key);
+    const metadata = { name, namespace, resourceVersion: version };
+    const object = this.#reflector.get(key);
+    if (object === undefined || version === '') return nothingThere(key);
+    const { apiVersion, kind, spec } = object;
+    const validSpec = this.#known.get(key)?.spec;
+    const body = { apiVersion, kind, metadata, spec, status: toStored(status, validSpec) };
+    this.#writtenAt.set(key, performance.now());
+    // Clients wait until a change of primary has finished.
+    const hurry = status.transition !== undefined;
+    const send = async (): Promise<KubeObject> => {
+      const answer = await this.#access.call({ method: 'PUT', path, body });
+      const kept = readGroupObject(answer);
+      this.#pruned.note(key, status, kept.status);
+      if (validSpec !== undefined) this.#dropsSpec = kept.lastValidSpec === undefined;
+      return answer;
+    };
+    return this.#write(key, send, hurry);
+  }
+
+  /** After an upgrade, a steady group has no other reason to write its status. */
+  #needsSpecSaved(key: string): boolean {
+    const { object, spec } = this.#known.get(key) ?? {};
+    if (object?.lastValidSpec === spec || object?.status.observedGeneration !== object?.generation)
+      return false;
+    return performance.now() - (this.#writtenAt.get(key) ?? Number.NEGATIVE_INFINITY) > saveSpecMs;
+  }
+
+  async claim(key: string): Promise<Outcome> {
+    const stored = this.#needsSpecSaved(key) ? this.get(key) : undefined;
+    if (stored !== undefined) await this.writeStatus(key, stored.status, stored.version);
+    return this.#setFinalizers(key, (present) =>
+      present.includes(finalizer) ? present : [...present, finalizer],
+    );
+  }
+
+  letGo(key: string): Promise<Outcome> {
+    return this.#setFinalizers(key, (present) => present.filter((one) => one !== finalizer));
+  }
+
+  /** A merge patch of metadata alone. The server refuses it (409) when somebody else changed the object in between. */
+  async #setFinalizers(
+    key: string,
+    change: (present: readonly string[]) => readonly string[],
+  ): Promise<Outcome> {
+    const object = this.#known.get(key)?.object;
+    if (object === undefined) return { kind: 'done' };
+    const finalizers = change(object.finalizers);
+    // The server accepts no new finalizers on an object that is being deleted.
+    if (finalizers.length === object.finalizers.length || (object.deleting && finalizers.includes(finalizer)))
+      return { kind: 'done' };
+    return this.#patchMetadata(key, { resourceVersion: object.version, finalizers });
+  }
+
+  claimOn(key: string): Claim | undefined {
+    return this.#known.get(key)?.object.claim;
+  }
+
+  /** Refused with Conflict unless the object still has that version. */
+  annotate(key: string, annotations: Annotations, version: string): Promise<Outcome> {
+    return this.#patchMetadata(key, { resourceVersion: version, annotations });
+  }
+
+  #patchMetadata(key: string, metadata: object): Promise<Outcome> {
+    const [namespace, name] = key.split('/');
+    const path = `${groupsPath(namespace)}/${name}`;
+    const body = { metadata };
+    return this.#write(key, () => this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge }));
+  }
+
+  /** The answer goes into the mirror at once, so that the next pass sees what this one wrote. */
+  async #write(key: string, send: () => Promise<KubeObject>, hurry = false): Promise<Outcome> {
+    const askedAt = performance.now();
+    return this.#queue.add(
+      async () => {
+        if (performance.now() - askedAt > longestWaitMs) return crowded;
+        return this.#send(key, send);
+      },
+      { priority: hurry ? 1 : 0 },
+    );
+  }
+
+  async #send(key: string, send: () => Promise<KubeObject>): Promise<Outcome> {
+    const flight: Flight = { seen: new Set(), listed: false };
+    this.#flights.set(flight, key);
+    try {
+      this.#takeAnswer(key, await send(), flight);
+      return { kind: 'done' };
+    } catch (cause) {
+      if (cause instanceof ApiFault) return outcomeOf(cause, key);
+      throw cause;
+    } finally {
+      this.#flights.delete(flight);
+    }
+  }
+
+  /**
+   * Versions are opaque and cannot be compared. Whether the watch is ahead of an answer shows in the versions that it
+   * reported during the write.
+   */
+  #takeAnswer(key: string, answer: KubeObject, { seen, listed }: Flight): void {
+    const version = answer.metadata.resourceVersion;
+    if (listed) {
+      // That list may be older or newer than the answer. A new list settles it.
+      this.#reflector.relist().catch(() => undefined);
+      return;
+    }
+    const before = this.#known.get(key)?.object.version;
+    // `undefined` was seen: the object is gone. The version is as before: nothing changed, so no event will come.
+    if (seen.has(version) || seen.has(undefined) || version === undefined || version === before) return;
+    // Removing the last finalizer deletes the object, and the watch then reports the deletion without this version.
+    if (answer.metadata.deletionTimestamp !== undefined && !hasFinalizers(answer)) return;
+    this.#note(key, answer);
+    this.#awaited.set(key, version);
+  }
+
+  #take(key: string, object: KubeObject | undefined): void {
+    const version = object?.metadata.resourceVersion;
+    const flights = [...this.#flights].flatMap(([flight, of]) => (of === key ? [flight] : []));
+    for (const { seen } of flights) seen.add(version);
+    const awaited = this.#awaited.get(key);
+    if (this.#reflector.isListing) {
+      for (const flight of flights) flight.listed = true;
+    } else if (awaited !== undefined && object !== undefined) {
+      if (awaited === version) this.#awaited.delete(key);
+      return;
+    }
+    this.#awaited.delete(key);
+    if (object === undefined) {
+      this.#known.delete(key);
+      this.#pruned.forget(key);
+      this.#writtenAt.delete(key);
+    } else if (this.#note(key, object) === 'checked') return;
+    this.#onSeen(key);
+    this.#onChange(key);
+  }
+
+  #note(key: string, object: KubeObject): 'checked' | 'changed' {
+    const read = readGroupObject(object);
+    const before = this.#known.get(key);
+    if (before !== undefined && isOnlyChecked(before.raw, object)) {
+      this.#known.set(key, { ...before, raw: object, object: read });
+      return 'checked';
+    }
+    // An object that was deleted and created again does not inherit the old one's document.
+    const kept = (before?.object.uid === read.uid ? before.spec : undefined) ?? read.lastValidSpec;
+    const spec = read.document.ok ? JSON.stringify(object.spec) : kept;
+    const good = read.document.ok ? read.document.group : withSpec(object, spec);
+    this.#known.set(key, { raw: object, object: read, version: read.version, good, spec });
+    return 'changed';
+  }
+}
+
+function statusPath(key: string): string {
+  const [namespace, name] = key.split('/');
+  return `${groupsPath(namespace)}/${name}/status`;
+}
+
+const hasFinalizers = ({ metadata }: KubeObject): boolean =>
+  Array.isArray(metadata.finalizers) && metadata.finalizers.length > 0;
+
+function problemOf({ document, statusProblem }: GroupObject): string | undefined {
+  const problems = [document.ok ? undefined : document.problem, statusProblem].filter(
+    (one) => one !== undefined,
+  );
+  return problems.length === 0 ? undefined : problems.join('\n');
+}

@@ -1,0 +1,142 @@
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { attempt } from '../../../ports/error-code.ts';
+import type { StorePort } from '../../../ports/store.ts';
+import { newestPasswords } from '../../secrets/group-passwords.ts';
+import { ApiFault } from './api-fault.ts';
+import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
+import { shardedName } from './shards/shard.ts';
+
+const timeoutMs = 2_000;
+const retryMs = 10_000;
+
+/**
+ * `groups`: UIDs, since a later group with the same name may belong to somebody else. Each group has its own entry, but
+ * releases up to 0.3.0 wrote one for all groups that shared a Secret.
+ */
+const entrySchema = z.object({ groups: z.array(z.string()), passwords: z.array(z.string()) });
+type Entry = z.infer<typeof entrySchema>;
+
+interface PasswordStoreOptions {
+  /** The controller's own namespace. */
+  readonly namespace: string;
+  /** Each shard has its own Secret, since it removes the passwords of groups that it does not see. */
+  readonly selector?: string | undefined;
+  readonly store: Pick<StorePort, 'keys' | 'get'>;
+  readonly onFault: (fault: ApiFault) => void;
+}
+
+const keyOf = (uid: string): string => createHash('sha256').update(uid).digest('hex').slice(0, 32);
+const encode = (entry: Entry): string => Buffer.from(JSON.stringify(entry)).toString('base64');
+
+function decode(data = ''): Entry | undefined {
+  return attempt(() => entrySchema.parse(JSON.parse(Buffer.from(data, 'base64').toString())));
+}
+
+/**
+ * Keeps the groups' recent Redis passwords in one Secret of the controller, for one term of leading. If a group gets a new
+ * password while no leader runs, from whichever Secret, the next leader can still log in and rotate it.
+ */
+export class PasswordStore {
+  /** The Secret was first read after passwords had been handed out, so connections must be made again. */
+  isLate = false;
+  readonly #access: Pick<KubeAccess, 'call'>;
+  readonly #options: PasswordStoreOptions;
+  /** By UID: the passwords that this term has seen, newest first. */
+  readonly #seen = new Map<string, readonly string[]>();
+  #entries = new Map<string, Entry>();
+  #data: Readonly<Record<string, string>> | undefined;
+  #hasFailed = false;
+  #running: Promise<void> = Promise.resolve();
+  #queued: Promise<void> | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(access: Pick<KubeAccess, 'call'>, options: PasswordStoreOptions) {
+    this.#access = access;
+    this.#options = options;
+  }
+
+  /** Saves a group's password before it is used, and returns it with those before it, newest first. Never rejects. */
+  async remember(uid: string, password: string): Promise<readonly string[]> {
+    const passwords = newestPasswords([password], this.#seen.get(uid) ?? []);
+    this.#seen.set(uid, passwords);
+    // Also removes the passwords of deleted groups.
+    if (!this.#isStopped) this.#timer ??= setInterval(() => void this.#sync(), retryMs).unref();
+    if (!this.#hasFailed && this.#entries.get(uid)?.passwords[0] !== password) await this.#sync();
+    return newestPasswords(passwords, this.#entries.get(uid)?.passwords ?? []);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearInterval(this.#timer);
+  }
+
+  /** One request at a time, for all who wait. */
+  #sync(): Promise<void> {
+    this.#queued ??= this.#running.then(async () => {
+      this.#queued = undefined;
+      try {
+        if (!this.#isStopped) await this.#save();
+        this.#hasFailed = false;
+      } catch (cause) {
+        const fault = cause instanceof ApiFault ? cause : new ApiFault('Unknown', 'unexpected', { cause });
+        if (fault.code === 'NotFound') this.#data = undefined;
+        if (!this.#hasFailed) this.#options.onFault(fault);
+        this.#hasFailed = true;
+      }
+    });
+    this.#running = this.#queued;
+    return this.#queued;
+  }
+
+  get #name(): string {
+    return shardedName('understudy-passwords', this.#options.selector);
+  }
+
+  get #collection(): string {
+    return `/api/v1/namespaces/${this.#options.namespace}/secrets`;
+  }
+
+  async #load(): Promise<Record<string, string>> {
+    const path = this.#collection;
+    const secret: KubeObject = await this.#access
+      .call({ method: 'GET', path: `${path}/${this.#name}`, timeoutMs })
+      .catch((cause: unknown) => {
+        if (!(cause instanceof ApiFault) || cause.code !== 'NotFound') throw cause;
+        // The manifests create it. This serves a controller that runs with an administrator's kubeconfig.
+        const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name: this.#name } };
+        return this.#access.call({ method: 'POST', path, body, timeoutMs });
+      });
+    this.isLate ||= this.#hasFailed;
+    return (secret.data ?? {}) as Record<string, string>;
+  }
+
+  async #save(): Promise<void> {
+    this.#data ??= await this.#load();
+    const before = this.#data;
+    this.#entries = this.#wanted(before);
+    const after = Object.fromEntries([...this.#entries].map(([uid, entry]) => [keyOf(uid), encode(entry)]));
+    const changed = Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
+    if (changed.length === 0) return;
+    const body = { data: Object.fromEntries(changed.map((key) => [key, after[key] ?? null])) };
+    const path = `${this.#collection}/${this.#name}`;
+    await this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge, timeoutMs });
+    this.#data = after;
+  }
+
+  #wanted(data: Readonly<Record<string, string>>): Map<string, Entry> {
+    const { store } = this.#options;
+    const stored = new Map(
+      Object.values(data)
+        .flatMap((text) => decode(text) ?? [])
+        .flatMap(({ groups, passwords }) => groups.map((uid) => [uid, passwords] as const)),
+    );
+    const entries = new Map<string, Entry>();
+    for (const uid of store.keys().flatMap((key) => store.get(key)?.group.metadata.uid ?? [])) {
+      const passwords = newestPasswords(this.#seen.get(uid) ?? [], stored.get(uid) ?? []);
+      if (passwords.length > 0) entries.set(uid, { groups: [uid], passwords });
+    }
+    return entries;
+  }
+}

@@ -1,0 +1,101 @@
+import type { Observation, PodView } from '../../../../reconcilers/facts/observation.ts';
+import { podNamedBy } from '../../../../reconcilers/facts/pods.ts';
+import type { StoredGroup } from '../../../ports/store.ts';
+import type { ApiFault } from './api-fault.ts';
+import type { KubeAccess, KubeObject } from './kube-access.ts';
+import { Reflector } from './reflector.ts';
+
+interface Terms {
+  /** Absent: the whole cluster. */
+  readonly namespace?: string | undefined;
+  /** The API version of EndpointSlices; empty until it is known. */
+  readonly sliceVersion: () => string;
+  readonly onFault: (fault: ApiFault) => void;
+}
+
+interface Endpoint {
+  readonly nodeName?: string;
+  readonly targetRef?: { readonly kind?: string; readonly name?: string; readonly uid?: string };
+  readonly conditions?: { readonly serving?: boolean };
+}
+
+/** The slices that Kubernetes keeps for headless Services. */
+const labelSelector =
+  'service.kubernetes.io/headless,endpointslice.kubernetes.io/managed-by=endpointslice-controller.k8s.io';
+
+const none = {};
+
+/**
+ * Where the pods of groups run, from the EndpointSlices of their headless Services. One watch serves all groups, and it
+ * begins with the first group that has pods.
+ */
+export class PodPlaces {
+  readonly #access: KubeAccess;
+  readonly #terms: Terms;
+  /** By `namespace/service`, then by the key of the slice. */
+  readonly #endpoints = new Map<string, Map<string, readonly Endpoint[]>>();
+  readonly #serviceOfSlice = new Map<string, string>();
+  #reflector: Reflector | undefined;
+
+  constructor(access: KubeAccess, terms: Terms) {
+    this.#access = access;
+    this.#terms = terms;
+  }
+
+  /** Does no I/O of its own. undefined: the slices have not been listed yet. */
+  of({ group: { metadata, spec } }: Pick<StoredGroup, 'group'>): Observation['pods'] {
+    const named = spec.nodes.flatMap(({ name: node, redis }) => {
+      const pod = podNamedBy(redis.host);
+      // Whoever may read the group need not be allowed to see other namespaces.
+      return pod !== undefined && pod.namespace === metadata.namespace ? [{ node, ...pod }] : [];
+    });
+    if (named.length === 0) return none;
+    this.#reflector ??= this.#watch();
+    if (this.#reflector?.staleMs === undefined) return undefined;
+    return Object.fromEntries(
+      named.flatMap(({ node, namespace, service, name }) => {
+        const slices = this.#endpoints.get(`${namespace}/${service}`);
+        return slices === undefined ? [] : [[node, viewOf(name, [...slices.values()].flat())]];
+      }),
+    );
+  }
+
+  async stop(): Promise<void> {
+    await this.#reflector?.stop();
+  }
+
+  #watch(): Reflector | undefined {
+    const { namespace, sliceVersion, onFault } = this.#terms;
+    if (sliceVersion() === '') return undefined;
+    const scope = namespace === undefined ? '' : `/namespaces/${namespace}`;
+    const reflector = new Reflector(this.#access, {
+      path: `/apis/${sliceVersion()}${scope}/endpointslices`,
+      query: { labelSelector },
+      onChange: (key, slice) => this.#take(key, slice),
+      onFault,
+    });
+    void reflector.start();
+    return reflector;
+  }
+
+  #take(key: string, slice: KubeObject | undefined): void {
+    const before = this.#serviceOfSlice.get(key) ?? '';
+    this.#serviceOfSlice.delete(key);
+    this.#endpoints.get(before)?.delete(key);
+    if (this.#endpoints.get(before)?.size === 0) this.#endpoints.delete(before);
+    if (slice === undefined) return;
+    const labels = slice.metadata.labels as Readonly<Record<string, string>> | undefined;
+    const service = `${slice.metadata.namespace}/${labels?.['kubernetes.io/service-name']}`;
+    const endpoints = (slice.endpoints ?? []) as readonly Endpoint[];
+    this.#serviceOfSlice.set(key, service);
+    this.#endpoints.set(service, (this.#endpoints.get(service) ?? new Map()).set(key, endpoints));
+  }
+}
+
+function viewOf(pod: string, endpoints: readonly Endpoint[]): PodView {
+  const own = endpoints.find(({ targetRef }) => targetRef?.kind === 'Pod' && targetRef.name === pod);
+  if (own === undefined) return { state: 'absent' };
+  const { nodeName: machine, targetRef, conditions } = own;
+  // `ready` is always true in a Service that publishes unready addresses.
+  return { state: 'placed', uid: targetRef?.uid ?? '', machine, isReady: conditions?.serving === true };
+}

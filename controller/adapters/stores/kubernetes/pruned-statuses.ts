@@ -1,0 +1,60 @@
+import type { Status } from '../../../../crd/status.ts';
+
+/** A status that the server stored only in part. */
+interface Pruned {
+  readonly written: Status;
+  readonly kept: string;
+  /** The first field that it dropped: `status.nodes.0.lease`. */
+  readonly field: string;
+  readonly at: number;
+}
+
+/** After this long (ms) the whole status is written again, since the CRD may have been updated. */
+const trustedMs = 60_000;
+
+/**
+ * The API server silently drops fields that its CRD does not know. The written status is remembered here: otherwise
+ * every pass would miss the field and write it again.
+ */
+export class PrunedStatuses {
+  readonly #pruned = new Map<string, Pruned>();
+
+  /** Takes the answer to a write of status, by key. */
+  note(key: string, written: Status, kept: Status): void {
+    const field = missingIn(JSON.parse(JSON.stringify(written)), kept, 'status');
+    if (field === undefined) this.#pruned.delete(key);
+    else {
+      const { primaryLastSeen, ...others } = written;
+      // reconcilers/report/conditions.ts tells from this field which conditions the CRD accepts.
+      const whole = primaryLastSeen === undefined || kept.primaryLastSeen === undefined ? others : written;
+      this.#pruned.set(key, { written: whole, kept: JSON.stringify(kept), field, at: performance.now() });
+    }
+  }
+
+  /** The status as written, if the server shows exactly the part that it stored. Otherwise the status that it shows. */
+  whole(key: string, shown: Status): Status {
+    const pruned = this.#pruned.get(key);
+    if (pruned === undefined || performance.now() - pruned.at > trustedMs) return shown;
+    return JSON.stringify(shown) === pruned.kept ? pruned.written : shown;
+  }
+
+  /** A field that the CRD does not know. */
+  field(key: string): string | undefined {
+    return this.#pruned.get(key)?.field;
+  }
+
+  forget(key: string): void {
+    this.#pruned.delete(key);
+  }
+}
+
+/** The path of the first part of `whole` that `part` lacks. */
+function missingIn(whole: unknown, part: unknown, path: string): string | undefined {
+  if (part === undefined) return path;
+  if (typeof whole !== 'object' || whole === null) return undefined;
+  for (const [name, value] of Object.entries(whole)) {
+    const missing = missingIn(value, (part as Record<string, unknown> | null)?.[name], `${path}.${name}`);
+    if (missing !== undefined) return missing;
+  }
+  return undefined;
+}

@@ -1,0 +1,204 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { backoffMs } from '../../../../reconcilers/backoff.ts';
+import { ApiFault } from './api-fault.ts';
+import type { KubeAccess, KubeObject, WatchEvent } from './kube-access.ts';
+
+export interface ReflectorTerms {
+  /** Of the collection: /apis/GROUP/VERSION[/namespaces/NS]/RESOURCE */
+  readonly path: string;
+  /** labelSelector, fieldSelector */
+  readonly query?: Readonly<Record<string, string>>;
+  /** An object appeared, changed, or was deleted (undefined). */
+  readonly onChange: (key: string, object: KubeObject | undefined) => void;
+  /** A list or watch failed and is tried again: for logs and metrics. */
+  readonly onFault?: (fault: ApiFault) => void;
+}
+
+interface List {
+  readonly metadata: { readonly resourceVersion: string; readonly continue?: string };
+  readonly items: readonly KubeObject[];
+}
+
+const pageLength = 500;
+const firstBackoffMs = 100;
+const longestBackoffMs = 5_000;
+
+/** `namespace/name`, or just the name for an object without a namespace. */
+function keyOf({ metadata: { namespace, name } }: KubeObject): string {
+  return namespace === undefined ? name : `${namespace}/${name}`;
+}
+
+/**
+ * A mirror of an API collection: it lists, watches with bookmarks, and lists again after every fault or lost
+ * connection: etcd may have been restored meanwhile, and a watch from a future version is silent.
+ * The mirror outlasts every fault; `staleMs` says how old it may be.
+ * Source: https://kubernetes.io/docs/reference/using-api/api-concepts/#efficient-detection-of-changes
+ */
+export class Reflector {
+  readonly #access: KubeAccess;
+  readonly #terms: ReflectorTerms;
+  readonly #objects = new Map<string, KubeObject>();
+  readonly #stopping = new AbortController();
+  #watching = new AbortController();
+  /** Undefined: list first. */
+  #version: string | undefined;
+  #heardAt: number | undefined;
+  #restarts = 0;
+  #replacing = false;
+  /** After a restore, a known version may have other content, so the next list reports every object. */
+  #mayBeRestored = false;
+  #running: Promise<void> | undefined;
+  /** Callers that wait for the next list to begin and finish. */
+  #awaitingList: PromiseWithResolvers<void>[] = [];
+
+  constructor(access: KubeAccess, terms: ReflectorTerms) {
+    this.#access = access;
+    this.#terms = terms;
+  }
+
+  /** Begins, and resolves with the first list. */
+  start(): Promise<void> {
+    const listed = this.relist();
+    this.#running ??= this.#run();
+    return listed;
+  }
+
+  /** Lists again. When this resolves, the mirror is no older than this call. */
+  relist(): Promise<void> {
+    const waiting = Promise.withResolvers<void>();
+    this.#awaitingList.push(waiting);
+    this.#version = undefined;
+    this.#watching.abort();
+    return waiting.promise;
+  }
+
+  get(key: string): KubeObject | undefined {
+    return this.#objects.get(key);
+  }
+
+  keys(): string[] {
+    return [...this.#objects.keys()];
+  }
+
+  /** The change being reported comes from a list, not from the watch. It is no older than the request for that list. */
+  get isListing(): boolean {
+    return this.#replacing;
+  }
+
+  /** Time (ms) since the server last answered or reported anything; undefined before the first list. */
+  get staleMs(): number | undefined {
+    return this.#heardAt === undefined ? undefined : performance.now() - this.#heardAt;
+  }
+
+  /** How often the mirror had to start again after a fault. */
+  get restarts(): number {
+    return this.#restarts;
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    this.#watching.abort();
+    await this.#running;
+    // No further list will come, so nobody must wait for one.
+    for (const waiting of this.#awaitingList.splice(0)) waiting.resolve();
+  }
+
+  async #run(): Promise<void> {
+    let failures = 0;
+    while (!this.#stopping.signal.aborted) {
+      try {
+        if (this.#version === undefined) await this.#list();
+        const end = await this.#watch();
+        failures = 0;
+        if (end === 'cut') {
+          [this.#version, this.#mayBeRestored] = [undefined, true];
+          await this.#pause(1);
+        } else this.#heardAt = performance.now();
+      } catch (cause) {
+        if (this.#stopping.signal.aborted) return;
+        const fault = cause instanceof ApiFault ? cause : unexpected(cause);
+        this.#version = undefined;
+        this.#mayBeRestored ||= fault.code !== 'Expired';
+        this.#restarts += 1;
+        this.#terms.onFault?.(fault);
+        failures += 1;
+        await this.#pause(failures);
+      }
+    }
+  }
+
+  /** Jittered, so that the replicas of a controller do not come back to a server all at once. */
+  async #pause(failures: number): Promise<void> {
+    const ms = backoffMs(failures, firstBackoffMs, longestBackoffMs) * (0.5 + Math.random() / 2);
+    await delay(ms, undefined, { signal: this.#stopping.signal }).catch(() => undefined);
+  }
+
+  async #list(): Promise<void> {
+    const waiting = this.#awaitingList;
+    this.#awaitingList = [];
+    try {
+      const { path, query = {} } = this.#terms;
+      const found = new Map<string, KubeObject>();
+      let next: string | undefined;
+      let version = '';
+      do {
+        const page: Record<string, string | number> = { ...query, limit: pageLength };
+        // Without a resourceVersion the server gives the newest state, read through a quorum.
+        if (next !== undefined) page.continue = next;
+        const list = await this.#access.call<List & KubeObject>({ method: 'GET', path, query: page });
+        for (const item of list.items) found.set(keyOf(item), item);
+        version = list.metadata.resourceVersion;
+        next = list.metadata.continue === '' ? undefined : list.metadata.continue;
+      } while (next !== undefined);
+      this.#replacing = true;
+      this.#replace(found);
+      this.#replacing = false;
+      this.#mayBeRestored = false;
+      this.#heardAt = performance.now();
+      // Somebody may have asked for a newer list meanwhile.
+      if (this.#awaitingList.length === 0) this.#version = version;
+    } catch (cause) {
+      this.#awaitingList = [...waiting, ...this.#awaitingList];
+      throw cause;
+    }
+    for (const one of waiting) one.resolve();
+  }
+
+  #replace(found: ReadonlyMap<string, KubeObject>): void {
+    for (const key of this.keys()) if (!found.has(key)) this.#take(key, undefined);
+    for (const [key, object] of found) {
+      const known = this.#mayBeRestored ? undefined : this.#objects.get(key);
+      if (known?.metadata.resourceVersion !== object.metadata.resourceVersion) this.#take(key, object);
+    }
+  }
+
+  async #watch(): ReturnType<KubeAccess['watch']> {
+    const version = this.#version;
+    if (version === undefined || this.#stopping.signal.aborted) return 'complete';
+    this.#watching = new AbortController();
+    const { signal } = this.#watching;
+    const { path, query = {} } = this.#terms;
+    const onEvent = (event: WatchEvent): void => {
+      // Late events of an aborted watch are older than the list that replaces it.
+      if (!signal.aborted) this.#note(event);
+    };
+    return this.#access.watch(path, { ...query, resourceVersion: version }, { onEvent, signal });
+  }
+
+  #note({ type, object }: WatchEvent): void {
+    this.#heardAt = performance.now();
+    this.#version = object.metadata.resourceVersion;
+    if (type === 'BOOKMARK') return;
+    this.#take(keyOf(object), type === 'DELETED' ? undefined : object);
+  }
+
+  #take(key: string, object: KubeObject | undefined): void {
+    if (object === undefined) this.#objects.delete(key);
+    else this.#objects.set(key, object);
+    this.#terms.onChange(key, object);
+  }
+}
+
+function unexpected(cause: unknown): ApiFault {
+  return new ApiFault('Unknown', 'a list or watch failed unexpectedly', { cause });
+}

@@ -1,0 +1,106 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { commandLine } from '../../../../../reconcilers/facts/shell-word.ts';
+import { Reason } from '../../../../../reconcilers/reasons.ts';
+import { unconnectedStatus } from '../../../../../reconcilers/report/unconnected.ts';
+import type { Leadership } from '../../../leadership/leadership.ts';
+import { retryOnConflict } from '../api-fault.ts';
+import { groupsPath, readGroupObject, toStored } from '../group-object.ts';
+import { type KubeAccess, type KubeObject, PatchType } from '../kube-access.ts';
+import { type Claim, claimOn, heldBy, quietMs, released } from './claim.ts';
+import type { Shard } from './shard.ts';
+
+/** A write takes effect within this time (ms), or never. */
+export const writeMs = 5_000;
+/** The next shard's challenge usually conflicts with the first attempt. */
+const releaseAttempts = 3;
+
+/** The requests about claims that must not rely on the mirror. Rejects with ApiFault. */
+export class ClaimApi {
+  readonly #access: Pick<KubeAccess, 'call'>;
+  readonly #shard: Shard;
+  readonly #namespace: string | undefined;
+
+  constructor(access: Pick<KubeAccess, 'call'>, shard: Shard, namespace: string | undefined) {
+    this.#access = access;
+    this.#shard = shard;
+    this.#namespace = namespace;
+  }
+
+  /** The claims on the groups that match the selector, by uid. */
+  async matching(): Promise<ReadonlyMap<string, Claim>> {
+    const objects = await this.#list(this.#namespace, { labelSelector: this.#shard.selector });
+    return new Map(objects.map(claimOn).map((claim) => [claim.uid, claim]));
+  }
+
+  /** The keys of all groups that name this shard as their holder, whatever their labels. */
+  async claimed(): Promise<string[]> {
+    const own = (await this.#list(this.#namespace, {})).filter(
+      (one) => claimOn(one).holder === this.#shard.id,
+    );
+    return own.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+  }
+
+  /**
+   * Releases a group that no longer matches. The write is conditional on a version outside the shard, so it cannot undo
+   * a later claim, however late it arrives. If no shard then takes the group, its status says so.
+   */
+  async release(key: string, term: Leadership): Promise<void> {
+    const [namespace, name] = key.split('/');
+    const named = { fieldSelector: `metadata.name=${name}` };
+    const path = `${groupsPath(namespace)}/${name}`;
+    const isReleased = await retryOnConflict(releaseAttempts, async () => {
+      const [claim] = (await this.#list(namespace, named)).map(claimOn);
+      if (claim?.holder !== this.#shard.id) return false;
+      const matching = await this.#list(namespace, { ...named, labelSelector: this.#shard.selector });
+      if (matching.length > 0 || term.leftMs() < writeMs) return false;
+      const body = { metadata: { resourceVersion: claim.version, annotations: heldBy(released) } };
+      await this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge });
+      return true;
+    });
+    if (!isReleased) return;
+    await delay(quietMs);
+    await reportUnselected(this.#access, key);
+  }
+
+  /** A list without a resourceVersion is a quorum read. */
+  async #list(
+    namespace: string | undefined,
+    query: Readonly<Record<string, string>>,
+  ): Promise<readonly KubeObject[]> {
+    const { items } = await this.#access.call<{ readonly items: readonly KubeObject[] | null }>({
+      method: 'GET',
+      path: groupsPath(namespace),
+      query,
+      accept: 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1',
+    });
+    return items ?? [];
+  }
+}
+
+const attempts = 3;
+
+/** Ends `Ready` on a released group that no shard has taken. Conditional, so it never overwrites a new holder. Rejects with ApiFault. */
+async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): Promise<void> {
+  const [namespace = '', name = ''] = key.split('/');
+  const message = `No running shard selects this group, so there is no failover. Check its labels: ${commandLine(['kubectl', '-n', namespace, 'get', 'failovergroup', name, '--show-labels'])}`;
+  await retryOnConflict(attempts, async () => {
+    // The controller may list groups, but not get one.
+    const { items } = await access.call<{ readonly items: readonly KubeObject[] }>({
+      method: 'GET',
+      path: groupsPath(namespace),
+      query: { fieldSelector: `metadata.name=${name}` },
+    });
+    const [object] = items;
+    if (object === undefined) return;
+    const { claim, status, statusProblem, generation, lastValidSpec } = readGroupObject(object);
+    // Writing back a status that was only partly understood would lose the rest.
+    if (claim.holder !== released || statusProblem !== undefined) return;
+    const told = unconnectedStatus(
+      status,
+      { reason: Reason.NoShard, message },
+      { generation, now: Date.now() },
+    );
+    const body = { ...object, status: toStored(told, lastValidSpec) };
+    await access.call({ method: 'PUT', path: `${groupsPath(namespace)}/${name}/status`, body });
+  });
+}

@@ -1,0 +1,249 @@
+import { randomUUID } from 'node:crypto';
+import { Reason } from '../../../../../reconcilers/reasons.ts';
+import { unconnectedStatus } from '../../../../../reconcilers/report/unconnected.ts';
+import { type Leadership, Stopwatch } from '../../../leadership/leadership.ts';
+import type { Log } from '../../../log/log.ts';
+import { ApiFault } from '../api-fault.ts';
+import type { KubernetesStore } from '../kubernetes-store.ts';
+import {
+  type Claim,
+  Contest,
+  challengedWith,
+  heldBy,
+  holdMs,
+  isUncontested,
+  released,
+  takeoverMs,
+} from './claim.ts';
+import { type ClaimApi, writeMs } from './claim-api.ts';
+import type { Shard } from './shard.ts';
+
+export interface ClaimsOptions {
+  readonly shard: Shard;
+  /** Mirrors the groups that match the selector. */
+  readonly store: KubernetesStore;
+  readonly api: Pick<ClaimApi, 'matching' | 'claimed' | 'release'>;
+  readonly term: Leadership;
+  readonly log: Log;
+  readonly onFault: (fault: ApiFault) => void;
+}
+
+const reviewMs = 1_000;
+const renewMs = 5_000;
+
+/** Takes, renews and releases a shard's claims, for one term of leading. Every write is conditional on the version. */
+export class ShardClaims {
+  readonly #options: ClaimsOptions;
+  /** A hold that is over stays until `handOver`, so that no new one begins during a pass. */
+  readonly #holds = new Map<string, Hold>();
+  readonly #contests = new Map<string, Contest>();
+  readonly #reviewing = new Set<string>();
+  readonly #releases = new Set<Promise<void>>();
+  readonly #uids = new WeakMap<Hold, string>();
+  #onChange: (key: string) => void = () => undefined;
+  #timers: readonly NodeJS.Timeout[] = [];
+  #isStopped = false;
+
+  constructor(options: ClaimsOptions) {
+    this.#options = options;
+  }
+
+  /** `onChange` gets the keys of held groups, and of those whose hold is over. */
+  async start(onChange: (key: string) => void): Promise<void> {
+    const { store, shard } = this.#options;
+    const since = new Stopwatch();
+    this.#onChange = onChange;
+    await store.start((key) => {
+      if (this.#holds.has(key)) onChange(key);
+      void this.#review(key);
+    });
+    if (this.#isStopped) return;
+    // The store has just listed, which confirms the claims of the previous leader without a write.
+    for (const key of store.keys()) {
+      const claim = store.claimOn(key);
+      if (claim !== undefined && isUncontested(claim, shard.id)) this.#hold(key, claim, since);
+    }
+    const reviewAll = (): void => {
+      for (const key of store.keys()) void this.#review(key);
+    };
+    this.#timers = [setInterval(reviewAll, reviewMs), setInterval(() => void this.#renew(), renewMs)];
+    reviewAll();
+    this.#inBackground(this.#releaseStrays());
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    for (const timer of this.#timers) clearInterval(timer);
+    await this.#options.store.stop();
+    while (this.#releases.size > 0) await Promise.all(this.#releases);
+  }
+
+  /** Undefined unless the shard may act on the group. */
+  holdOn(key: string): Hold | undefined {
+    const hold = this.#holds.get(key);
+    return hold?.isOver === false ? hold : undefined;
+  }
+
+  /** The group's last pass has ended and its connections are closed. */
+  handOver(key: string): void {
+    const { api, term } = this.#options;
+    const hold = this.#holds.get(key);
+    if (hold === undefined) return;
+    if (!hold.isOver) {
+      this.#onChange(key);
+      return;
+    }
+    this.#holds.delete(key);
+    // If the release fails, the next shard's challenge wins.
+    this.#inBackground(api.release(key, term));
+  }
+
+  /** Groups that were relabelled while the shard had no leader. The mirror never shows them. */
+  async #releaseStrays(): Promise<void> {
+    const { api, store, term } = this.#options;
+    const strays = (await api.claimed()).filter(
+      (key) => store.claimOn(key) === undefined && !this.#holds.has(key),
+    );
+    for (const key of strays) this.#inBackground(api.release(key, term));
+  }
+
+  #inBackground(work: Promise<void>): void {
+    const release: Promise<void> = work
+      .catch((cause: unknown) => this.#note(cause))
+      .finally(() => this.#releases.delete(release));
+    this.#releases.add(release);
+  }
+
+  #hold(key: string, { uid }: Claim, since: Stopwatch): void {
+    const { store, shard, term } = this.#options;
+    if (this.#holds.has(key)) return;
+    const hold = new Hold(term, since, () => {
+      const claim = store.claimOn(key);
+      return claim?.uid === uid && (claim.holder ?? shard.id) === shard.id;
+    });
+    this.#holds.set(key, hold);
+    this.#uids.set(hold, uid);
+    this.#contests.delete(key);
+  }
+
+  async #renew(): Promise<void> {
+    const { api, shard } = this.#options;
+    // The answer says nothing about holds that begin after the request.
+    const holds = [...this.#holds];
+    if (holds.length === 0) return;
+    const since = new Stopwatch();
+    const claims = await api.matching().catch((cause: unknown) => this.#note(cause));
+    for (const [key, hold] of holds) {
+      const claim = claims?.get(this.#uids.get(hold) ?? '');
+      if (claim !== undefined && isUncontested(claim, shard.id)) hold.renew(since);
+      else if (claims !== undefined && claim === undefined) hold.end();
+      if (hold.isOver) this.#onChange(key);
+    }
+  }
+
+  async #review(key: string): Promise<void> {
+    const { store, term } = this.#options;
+    const claim = store.claimOn(key);
+    if (claim === undefined) this.#contests.delete(key);
+    if (claim === undefined || this.#isStopped || this.#reviewing.has(key) || term.leftMs() < writeMs) return;
+    const hold = this.#holds.get(key);
+    this.#reviewing.add(key);
+    try {
+      if (hold !== undefined) await this.#defend(key, claim, hold);
+      else if (this.#isFree(key, claim)) await this.#take(key, claim);
+      else await this.#contend(key, claim);
+    } finally {
+      this.#reviewing.delete(key);
+    }
+    if (store.claimOn(key)?.version !== claim.version) await this.#review(key);
+  }
+
+  /** A controller records status before it acts, so a group without any has never been managed. */
+  #isFree(key: string, { holder }: Claim): boolean {
+    const { store, shard } = this.#options;
+    if (holder !== undefined) return holder === released || holder === shard.id;
+    return Object.keys((store.get(key) ?? store.rejected(key))?.status ?? {}).length === 0;
+  }
+
+  async #defend(key: string, claim: Claim, hold: Hold): Promise<void> {
+    const { store, shard } = this.#options;
+    if (hold.isOver || isUncontested(claim, shard.id)) return;
+    const since = new Stopwatch();
+    if ((await store.annotate(key, heldBy(shard.id), claim.version)).kind === 'done') hold.renew(since);
+  }
+
+  async #take(key: string, claim: Claim): Promise<void> {
+    const { store, shard } = this.#options;
+    const since = new Stopwatch();
+    if ((await store.annotate(key, heldBy(shard.id), claim.version)).kind !== 'done') return;
+    this.#hold(key, claim, since);
+    this.#onChange(key);
+  }
+
+  async #contend(key: string, claim: Claim): Promise<void> {
+    const { store, shard, log } = this.#options;
+    const contest = this.#contests.get(key) ?? new Contest();
+    this.#contests.set(key, contest);
+    const move = contest.next(claim, performance.now());
+    if (move === 'take') await this.#take(key, claim);
+    if (move === 'report') await this.#report(key, claim);
+    if (move === 'challenge')
+      await store.annotate(key, challengedWith(`${shard.id} ${randomUUID()}`), claim.version);
+    if (move === 'overlap')
+      log.write('warn', 'selectors overlap', {
+        group: key,
+        detail: `The shard with the Lease ${claim.holder} also selects this group, and keeps it. Make the selectors disjoint.`,
+      });
+  }
+
+  async #report(key: string, { holder, version }: Claim): Promise<void> {
+    const { store } = this.#options;
+    const stored = store.get(key);
+    const reason = Reason.ShardHandover;
+    if (stored === undefined || stored.status.conditions?.some((one) => one.reason === reason)) return;
+    const previous = holder === undefined ? 'The previous controller' : `The shard with the Lease ${holder}`;
+    const message = `${previous} has not released this group. There is no failover until its new shard takes over, after ${takeoverMs / 1000} s.`;
+    const at = { generation: stored.group.metadata.generation ?? 0, now: Date.now() };
+    await store.writeStatus(key, unconnectedStatus(stored.status, { reason, message }, at), version);
+  }
+
+  #note(cause: unknown): undefined {
+    if (!(cause instanceof ApiFault)) throw cause;
+    this.#options.onFault(cause);
+    return undefined;
+  }
+}
+
+type Elapsed = Pick<Stopwatch, 'elapsedMs'>;
+
+/** A shard's right to act on one group. Once over, it stays over: a pass that was frozen must not resume under a later claim. */
+class Hold implements Leadership {
+  readonly #term: Leadership;
+  readonly #isClaimed: () => boolean;
+  #since: Elapsed;
+  #isOver = false;
+
+  /** `since` runs from before the request that confirmed the claim. `isClaimed` asks the mirror, which can only end a hold early. */
+  constructor(term: Leadership, since: Elapsed, isClaimed: () => boolean) {
+    this.#term = term;
+    this.#since = since;
+    this.#isClaimed = isClaimed;
+  }
+
+  get isOver(): boolean {
+    this.#isOver ||= this.#since.elapsedMs >= holdMs || !this.#isClaimed();
+    return this.#isOver;
+  }
+
+  leftMs(): number {
+    return this.isOver ? 0 : Math.min(this.#term.leftMs(), holdMs - this.#since.elapsedMs);
+  }
+
+  renew(since: Elapsed): void {
+    if (!this.isOver && since.elapsedMs < this.#since.elapsedMs) this.#since = since;
+  }
+
+  end(): void {
+    this.#isOver = true;
+  }
+}

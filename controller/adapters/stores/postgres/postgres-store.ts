@@ -1,0 +1,145 @@
+import { formatProblem, type ParsedGroup, parseFailoverGroup } from '../../../../crd/parse.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
+import { groupInForce } from '../../../../reconcilers/facts/members.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
+import type { RejectedGroup, StoredGroup, StorePort } from '../../../ports/store.ts';
+import {
+  type GroupRows,
+  groupNamesIn,
+  optionsForDatabase,
+  readGroupRows,
+  type StatusValue,
+} from './group-rows.ts';
+import { asFault, type Mirror } from './mirror.ts';
+import type { Row } from './table.ts';
+
+/** Restricts a store to one group, whose status it writes only while that identity holds the lease. */
+export interface Leading {
+  readonly group: string;
+  readonly identity: string;
+}
+
+interface Read {
+  readonly spec: Row | undefined;
+  readonly status: Row | undefined;
+  readonly rows: GroupRows | undefined;
+  /** By text, so that a spec stays the same object while only status changes. */
+  readonly documents: ReadonlyMap<string, ParsedGroup>;
+}
+
+/** The groups of a PostgreSQL database, as its mirror has them. The mirror outlives the store. */
+export class PostgresStore implements StorePort {
+  readonly #mirror: Mirror;
+  readonly #leading: Leading | undefined;
+  readonly #read = new Map<string, Read>();
+  #names: readonly string[] = [];
+  #specs: readonly Row[] = [];
+  #unsubscribe: (() => void) | undefined;
+  /** The group whose own status write is in progress. */
+  #writing: string | undefined;
+
+  constructor(mirror: Mirror, leading?: Leading) {
+    this.#mirror = mirror;
+    this.#leading = leading;
+  }
+
+  /** A status that is outdated because this read failed cannot be written over. */
+  async start(onChange: (key: string) => void): Promise<void> {
+    this.#unsubscribe = this.#mirror.onChange(({ group, kind }) => {
+      const isNews = kind === 'spec' || (kind === 'status' && this.#writing !== group);
+      if (isNews && this.#isOwn(group)) onChange(group);
+    });
+    await this.#mirror.refresh().catch(asFault);
+  }
+
+  keys(): readonly string[] {
+    return this.#allNames().filter((name) => this.#isOwn(name));
+  }
+
+  get(key: string): StoredGroup | undefined {
+    const { rows, status } = this.#rowsOf(key);
+    if (rows?.inForce === undefined) return undefined;
+    const commandOptions = optionsForDatabase(this.#mirror.table.database.file, key, this.#allNames());
+    return groupInForce({
+      ...{ key, group: rows.inForce.group, status: rows.status, version: String(status?.revision ?? 0) },
+      ...(rows.parsed.ok ? {} : { problem: problemOf(rows.parsed) }),
+      commandOptions,
+    });
+  }
+
+  rejected(key: string): RejectedGroup | undefined {
+    const { rows, status } = this.#rowsOf(key);
+    if (rows === undefined || rows.inForce !== undefined) return undefined;
+    const version = String(status?.revision ?? 0);
+    return {
+      key,
+      generation: rows.spec.generation,
+      status: rows.status,
+      version,
+      problem: problemOf(rows.parsed),
+    };
+  }
+
+  /** Only `teardown` deletes a group, and it cleans up the nodes itself. */
+  async claim(): Promise<Outcome> {
+    return { kind: 'done' };
+  }
+
+  async letGo(): Promise<Outcome> {
+    return { kind: 'done' };
+  }
+
+  async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
+    const { rows } = this.#rowsOf(key);
+    if (rows === undefined) return refused('Conflict', `The database has no group ${key}.`);
+    const value: StatusValue = { status, document: rows.inForce?.document };
+    const condition = { expected: Number(version), heldBy: this.#leading?.identity };
+    this.#writing = key;
+    try {
+      if ((await this.#mirror.put({ group: key, kind: 'status' }, value, condition)) !== undefined)
+        return { kind: 'done' };
+      return refused('Conflict', 'Status has changed since it was read, or this controller no longer leads.');
+    } catch (cause) {
+      const { isUnknown, message } = asFault(cause);
+      return isUnknown ? unknown(message) : refused(Reason.StoreUnavailable, message);
+    } finally {
+      this.#writing = undefined;
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#unsubscribe?.();
+  }
+
+  #isOwn(name: string): boolean {
+    return (this.#leading?.group ?? name) === name;
+  }
+
+  #allNames(): readonly string[] {
+    const specs = this.#mirror.rows().filter(({ kind }) => kind === 'spec');
+    if (specs.length !== this.#specs.length || specs.some((row, at) => row !== this.#specs[at]))
+      [this.#specs, this.#names] = [specs, groupNamesIn(specs)];
+    return this.#names;
+  }
+
+  #rowsOf(group: string): Read {
+    const [spec, status] = ['spec', 'status'].map((kind) =>
+      this.#isOwn(group) ? this.#mirror.get({ group, kind }) : undefined,
+    );
+    const known = this.#read.get(group);
+    if (known !== undefined && known.spec === spec && known.status === status) return known;
+    const documents = new Map<string, ParsedGroup>();
+    const rows = readGroupRows(spec, status, (text, file) => {
+      const parsed = known?.documents.get(text) ?? parseFailoverGroup(text, file);
+      documents.set(text, parsed);
+      return parsed;
+    });
+    const read = { spec, status, rows, documents };
+    this.#read.set(group, read);
+    return read;
+  }
+}
+
+const problemOf = (parsed: ParsedGroup): string =>
+  parsed.ok ? '' : parsed.problems.map(formatProblem).join('\n');

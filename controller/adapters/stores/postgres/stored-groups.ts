@@ -1,0 +1,103 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { formatProblem, parseFailoverGroup, warningsOf } from '../../../../crd/parse.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { rebase } from '../file/request-overlay.ts';
+import { locationOf, type SpecValue, type StatusValue, specValueOf } from './group-rows.ts';
+import { type ListedRow, NoSchema, type Table } from './table.ts';
+
+export const rowOf = (rows: readonly ListedRow[], group: string, kind: string): ListedRow | undefined =>
+  rows.find((row) => row.group === group && row.kind === kind);
+
+/** Empty before the first write. */
+export const rowsIfAny = (table: Table): Promise<readonly ListedRow[]> =>
+  table.list().catch((cause: unknown) => (cause instanceof NoSchema ? [] : Promise.reject(cause)));
+
+/** Creates the table if it is missing. */
+export function rowsForWriting(table: Table): Promise<readonly ListedRow[]> {
+  return table.list().catch(async (cause: unknown) => {
+    if (!(cause instanceof NoSchema)) throw cause;
+    await table.create();
+    return table.list();
+  });
+}
+
+/** Throws UnderstudyError with every problem. */
+export function validGroup(
+  document: string,
+  location: string,
+  warn?: (warning: string) => void,
+): FailoverGroup {
+  const parsed = parseFailoverGroup(document, location);
+  if (!parsed.ok) throw new UnderstudyError('GroupInvalid', parsed.problems.map(formatProblem).join('\n'));
+  for (const warning of warningsOf(parsed)) warn?.(warning);
+  return parsed.group;
+}
+
+/** Changes a spec row, and starts over if somebody else was faster. Resolves with whether anything changed. */
+export async function changeSpec(
+  table: Table,
+  group: string,
+  change: (value: SpecValue) => SpecValue,
+): Promise<boolean> {
+  for (;;) {
+    const row = rowOf(await table.list(), group, 'spec');
+    const before = specValueOf(row);
+    const after = change(before);
+    if (isDeepStrictEqual(after, before)) return false;
+    if ((await table.put({ group, kind: 'spec' }, after, { expected: row?.revision ?? 0 })) !== undefined)
+      return true;
+  }
+}
+
+/** The row with another document. The generation grows only if the spec means something else. */
+export function withDocument(value: SpecValue, document: string, group: FailoverGroup): SpecValue {
+  const before = parseFailoverGroup(value.document ?? '', '');
+  const isSame = before.ok && isDeepStrictEqual(before.group.spec, group.spec);
+  return {
+    ...value,
+    document,
+    generation: value.generation + (isSame ? 0 : 1),
+    requests: rebase(value.requests, group),
+  };
+}
+
+/** Creates or updates a group. Requests outlive it. Resolves with whether its document changed. */
+export async function applyDocument(table: Table, document: string): Promise<boolean> {
+  const group = validGroup(document, 'the document');
+  const { primary, paused } = group.spec;
+  let isChanged = false;
+  await rowsForWriting(table);
+  await changeSpec(table, group.metadata.name, (value) => {
+    isChanged = value.document !== document;
+    return { ...withDocument(value, document, group), applied: { primary, paused } };
+  });
+  return isChanged;
+}
+
+/** A group with its history, on its way from one store to another. */
+export interface GroupExport {
+  readonly document: string;
+  readonly generation: number;
+  readonly status: Status;
+  readonly requests: SpecValue['requests'];
+}
+
+/** Replaces whatever the database has under the group's name. No controller may be managing it. */
+export async function importGroup(
+  table: Table,
+  { document, generation, status, requests }: GroupExport,
+): Promise<void> {
+  const { name: group } = validGroup(document, locationOf('import')).metadata;
+  await rowsForWriting(table);
+  // The spec comes last, since it makes the group visible.
+  await table.put({ group, kind: 'status' }, { status, document } satisfies StatusValue, { expected: 'any' });
+  await changeSpec(table, group, () => ({ document, generation: Math.max(generation, 1), requests }));
+}
+
+/** The rows stay, empty: controllers would take missing ones for a restore, and write them back. */
+export async function deleteGroup(table: Table, group: string): Promise<void> {
+  await changeSpec(table, group, () => ({ generation: 0, requests: {} }));
+  await table.put({ group, kind: 'status' }, { status: {} } satisfies StatusValue, { expected: 'any' });
+}

@@ -1,0 +1,56 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { onBeat } from './shared-beat.ts';
+
+/** Starts with the wall clock's time and then follows the monotonic clock, so a jump of the wall clock has no effect. */
+export function monotonicClock(): Clock {
+  const offset = Date.now() - performance.now();
+  let log: AbsenceLog | undefined;
+  return {
+    now: () => offset + performance.now(),
+    sleep: async (milliseconds) => {
+      await delay(milliseconds);
+    },
+    absences: () => {
+      // Only a clock that is asked needs a timer.
+      log ??= tickingLog(offset);
+      return log.tick(offset + performance.now());
+    },
+  };
+}
+
+/** A clock has no `close`, so the timer ends once its log has been collected. */
+function tickingLog(offset: number): AbsenceLog {
+  const log = new WeakRef(new AbsenceLog(offset + performance.now()));
+  const stop = onBeat(tickMs, () => {
+    if (log.deref()?.tick(offset + performance.now()) === undefined) stop();
+  });
+  // A new WeakRef keeps its target until the current job ends.
+  return log.deref() as AbsenceLog;
+}
+
+/** How often (ms) the process notes that it runs. */
+const tickMs = 250;
+/** A longer gap (ms) between two ticks is an absence. A shorter one is ordinary load. */
+const longestGapMs = 750;
+/** Older ones are forgotten and count as watched, so a controller that stalls all the time still ends its waits. */
+const mostKept = 32;
+
+/** The times in which this process did not run, found by the gaps between its ticks. */
+class AbsenceLog {
+  #tickedAt: number;
+  #absences: readonly Absence[] = [];
+
+  constructor(now: number) {
+    this.#tickedAt = now;
+  }
+
+  /** Returns the absences so far, oldest first. Every reader ticks, since it may run before the overdue timer does. */
+  tick(now: number): readonly Absence[] {
+    if (now - this.#tickedAt > longestGapMs)
+      this.#absences = [...this.#absences, { from: this.#tickedAt, to: now }].slice(-mostKept);
+    this.#tickedAt = now;
+    return this.#absences;
+  }
+}

@@ -1,0 +1,25 @@
+import { formatProblem, type Problem } from '../../../crd/problem.ts';
+import { parseUnlessStray, readGroupText } from '../../adapters/stores/file/group-text.ts';
+import { ignoredIn } from '../../adapters/stores/file/ignored-groups.ts';
+import type { ListedDocument } from '../../ports/group-access.ts';
+import { type ParsedFile, problemsOfFiles } from './file-checks.ts';
+
+/** A folder may be meant for a cluster, where groups of different namespaces can share a name. */
+export async function checkFolder(
+  folder: string,
+  documents: readonly ListedDocument[],
+): Promise<{ problems: Problem[]; warnings: string[] }> {
+  const files = await Promise.all(documents.map(asInFolder));
+  const all = problemsOfFiles(files);
+  const warnings = (await ignoredIn(folder)).map(({ message }) => message);
+  const namespaces = Map.groupBy(files, ({ parsed }) => parsed.ok && parsed.group.metadata.namespace);
+  if ([...namespaces.values()].flatMap(problemsOfFiles).length > 0) return { problems: all, warnings };
+  const outside = all.map((problem) => `Outside Kubernetes, this is refused: ${formatProblem(problem)}`);
+  return { problems: [], warnings: [...warnings, ...outside] };
+}
+
+/** An invalid file may belong to another program. */
+async function asInFolder({ location: file, parsed }: ListedDocument): Promise<ParsedFile> {
+  const text = parsed.ok ? undefined : await readGroupText(file).catch(() => undefined);
+  return { file, parsed: text === undefined ? parsed : parseUnlessStray(text, file) };
+}

@@ -1,0 +1,279 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { apiGroup, type FailoverGroup, type SecretSource } from '../../../../crd/failover-group.ts';
+import { validateFailoverGroup } from '../../../../crd/parse.ts';
+import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
+import type { SeenLease } from '../../../adapters/leadership/lease-port.ts';
+import { ApiFault, retryOnConflict } from '../../../adapters/stores/kubernetes/api-fault.ts';
+import { groupsPath, readGroupObject, withSpec } from '../../../adapters/stores/kubernetes/group-object.ts';
+import {
+  type ApiCall,
+  KubeAccess,
+  type KubeObject,
+  PatchType,
+} from '../../../adapters/stores/kubernetes/kube-access.ts';
+import { SecretReader } from '../../../adapters/stores/kubernetes/kubernetes-secrets.ts';
+import { seen } from '../../../adapters/stores/kubernetes/leader-election.ts';
+import { claimOn } from '../../../adapters/stores/kubernetes/shards/claim.ts';
+import { leaseName } from '../../../adapters/stores/kubernetes/shards/shard.ts';
+import type {
+  GroupAccess,
+  GroupChoice,
+  KubeChoice,
+  ListedDocument,
+  Listing,
+  SpecEdit,
+  WritableSecret,
+} from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { clusterAdvice } from '../../../serve/render/controller-advice.ts';
+import { revertingTool, secretOwner } from './gitops-tools.ts';
+
+type ClusterChoice = Omit<GroupChoice, 'file'> & { readonly namespace: string };
+
+export const apiFor = ({ kubeconfig, context }: KubeChoice): KubeAccess =>
+  KubeAccess.from(kubeconfig, { context });
+
+/** A group in a cluster, reached with the rights of the kubeconfig. Throws UnderstudyError. */
+export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAccess> {
+  const { namespace } = choice;
+  const api = apiFor(choice);
+  const collection = collectionOf(namespace);
+  const found = onlyOne(await chosen(api, choice), namespace);
+  const { name } = found.metadata;
+  const path = `${collection}/${name}`;
+  const get = (): Promise<KubeObject> => called(api, { method: 'GET', path });
+  return {
+    ...stored(api, choice, found),
+    ...inForce(found),
+    isRemote: true,
+    secrets: new SecretReader(api, choice.masker),
+    read: async () => groupOf(await get()),
+    watch: (onChange) => watchObject(api, { collection, name }, onChange),
+    editSpec: async (edit) => {
+      const object = await get();
+      const { primary, paused = false } = object.spec as SpecEdit;
+      if ((edit.primary ?? primary) === primary && (edit.paused ?? paused) === paused) return false;
+      // Servers without CEL rules would accept an invalid spec.
+      const { document } = readGroupObject({ ...object, spec: { ...(object.spec as SpecEdit), ...edit } });
+      if (!document.ok)
+        throw new UnderstudyError('EditFailed', `${namespace}/${name} was not changed: ${document.problem}`);
+      await patch(api, path, { spec: edit });
+      return true;
+    },
+    request: (annotation, edit) =>
+      retryOnConflict(Number.POSITIVE_INFINITY, async () => {
+        const { annotations, resourceVersion } = (await get()).metadata;
+        const before = (annotations as Readonly<Record<string, string>> | undefined)?.[annotation] ?? '';
+        const after = edit(before);
+        if (after === before) return;
+        const changed = { [annotation]: after === '' ? null : after };
+        await patch(api, path, { metadata: { resourceVersion, annotations: changed } });
+      }),
+    writableSecret: async (source) => writableKey(api, namespace, source),
+    revertedBy: async (edit) => revertingTool(await get(), edit),
+    close: () => undefined,
+  };
+}
+
+export async function listCluster(choice: ClusterChoice): Promise<Listing> {
+  const { namespace } = choice;
+  const api = apiFor(choice);
+  const documents = (await chosen(api, choice)).map((object): ListedDocument => {
+    const { apiVersion, kind, spec } = object;
+    const { name } = object.metadata;
+    const document = stored(api, { ...choice, group: name }, object);
+    const parsed = validateFailoverGroup({ apiVersion, kind, spec, metadata: { name, namespace } });
+    if (parsed.ok) return { ...document, parsed };
+    const problems = parsed.problems.map((problem) => ({ ...problem, file: document.location }));
+    return { ...document, parsed: { ok: false, problems } };
+  });
+  return { location: `namespace ${namespace}`, documents, whenEmpty: noGroup(namespace) };
+}
+
+/** The groups of all namespaces, with their records at the moment of the listing. */
+export async function listWholeCluster(choice: GroupChoice): Promise<Omit<ListedDocument, 'parsed'>[]> {
+  const api = apiFor(choice);
+  const { items } = await called<{ items: readonly KubeObject[] }>(api, {
+    method: 'GET',
+    path: groupsPath(undefined),
+  });
+  const named = items.filter(({ metadata: { name } }) => name === (choice.group ?? name));
+  if (named.length === 0)
+    throw new UnderstudyError(
+      'GroupInvalid',
+      `The cluster has no failovergroup${choice.group === undefined ? '' : ` ${choice.group}`}.`,
+    );
+  // The Lease is read once for each shard.
+  const leaders = new Map<string, Promise<boolean>>();
+  return named.map((object) => {
+    const [{ namespace = '', name: group }, { holder, challenge }] = [object.metadata, claimOn(object)];
+    const shard = `${holder} ${challenge}`;
+    const hasLeader = leaders.get(shard) ?? mayHaveLeader(api, object);
+    leaders.set(shard, hasLeader);
+    return {
+      ...stored(api, { ...choice, namespace, group }, object),
+      record: async () => readGroupObject(object),
+      isControllerRunning: () => hasLeader,
+    };
+  });
+}
+
+const collectionOf = (namespace: string): string =>
+  `/apis/${apiGroup}/v1alpha1/namespaces/${encodeURIComponent(namespace)}/failovergroups`;
+
+const noGroup = (namespace: string): string => `The namespace ${namespace} has no failovergroup.`;
+
+/** The part of the interface that needs no valid spec. */
+function stored(
+  api: KubeAccess,
+  { namespace, group, kubeconfig, context }: ClusterChoice,
+  found: KubeObject,
+): Omit<ListedDocument, 'parsed'> {
+  const { name } = found.metadata;
+  let latest = found;
+  const path = `${collectionOf(namespace)}/${name}`;
+  return {
+    location: `${namespace}/${name}`,
+    commandOptions: optionsOf({ namespace, group, kubeconfig, context }),
+    controllerAdvice: clusterAdvice({ kubeconfig, context }),
+    record: async () => {
+      latest = await called(api, { method: 'GET', path });
+      const { generation, status } = readGroupObject(latest);
+      return { generation, status };
+    },
+    isControllerRunning: () => mayHaveLeader(api, latest),
+  };
+}
+
+async function chosen(api: KubeAccess, { namespace, group }: ClusterChoice): Promise<readonly KubeObject[]> {
+  // An unset shell variable must not select the whole collection.
+  if (namespace === '' || group === '')
+    throw new UnderstudyError('BadUsage', '--namespace and --group must not be empty.');
+  const path = collectionOf(namespace);
+  if (group !== undefined)
+    return [await called(api, { method: 'GET', path: `${path}/${encodeURIComponent(group)}` })];
+  return (await called<{ items: readonly KubeObject[] }>(api, { method: 'GET', path })).items;
+}
+
+function onlyOne(items: readonly KubeObject[], namespace: string): KubeObject {
+  const [only, ...others] = items;
+  if (only !== undefined && others.length === 0) return only;
+  const names = items.map(({ metadata }) => metadata.name).join(', ');
+  const message =
+    only === undefined
+      ? noGroup(namespace)
+      : `The namespace ${namespace} has several groups. Choose one with --group: ${names}.`;
+  throw new UnderstudyError('GroupInvalid', message);
+}
+
+function groupOf(object: KubeObject): FailoverGroup {
+  const { document } = readGroupObject(object);
+  if (!document.ok) throw new UnderstudyError('GroupInvalid', document.problem);
+  return document.group;
+}
+
+/** The group that the controller acts on. A typo in the spec must not block `confirm-off` or `hold`. */
+function inForce(object: KubeObject): Pick<GroupAccess, 'group' | 'specProblem'> {
+  const { document, lastValidSpec } = readGroupObject(object);
+  if (document.ok) return { group: document.group };
+  return { group: withSpec(object, lastValidSpec) ?? groupOf(object), specProblem: document.problem };
+}
+
+async function patch(api: KubeAccess, path: string, body: object): Promise<void> {
+  await called(api, { method: 'PATCH', path, body, patch: PatchType.Merge });
+}
+
+/** Delay (ms) before a watch is reopened. For a user who may not watch, this is the polling interval. */
+const rewatchMs = 500;
+
+function watchObject(
+  api: KubeAccess,
+  { collection, name }: { readonly collection: string; readonly name: string },
+  onChange: () => void,
+): () => void {
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const query = { fieldSelector: `metadata.name=${name}` };
+  const onEvent = (): void => (signal.aborted ? undefined : onChange());
+  void (async () => {
+    while (!signal.aborted) {
+      await api.watch(collection, query, { onEvent, signal }).catch(onEvent);
+      await delay(rewatchMs, undefined, { signal }).catch(() => undefined);
+    }
+  })();
+  return () => stopping.abort();
+}
+
+function writableKey(api: KubeAccess, namespace: string, { secret }: SecretSource): WritableSecret {
+  if (secret === undefined)
+    throw new UnderstudyError('NotSupported', 'In a cluster, secrets must come from {secret: {name, key}}.');
+  const path = `/api/v1/namespaces/${namespace}/secrets/${secret.name}`;
+  const location = `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`;
+  return {
+    location,
+    check: async () => {
+      // A dry run returns the Secret, and needs only the right that the write needs.
+      const object = await called(api, {
+        method: 'PATCH',
+        path,
+        query: { dryRun: 'All' },
+        body: {},
+        patch: PatchType.Merge,
+      });
+      const found = secretOwner(object);
+      if (found !== undefined)
+        throw new UnderstudyError(
+          'EditFailed',
+          `${found.owner} manages ${location}, and would bring the old password back, so nothing was changed. Change the password ${found.place}: the controller then rotates it on the nodes.`,
+        );
+    },
+    write: (value) => patch(api, path, { data: { [secret.key]: Buffer.from(value).toString('base64') } }),
+  };
+}
+
+/** An API call on behalf of an operator. Rejects with UnderstudyError, whose cause is the ApiFault. */
+async function called<T = KubeObject>(api: KubeAccess, call: ApiCall): Promise<T> {
+  try {
+    return await api.call<T>(call);
+  } catch (cause) {
+    if (cause instanceof ApiFault) throw new UnderstudyError('EditFailed', `${cause.message}.`, { cause });
+    throw cause;
+  }
+}
+
+/** Longer than the interval (ms) at which a leader renews its Lease and a standby tries to take it. */
+const renewalMs = 3_000;
+
+/** Whether any replica holds the Lease of the group's controller. True also if the caller cannot list Leases. */
+export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeObject): Promise<boolean> {
+  const { holder, challenge } = claimOn(group);
+  // A controller without a selector ignores the claim that a shard has left behind.
+  const names = [leaseName, ...[holder, challenge].flatMap((shard) => shard?.split(/[/ ]/)[1] ?? [])];
+  const leases = async (): Promise<readonly SeenLease[]> =>
+    (await Promise.all(names.map((name) => leasesNamed(api, name)))).flat();
+  try {
+    const before = await leases();
+    if (before.length === 0) return false;
+    if (before.some(isHeld)) return true;
+    // The caller's clock may be ahead, or a standby about to take over.
+    await delay(renewalMs);
+    return (await leases()).some(({ version }) => before.every((lease) => lease.version !== version));
+  } catch (cause) {
+    if (cause instanceof ApiFault) return true;
+    throw cause;
+  }
+}
+
+/** The Lease is in the controller's namespace, which a command does not know. */
+async function leasesNamed(api: Pick<KubeAccess, 'call'>, name: string): Promise<readonly SeenLease[]> {
+  const { items } = await api.call<{ items: readonly KubeObject[] }>({
+    method: 'GET',
+    path: '/apis/coordination.k8s.io/v1/leases',
+    query: { fieldSelector: `metadata.name=${name}` },
+  });
+  return items.map(seen);
+}
+
+const isHeld = ({ record }: SeenLease): boolean =>
+  record.holderIdentity !== '' &&
+  Date.now() < Date.parse(record.renewTime) + record.leaseDurationSeconds * 1000;

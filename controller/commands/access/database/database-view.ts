@@ -1,0 +1,109 @@
+import { nodeElectionTimes } from '../../../adapters/leadership/succession.ts';
+import { connectionWarning } from '../../../adapters/postgres/connection-string.ts';
+import { Database, DatabaseFault } from '../../../adapters/stores/postgres/database.ts';
+import { type GroupRows, readGroupRows } from '../../../adapters/stores/postgres/group-rows.ts';
+import { membersIn } from '../../../adapters/stores/postgres/roster.ts';
+import { leaseRecordOf } from '../../../adapters/stores/postgres/row-lease.ts';
+import { copyFiles, readRows } from '../../../adapters/stores/postgres/saved-rows.ts';
+import { rowOf } from '../../../adapters/stores/postgres/stored-groups.ts';
+import { idOf, type ListedRow, NoSchema, Table } from '../../../adapters/stores/postgres/table.ts';
+import type { GroupChoice } from '../../../ports/group-access.ts';
+
+const limitMs = 5_000;
+
+/** A command's connection. Throws UnderstudyError if the file cannot be read. The caller closes its database. */
+async function openTable(file: string, warn: GroupChoice['warn']): Promise<Table> {
+  const database = new Database(file, limitMs);
+  const warning = connectionWarning(await database.readConnectionString());
+  if (warning !== undefined) warn?.(`${file}: ${warning}`);
+  return new Table(database);
+}
+
+export async function withTable<T>(
+  file: string,
+  use: (table: Table) => Promise<T>,
+  warn?: GroupChoice['warn'],
+): Promise<T> {
+  const table = await openTable(file, warn);
+  try {
+    return await use(table);
+  } finally {
+    table.database.close();
+  }
+}
+
+/** The rows as a command last read them. */
+export class DatabaseView {
+  readonly table: Table;
+  rows: readonly ListedRow[] = [];
+  /** The database is unreachable, and `rows` are the copy that this machine's controller keeps. */
+  fault: DatabaseFault | undefined;
+
+  private constructor(table: Table) {
+    this.table = table;
+  }
+
+  /** Throws UnderstudyError if there is neither a database nor a copy. */
+  static async open(
+    file: string,
+    { stateDir, warn }: Pick<GroupChoice, 'stateDir' | 'warn'> = {},
+  ): Promise<DatabaseView> {
+    const view = new DatabaseView(await openTable(file, warn));
+    try {
+      await view.refresh();
+    } catch (cause) {
+      view.close();
+      const copies = await Promise.all((await copyFiles(file, stateDir)).map(readRows));
+      const saved = copies.find((rows) => rows.length > 0);
+      if (!(cause instanceof DatabaseFault) || (saved === undefined && !(cause instanceof NoSchema)))
+        throw cause;
+      view.rows = (saved ?? []).map((row) => ({ ...row, ageMs: Number.POSITIVE_INFINITY }));
+      view.fault = saved && cause;
+    }
+    return view;
+  }
+
+  /** Changes whenever a spec or status does. */
+  get stamp(): string {
+    const durable = this.rows.filter(({ kind }) => kind === 'spec' || kind === 'status');
+    return durable
+      .map((row) => `${idOf(row)}@${row.revision}`)
+      .sort()
+      .join();
+  }
+
+  /** Rejects with DatabaseFault. */
+  async refresh(): Promise<void> {
+    if (this.fault !== undefined) throw this.fault;
+    this.rows = await this.table.list(new Map(this.rows.map((row) => [idOf(row), row])));
+  }
+
+  group(name: string): GroupRows | undefined {
+    return readGroupRows(rowOf(this.rows, name, 'spec'), rowOf(this.rows, name, 'status'));
+  }
+
+  /** The name of the controller whose lease is current. */
+  leader(group: string): string | undefined {
+    const row = rowOf(this.rows, group, 'lease');
+    if (row === undefined || row.ageMs > nodeElectionTimes.leaseMs) return undefined;
+    const { holderIdentity } = leaseRecordOf(row);
+    return holderIdentity === '' ? undefined : holderIdentity.replace(/_\w+$/, '');
+  }
+
+  /** Why the controller that has the lease cannot keep it. */
+  leaderProblem(group: string): string | undefined {
+    const row = rowOf(this.rows, group, 'lease');
+    if (row === undefined || this.leader(group) === undefined) return undefined;
+    const { holderIdentity } = leaseRecordOf(row);
+    return membersIn(this.rows, group).find(({ identity }) => identity === holderIdentity)?.flapping;
+  }
+
+  /** The nodes on whose machines a controller has run. */
+  controllerNodes(group: string): string[] {
+    return membersIn(this.rows, group).flatMap(({ node }) => node ?? []);
+  }
+
+  close(): void {
+    this.table.database.close();
+  }
+}

@@ -1,0 +1,66 @@
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { secretSourcesIn } from '../../../../crd/spec/secret-source.ts';
+import { pairFailover } from '../../../../reconcilers/adopt/group-draft.ts';
+import { groupNamesIn, readGroupRows } from '../../../adapters/stores/postgres/group-rows.ts';
+import { rowOf } from '../../../adapters/stores/postgres/stored-groups.ts';
+import type { ListedRow } from '../../../adapters/stores/postgres/table.ts';
+import { hasSameRedis } from '../../../loop/pass/retire.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+
+/** If the standby fails with the leader on it, nothing renews the primary's lease until the other controller leads. */
+const shortestLeaseSeconds = pairFailover.leaseSeconds;
+
+/** A spec in a database must mean the same on every machine, and allow for an election. Throws UnderstudyError. */
+export function checkPortable({ spec }: FailoverGroup, location: string): void {
+  const { leaseSeconds } = spec.failover;
+  const isShort = spec.units.length > 0 && leaseSeconds > 0 && leaseSeconds < shortestLeaseSeconds;
+  const problems = [
+    ...(isShort
+      ? [
+          `spec.failover.leaseSeconds is ${leaseSeconds}, so the programs would stop while the controllers elect a leader. Remove that line, or set at least ${shortestLeaseSeconds}.`,
+        ]
+      : []),
+    ...spec.nodes.flatMap(({ local }, index) =>
+      local === undefined
+        ? []
+        : `spec.nodes[${index}].local would be another host for each controller. Use ssh.`,
+    ),
+    ...secretSourcesIn(spec).flatMap(([field, { secret }]) =>
+      secret === undefined ? [] : `${field}.secret needs Kubernetes. Use a file in /etc/understudy.`,
+    ),
+  ];
+  if (problems.length > 0)
+    throw new UnderstudyError(
+      'GroupInvalid',
+      problems.map((problem) => `${location}: ${problem}`).join('\n'),
+    );
+}
+
+export const groupsInForce = (rows: readonly ListedRow[]): FailoverGroup[] =>
+  groupNamesIn(rows).flatMap(
+    (name) => readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.inForce?.group ?? [],
+  );
+
+/** The next fetch would undo the change. Throws UnderstudyError. */
+export function checkNotFromGit(rows: readonly ListedRow[], name: string): void {
+  const source = readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.status.source;
+  if (source?.file !== undefined)
+    throw new UnderstudyError(
+      'EditFailed',
+      `The controllers take ${name} from ${source.url}, so nothing was stored. Commit the change to ${source.file} there.`,
+    );
+}
+
+/** A changed name would otherwise add a second group on the same servers. Throws UnderstudyError. */
+export function checkServersFree(inForce: readonly FailoverGroup[], groups: readonly FailoverGroup[]): void {
+  const names = groups.map(({ metadata }) => metadata.name);
+  const stored = inForce.filter(({ metadata }) => !names.includes(metadata.name));
+  for (const group of groups) {
+    const other = [...stored, ...groups].find((one) => one !== group && hasSameRedis(one, group));
+    if (other !== undefined)
+      throw new UnderstudyError(
+        'GroupInvalid',
+        `The groups ${group.metadata.name} and ${other.metadata.name} have a Redis in common, so nothing was stored. To rename a group, remove it first: understudy teardown`,
+      );
+  }
+}

@@ -1,0 +1,114 @@
+import type { Stats } from 'node:fs';
+import { type FileHandle, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { parseFailoverGroup } from '../../../../crd/parse.ts';
+import { EditError, setPaused, setSpecPrimary } from '../../../../crd/yaml/edit.ts';
+import { decodeText, editBytes } from '../../../../crd/yaml/encoding.ts';
+import { codeOf } from '../../../ports/error-code.ts';
+import type { SpecEdit } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+
+/**
+ * Changes a group's file as a whole or not at all: comments stay, mode and owner too, and a link goes on
+ * pointing to what it points to. Two commands at once change it one after the other. Whether anything had to be changed.
+ * Throws UnderstudyError.
+ */
+export async function editGroupFile(file: string, edit: (text: string) => string): Promise<boolean> {
+  try {
+    const target = await realpath(file);
+    const temporary = draftOf(target);
+    const draft = await openDraft(temporary).catch(async (cause: unknown) => {
+      // A folder that cannot be written does no harm when there is nothing to change.
+      const text = decodeText(await readFile(target));
+      if (edit(text) === text) return undefined;
+      throw cause;
+    });
+    return draft !== undefined && (await editInto({ draft, temporary, target, file }, edit));
+  } catch (cause) {
+    if (cause instanceof UnderstudyError) throw cause;
+    const why = cause instanceof EditError ? cause.message : codeOf(cause);
+    throw new UnderstudyError('EditFailed', `${file} was not changed: ${why}.`, { cause });
+  }
+}
+
+/** The draft is also the lock. The controller's watch leaves out names of this form. */
+const draftOf = (target: string): string => join(dirname(target), `.${basename(target)}.edit.tmp`);
+
+/** Keeps commands from editing a file during `work`, unless it is a link into a folder that this user cannot write. */
+export async function withEditLock(file: string, work: () => Promise<void>): Promise<void> {
+  const temporary = draftOf(await realpath(file));
+  const draft = await openDraft(temporary).catch(() => undefined);
+  try {
+    await work();
+  } finally {
+    if (draft !== undefined) await Promise.all([draft.close(), rm(temporary, { force: true })]);
+  }
+}
+
+/** A field that already has the value in `spec`, if only by default, is left alone. */
+export function editedSpec(text: string, spec: SpecEdit, { primary, paused }: SpecEdit): string {
+  const moved = primary === undefined || primary === spec.primary ? text : setSpecPrimary(text, primary);
+  return paused === undefined || paused === spec.paused ? moved : setPaused(moved, paused);
+}
+
+interface Draft {
+  readonly draft: FileHandle;
+  readonly temporary: string;
+  readonly target: string;
+  /** The name that the user gave. */
+  readonly file: string;
+}
+
+/** Writes the edited text to the draft and puts that in the file's place. The draft is gone afterwards in any case. */
+async function editInto(
+  { draft, temporary, target, file }: Draft,
+  edit: (text: string) => string,
+): Promise<boolean> {
+  const refuse = (why: string) => new UnderstudyError('EditFailed', `${file} was not changed: ${why}`);
+  let isReplaced = false;
+  try {
+    const before = await readFile(target);
+    const after = editBytes(before, edit);
+    if (after.equals(before)) return false;
+    if (!parseFailoverGroup(decodeText(after), file).ok)
+      throw refuse('the edit would make it invalid. Edit it by hand.');
+    await write(draft, after, await stat(target));
+    // By its given name, since a link may have been replaced.
+    if (!(await readFile(file)).equals(before))
+      throw refuse('somebody else edited it at the same time. Run this again.');
+    await rename(temporary, target);
+    isReplaced = true;
+    return true;
+  } finally {
+    await draft.close();
+    if (!isReplaced) await rm(temporary, { force: true });
+  }
+}
+
+/** An edit takes milliseconds. One that was begun longer ago than this (ms) was killed. */
+const longestEditMs = 5_000;
+
+/** The new file, which no other command has open: whoever comes second waits. */
+async function openDraft(temporary: string): Promise<FileHandle> {
+  for (;;) {
+    try {
+      return await open(temporary, 'wx', 0o600);
+    } catch (cause) {
+      if (codeOf(cause) !== 'EEXIST') throw cause;
+      const begun = await stat(temporary).catch(() => undefined);
+      if (begun !== undefined && Date.now() - begun.mtimeMs > longestEditMs)
+        await rm(temporary, { force: true });
+      await delay(20);
+    }
+  }
+}
+
+async function write(draft: FileHandle, bytes: Buffer, { mode, uid, gid }: Stats): Promise<void> {
+  const made = await draft.stat();
+  if (made.uid !== uid || made.gid !== gid) await draft.chown(uid, gid);
+  // After the owner, whose change takes bits away.
+  await draft.chmod(mode & 0o7777);
+  await draft.writeFile(bytes);
+  await draft.sync();
+}

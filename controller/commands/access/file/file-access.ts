@@ -1,0 +1,184 @@
+import { execFile } from 'node:child_process';
+import { watch } from 'node:fs';
+import { readFile, realpath, rm } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { gitOriginOf } from '../../../../crd/git-source.ts';
+import { parseFailoverGroup } from '../../../../crd/parse.ts';
+import { readStatus } from '../../../../crd/read-status.ts';
+import { FileSecrets } from '../../../adapters/secrets/file-secrets.ts';
+import { unitText } from '../../../adapters/secrets/secret-path.ts';
+import { isControllerRunning, isControllerSilent } from '../../../adapters/stores/file/announcement.ts';
+import { findStateDir, recordFileOf, unrenamedRecord } from '../../../adapters/stores/file/find-state.ts';
+import { hashOf } from '../../../adapters/stores/file/group-record.ts';
+import { preparedDraftOf } from '../../../adapters/stores/file/prepared-drafts.ts';
+import { changeRequest } from '../../../adapters/stores/file/request-files.ts';
+import { knownStateDirs } from '../../../adapters/stores/file/state-dir.ts';
+import { withFullDisk } from '../../../adapters/stores/file/state-disk.ts';
+import { statusFileOf } from '../../../adapters/stores/file/status-file.ts';
+import { attempt, codeOf } from '../../../ports/error-code.ts';
+import type {
+  GroupAccess,
+  GroupChoice,
+  ListedDocument,
+  Listing,
+  RecordedStatus,
+  SpecEdit,
+} from '../../../ports/group-access.ts';
+import { fileAdvice, gitAdvice } from '../../../serve/render/controller-advice.ts';
+import { withFreezeCheck } from '../frozen-controller.ts';
+import { emptyFolderText, optionsHere, readDocuments, readGroup } from './group-document.ts';
+import { editReversibly } from './reversible-edit.ts';
+import { writableFile } from './writable-file.ts';
+
+/** A group in a YAML file. Throws UnderstudyError. */
+export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
+  const { path, file, folder, group } = await readGroup(choice);
+  const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
+  return {
+    ...(await stored(file, path, group.metadata.name)),
+    ...((await followsGit(group, file, choice.stateDir)) && { controllerAdvice: gitAdvice(path) }),
+    group,
+    secrets,
+    stateDir: () => findStateDir(file, choice.stateDir),
+    read: async () => (await readGroup({ ...choice, file, group: group.metadata.name })).group,
+    record: () => readRecordedStatus(file, choice.stateDir, group),
+    watch: (onChange) => watchFolder(dirname(file), onChange),
+    editSpec: (edit) => editReversibly(file, edit, choice.stateDir),
+    request: async (annotation, edit) => {
+      await changeRequest(file, annotation, edit, choice.stateDir);
+    },
+    writableSecret: (source) => writableFile(source, folder),
+    revertedBy: async (edit) => ((await isRevertedByGit(file, edit)) ? 'Git' : undefined),
+    close: () => secrets.close(),
+  };
+}
+
+/** A group keeps its origin after the controller has stopped following the repository, but status does not. */
+async function followsGit(
+  group: GroupAccess['group'],
+  file: string,
+  stateDir: string | undefined,
+): Promise<boolean> {
+  if (gitOriginOf(group) === undefined) return false;
+  const { status } = await readRecordedStatus(file, stateDir);
+  return status.source !== undefined || status.conditions === undefined;
+}
+
+export async function listFiles(choice: GroupChoice): Promise<Listing> {
+  const path = resolve(choice.file);
+  const listed = (await readDocuments(path)).documents.map(async ({ file, parsed }) =>
+    withFreezeCheck({
+      ...(await stored(file, path, parsed.ok ? parsed.group.metadata.name : undefined)),
+      parsed,
+      record: () => readRecordedStatus(file, choice.stateDir),
+    }),
+  );
+  const documents = await Promise.all(listed);
+  return { location: path, whenEmpty: documents.length === 0 ? await emptyFolderText(path) : '', documents };
+}
+
+/** The part of the interface that needs no valid spec. `path`: what --file names. */
+async function stored(
+  file: string,
+  path: string,
+  name: string | undefined,
+): Promise<Omit<ListedDocument, 'parsed' | 'record'>> {
+  return {
+    location: file,
+    commandOptions: await optionsHere(file, name),
+    controllerAdvice: fileAdvice(path),
+    isControllerRunning: () => isLookedAfter(file),
+    isUnresponsive: () => onFileOrFolder(file, isControllerSilent),
+  };
+}
+
+/** Polling interval (ms), for changes that inotify misses. */
+const pollMs = 100;
+
+/** Watches the folder, because its files are replaced by rename. */
+function watchFolder(folder: string, onChange: () => void): () => void {
+  const timer = setInterval(onChange, pollMs);
+  // Polling is enough when the inotify limit is reached.
+  const watcher = attempt(() => watch(folder, () => onChange()).on('error', () => undefined));
+  return () => {
+    clearInterval(timer);
+    watcher?.close();
+  };
+}
+
+const onFileOrFolder = async (file: string, is: (path: string) => Promise<boolean>): Promise<boolean> =>
+  (await Promise.all([file, dirname(file)].map((path) => is(path).catch(() => false)))).includes(true);
+
+/** Whether a controller on this machine works on the file, or on the folder that it is in. */
+export const isLookedAfter = (file: string): Promise<boolean> => onFileOrFolder(file, isControllerRunning);
+
+/** The record of a group's file; an empty one when no controller has written any. Never rejects. */
+export async function readRecordedStatus(
+  file: string,
+  stateDir?: string,
+  group?: FailoverGroup,
+): Promise<RecordedStatus> {
+  const statusFile = await recordFileOf(file, stateDir, group);
+  const nothing = { generation: 0, status: {} };
+  let text: string;
+  try {
+    text = await readFile(statusFile, 'utf8');
+  } catch (error) {
+    const code = codeOf(error);
+    return code === 'ENOENT' ? nothing : { ...nothing, problem: `${statusFile} cannot be read (${code}).` };
+  }
+  try {
+    const record =
+      (await unrenamedRecord(statusFile)) ??
+      (JSON.parse(text) as { generation?: unknown; specHash?: unknown; status?: unknown });
+    // The controller counts a generation only when it has read the edit.
+    const isEdited = group !== undefined && hashOf(group.spec) !== record.specHash;
+    const generation = (typeof record.generation === 'number' ? record.generation : 0) + Number(isEdited);
+    const read = readStatus(record.status);
+    if (read !== undefined)
+      return { generation, status: withFullDisk(read.status, await findStateDir(file, stateDir)) };
+  } catch {
+    // Reported below, like a file without a status.
+  }
+  return { ...nothing, problem: `${statusFile} cannot be understood. Another version may have written it.` };
+}
+
+/** Whether Git tracks the file, and its committed version contradicts the edit. */
+async function isRevertedByGit(file: string, edit: SpecEdit): Promise<boolean> {
+  try {
+    const target = await realpath(file);
+    const { stdout } = await promisify(execFile)('git', ['cat-file', 'blob', `HEAD:./${basename(target)}`], {
+      cwd: dirname(target),
+      env: { ...process.env, LC_ALL: 'C' },
+      timeout: 5_000,
+    });
+    const committed = parseFailoverGroup(stdout, file);
+    if (!committed.ok) return true;
+    const { primary, paused } = committed.group.spec;
+    return (edit.primary ?? primary) !== primary || (edit.paused ?? paused) !== paused;
+  } catch (cause) {
+    // Git refuses to read another user's checkout, but the refusal shows that there is one.
+    return String((cause as { stderr?: unknown }).stderr).includes('safe.directory');
+  }
+}
+
+/** Deletes status and requests, which a later group on the same servers would inherit. No controller may be running. */
+export async function forgetState(file: string, group: string, stateDir: string | undefined): Promise<void> {
+  const folder = dirname(file);
+  for (const dir of [
+    (await findStateDir(file, stateDir)) ?? folder,
+    folder,
+    ...(await knownStateDirs(folder)),
+  ]) {
+    const status = statusFileOf(file, dir);
+    for (const path of [
+      status,
+      preparedDraftOf(status),
+      `${status}.spec`,
+      join(dir, `.${group}.requests.json`),
+    ])
+      await rm(path, { force: true });
+  }
+}

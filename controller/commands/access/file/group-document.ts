@@ -1,0 +1,125 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { didYouMean } from '../../../../crd/nearest-name.ts';
+import { formatProblem, type ParsedGroup } from '../../../../crd/parse.ts';
+import { recordFileOf } from '../../../adapters/stores/file/find-state.ts';
+import { groupFilesIn, readGroupFile, readGroupText } from '../../../adapters/stores/file/group-text.ts';
+import {
+  defaultPath,
+  optionsAmong,
+  optionsForFile,
+  serviceFolder,
+} from '../../../adapters/stores/file/options-for-file.ts';
+import { withRequests } from '../../../adapters/stores/file/request-files.ts';
+import type { GroupChoice } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { missingGroupAdvice, pathError } from './missing-group.ts';
+
+/** One group's file as it is now. */
+interface GroupDocument {
+  /** What --file names: the file, or the folder that it is in. */
+  readonly path: string;
+  readonly file: string;
+  readonly folder: string;
+  readonly group: FailoverGroup;
+}
+
+interface ReadDocument {
+  readonly file: string;
+  readonly parsed: ParsedGroup;
+}
+
+/** The arguments that select the group of a file, in a command that is pasted into this shell. */
+export async function optionsHere(file: string, name: string | undefined): Promise<readonly string[]> {
+  const opened = defaultPath();
+  if (name === undefined || dirname(file) !== opened) return optionsForFile(file, opened);
+  const files = await groupFilesIn(opened).catch((): string[] => []);
+  return optionsForFile(file, opened, files.includes(file) ? optionsAmong(files.length, name) : undefined);
+}
+
+/** Finds and reads the chosen group. Throws UnderstudyError (GroupInvalid) with every problem and its line. */
+export async function readGroup(choice: GroupChoice): Promise<GroupDocument> {
+  const path = resolve(choice.file);
+  const { isFolder, documents } = await readDocuments(path);
+  const good = documents.flatMap(({ file, parsed }) => (parsed.ok ? [{ file, group: parsed.group }] : []));
+  const wanted = choice.group;
+  const named = good.filter(({ group }) => wanted === undefined || group.metadata.name === wanted);
+  const [found, second] = named;
+  if (found === undefined) throw await notFound(path, documents, wanted);
+  if (second !== undefined) throw several(path, named);
+  // An invalid file may hold the group that the operator means.
+  for (const { file, parsed } of wanted === undefined ? documents : [])
+    if (!parsed.ok && (await mayBeGroup(file, choice))) throw ambiguous(path, documents, found.group);
+  return {
+    path,
+    file: found.file,
+    group: await withRequests(found.file, found.group, choice.stateDir),
+    folder: isFolder ? path : dirname(path),
+  };
+}
+
+/** False for a stray file, such as another program's data, that no controller has used. */
+async function mayBeGroup(file: string, { stateDir }: GroupChoice): Promise<boolean> {
+  if (existsSync(await recordFileOf(file, stateDir))) return true;
+  return readGroupText(file).then(
+    (text) => /FailoverGroup|understudy\.dev|\bnodes\b/i.test(text),
+    (cause: NodeJS.ErrnoException) => cause.code === 'EACCES',
+  );
+}
+
+/** Reads every YAML file that the path names. Throws UnderstudyError when there is nothing to read. */
+export async function readDocuments(
+  path: string,
+): Promise<{ isFolder: boolean; documents: readonly ReadDocument[] }> {
+  try {
+    const isFolder = (await stat(path)).isDirectory();
+    const files = isFolder ? await groupFilesIn(path) : [path];
+    const documents = files.map(async (file) => ({ file, parsed: await readGroupFile(file) }));
+    return { isFolder, documents: await Promise.all(documents) };
+  } catch (cause) {
+    throw await pathError(path, cause);
+  }
+}
+
+/** The problems of the documents, one line each. */
+function problemLines(documents: readonly ReadDocument[]): string[] {
+  return documents.flatMap(({ parsed }) => (parsed.ok ? [] : parsed.problems.map(formatProblem)));
+}
+
+async function notFound(
+  path: string,
+  documents: readonly ReadDocument[],
+  wanted?: string,
+): Promise<UnderstudyError> {
+  const problems = problemLines(documents);
+  const names = documents.flatMap(({ parsed }) => (parsed.ok ? [parsed.group.metadata.name] : []));
+  if (wanted !== undefined && names.length > 0) {
+    const first = `${path} has no group ${wanted}, only ${names.join(', ')}.${didYouMean(wanted, names)}`;
+    return new UnderstudyError('GroupInvalid', [first, ...problems].join('\n'));
+  }
+  return new UnderstudyError('GroupInvalid', problems.join('\n') || (await emptyFolderText(path)));
+}
+
+export async function emptyFolderText(path: string): Promise<string> {
+  const isMoved = path === serviceFolder && readdirSync(path).some((name) => name.endsWith('.moved'));
+  const advice = isMoved
+    ? ' One was moved into a database: run this on a node, or finish the move by repeating the setup.'
+    : `\n${await missingGroupAdvice()}`;
+  return `${path} has no YAML file with a group.${advice}`;
+}
+
+function ambiguous(path: string, documents: readonly ReadDocument[], valid: FailoverGroup): UnderstudyError {
+  const advice = `${path} has an invalid file that may be another group. Fix it, or choose the valid group with --group ${valid.metadata.name}.`;
+  return new UnderstudyError('GroupInvalid', [...problemLines(documents), advice].join('\n'));
+}
+
+function several(path: string, found: readonly { file: string; group: FailoverGroup }[]): UnderstudyError {
+  const names = found.map(({ group }) => group.metadata.name);
+  const message =
+    new Set(names).size === 1
+      ? `${found.map(({ file }) => file).join(' and ')} both define the group ${names[0]}. Remove one of them.`
+      : `${path} has several groups. Choose one with --group: ${names.join(', ')}.`;
+  return new UnderstudyError('GroupInvalid', message);
+}

@@ -1,0 +1,57 @@
+import type {
+  GroupAccess,
+  GroupChoice,
+  KubeChoice,
+  ListedDocument,
+  Listing,
+} from '../../ports/group-access.ts';
+import { databaseOf } from './database/choose-database.ts';
+import { listFiles, openFileGroup } from './file/file-access.ts';
+import { withFreezeCheck } from './frozen-controller.ts';
+
+/** The caller closes the result. Throws UnderstudyError. */
+export const openGroup = (choice: GroupChoice): Promise<GroupAccess> =>
+  openAdapter(choice).then(withFreezeCheck);
+
+/** Only this file chooses an adapter. */
+async function openAdapter(choice: GroupChoice): Promise<GroupAccess> {
+  const { namespace } = choice;
+  const databaseFrom = databaseOf(choice);
+  if (databaseFrom !== undefined)
+    return (await import('./database/database-access.ts')).openDatabaseGroup({ ...choice, databaseFrom });
+  if (namespace === undefined) return openFileGroup(choice);
+  // The Kubernetes client is slow to load.
+  const { openClusterGroup } = await import('./cluster/cluster-access.ts');
+  return openClusterGroup({ ...choice, namespace });
+}
+
+/** Opens a group for the duration of `use`. */
+export async function withGroup<T>(
+  choice: GroupChoice,
+  use: (access: GroupAccess) => Promise<T>,
+): Promise<T> {
+  const access = await openGroup(choice);
+  try {
+    return await use(access);
+  } finally {
+    access.close();
+  }
+}
+
+/** Lists documents without requiring them to be valid. Throws UnderstudyError. */
+export async function listDocuments(choice: GroupChoice): Promise<Listing> {
+  const { namespace } = choice;
+  const databaseFrom = databaseOf(choice);
+  if (databaseFrom !== undefined)
+    return (await import('./database/database-access.ts')).listDatabase({ ...choice, databaseFrom });
+  if (namespace === undefined) return listFiles(choice);
+  const { listCluster } = await import('./cluster/cluster-access.ts');
+  return listCluster({ ...choice, namespace });
+}
+
+export const listAllNamespaces = async (choice: GroupChoice): Promise<Omit<ListedDocument, 'parsed'>[]> =>
+  (await import('./cluster/cluster-access.ts')).listWholeCluster(choice);
+
+/** The namespace that kubectl would use. Throws UnderstudyError. */
+export const namespaceOf = async (choice: KubeChoice): Promise<string> =>
+  (await import('./cluster/cluster-access.ts')).apiFor(choice).namespace ?? 'default';

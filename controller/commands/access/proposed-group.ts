@@ -1,0 +1,136 @@
+import { resolve } from 'node:path';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { keptEdits } from '../../../crd/git-source.ts';
+import { valueAt } from '../../../crd/partial-check.ts';
+import { readYaml } from '../../../crd/yaml/yaml-source.ts';
+import { GroupNames } from '../../adapters/stores/file/group-names.ts';
+import { groupFilesIn, isLink, readGroupText } from '../../adapters/stores/file/group-text.ts';
+import { withRequests } from '../../adapters/stores/file/request-files.ts';
+import { applyOverlay } from '../../adapters/stores/file/request-overlay.ts';
+import { groupsPath } from '../../adapters/stores/kubernetes/group-object.ts';
+import { validGroup } from '../../adapters/stores/postgres/stored-groups.ts';
+import { refuseLocalHosts } from '../../loop/connect/no-local-hosts.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { lastApplied } from './cluster/gitops-tools.ts';
+import { databaseOf } from './database/choose-database.ts';
+
+/** A group that is not in force. Nobody may have reviewed it, so its hosts and secrets must not be used. */
+export interface ProposedGroup {
+  readonly file: string;
+  readonly group: FailoverGroup;
+  /** The document without defaults. */
+  readonly written: unknown;
+}
+
+const invalid = (message: string): UnderstudyError => new UnderstudyError('GroupInvalid', message);
+
+/** The groups of a file or folder. Throws UnderstudyError. */
+export async function readProposed(
+  named: string,
+  choice: GroupChoice,
+): Promise<{ isFolder: boolean; groups: ProposedGroup[] }> {
+  const path = resolve(named);
+  const files = (await isLink(path)) ? undefined : await groupFilesIn(path).catch(() => undefined);
+  const groups: ProposedGroup[] = [];
+  const names = new GroupNames();
+  for (const file of files ?? [path]) {
+    if (files !== undefined && choice.namespace !== undefined && (await isOtherManifest(file))) continue;
+    const proposed = await readOne(file, choice);
+    names.add(file, proposed.group);
+    groups.push(proposed);
+  }
+  if (groups.length === 0) throw invalid(`${path} has no YAML file with a group.`);
+  return { isFolder: files !== undefined, groups };
+}
+
+/** A folder for a cluster also holds Services, Secrets and the like. */
+const isOtherManifest = async (file: string): Promise<boolean> =>
+  !(await isLink(file)) &&
+  readGroupText(file).then(
+    (text) => !/FailoverGroup|understudy\.dev\/v/.test(text),
+    () => false,
+  );
+
+async function readOne(file: string, { warn }: GroupChoice): Promise<ProposedGroup> {
+  // It could lead to a secret, which a parse error would quote.
+  if (await isLink(file))
+    throw invalid(`${file} is a link, which a preview does not follow. Name its target.`);
+  const text = await readGroupText(file).catch((cause: unknown) => {
+    throw invalid(`${file} cannot be read (${codeOf(cause)}).`);
+  });
+  const [group, reading] = [validGroup(text, file, warn), readYaml(text)];
+  return { file, group, written: reading.ok ? reading.source.value : undefined };
+}
+
+export const isInFiles = (choice: GroupChoice): boolean =>
+  (choice.namespace ?? databaseOf(choice)) === undefined;
+
+/** Throws UnderstudyError if the chosen store would not take the group. */
+export async function checkStorable(choice: GroupChoice, { file, group }: ProposedGroup): Promise<void> {
+  const { namespace = choice.namespace } = group.metadata;
+  if (choice.namespace !== undefined && namespace !== choice.namespace)
+    throw invalid(`${file} is for the namespace ${namespace}, but --namespace is ${choice.namespace}.`);
+  if (choice.namespace !== undefined) refuseLocalHosts(group);
+  if (databaseOf(choice) !== undefined)
+    (await import('./database/document-checks.ts')).checkPortable(group, file);
+}
+
+/** The group that would be in force: the proposed one, with the requests and edits that outlive it. Throws UnderstudyError. */
+export async function onceStored(
+  choice: GroupChoice,
+  access: GroupAccess,
+  proposed: ProposedGroup,
+): Promise<FailoverGroup> {
+  if (choice.namespace !== undefined)
+    return onceApplied(await withManagedFields(choice, access.group), proposed);
+  const { source } = (await access.record()).status;
+  const group = source === undefined ? proposed.group : withKeptEdits(access.group, proposed.group);
+  const database = databaseOf(choice);
+  if (database === undefined) return withRequests(access.location, group, choice.stateDir);
+  const { DatabaseView } = await import('./database/database-view.ts');
+  const view = await DatabaseView.open(database, choice);
+  view.close();
+  return applyOverlay(view.group(group.metadata.name)?.spec.requests ?? {}, group);
+}
+
+export const withKeptEdits = (live: FailoverGroup, group: FailoverGroup): FailoverGroup => ({
+  ...group,
+  spec: { ...group.spec, ...keptEdits(live, group) },
+});
+
+async function withManagedFields(choice: GroupChoice, group: FailoverGroup): Promise<FailoverGroup> {
+  const { apiFor } = await import('./cluster/cluster-access.ts');
+  const path = `${groupsPath(choice.namespace)}/${group.metadata.name}`;
+  const { metadata } = await apiFor(choice)
+    .call<FailoverGroup>({ method: 'GET', path })
+    .catch((cause: Error) => {
+      throw new UnderstudyError('StoreUnavailable', `${cause.message}.`, { cause });
+    });
+  return { ...group, metadata };
+}
+
+/** In a cluster, a field that the manifest omits is removed only if an earlier manifest has set it. */
+export function onceApplied(
+  live: FailoverGroup,
+  { group, written }: Omit<ProposedGroup, 'file'>,
+): FailoverGroup {
+  const { annotations = {}, managedFields = [] } = live.metadata;
+  const last = lastApplied(annotations);
+  const applies = managedFields.filter(
+    (entry) => valueAt(entry, 'operation') === 'Apply' || /^helm/.test(String(valueAt(entry, 'manager'))),
+  );
+  const stays = (...path: string[]): boolean =>
+    [written, last].every((manifest) => valueAt(manifest, ...path) === undefined) &&
+    applies.every((entry) => valueAt(entry, 'fieldsV1', ...path.map((key) => `f:${key}`)) === undefined);
+  const kept = Object.entries(annotations).filter(([name]) => stays('metadata', 'annotations', name));
+  return {
+    ...group,
+    metadata: {
+      ...group.metadata,
+      annotations: { ...Object.fromEntries(kept), ...group.metadata.annotations },
+    },
+    spec: { ...group.spec, paused: (stays('spec', 'paused') ? live : group).spec.paused },
+  };
+}

@@ -1,0 +1,179 @@
+import { existsSync, statSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { dnsLabel, dnsSubdomain } from '../../../../crd/field-formats.ts';
+import { groupDraft } from '../../../../reconcilers/adopt/group-draft.ts';
+import { blockingObstacles, configNotes, obstaclesOf } from '../../../../reconcilers/adopt/obstacles.ts';
+import { foundPrograms, isSingle } from '../../../../reconcilers/adopt/programs.ts';
+import { isReplica, type SurveyedHost } from '../../../../reconcilers/adopt/surveyed-host.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { commandLine, optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
+import { writeDurably } from '../../../adapters/files/durable-write.ts';
+import { resolveSecret } from '../../../adapters/secrets/resolve-secret.ts';
+import { writeFailure } from '../../../ports/error-code.ts';
+import { groupSchemaUrl } from '../../../ports/shipped-files.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { ailmentLines } from '../../../serve/render/ailment-lines.ts';
+import { listDocuments } from '../../access/open-group.ts';
+import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
+import type { ExitCode } from '../exit-code.ts';
+import { done, type OutputOptions, printOutcome, refused } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+
+export interface AdoptOptions extends OutputOptions, Omit<SurveyTerms, 'sshOptions' | 'password'> {
+  /** The file to write, or its folder. */
+  readonly file: string;
+  readonly name?: string | undefined;
+  /** Write a manifest for this namespace. */
+  readonly namespace?: string | undefined;
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
+  readonly passwordFrom?: string | undefined;
+}
+
+/** Writes the group's file for machines that are at work already, and says what is in the way. Changes nothing on them. */
+export async function adoptCommand(terminal: Terminal, options: AdoptOptions): Promise<ExitCode> {
+  const { places, passwordFrom, namespace } = options;
+  if (namespace !== undefined && !dnsLabel.safeParse(namespace).success)
+    throw new UnderstudyError(
+      'BadUsage',
+      `--namespace ${namespace}: lower-case letters, digits and hyphens only.`,
+    );
+  if (new Set(places).size < 2)
+    throw new UnderstudyError('BadUsage', 'Name two machines at least: the primary needs a standby.');
+  const password = await givenPassword(passwordFrom);
+  const file = newFile(options.file);
+  const terms = { ...options, password };
+  const hosts = await survey(terms);
+  const again = (...more: string[]): string => operatorCommand({}, 'adopt', ...argumentsOf(options), ...more);
+  const blocking = blockingObstacles(hosts, again);
+  if (blocking.length > 0) {
+    const lines = [
+      'Nothing was written, and nothing changed. In the way:',
+      ...ailmentLines(blocking, terminal),
+    ];
+    return printOutcome(terminal, options, refused(lines.join('\n'), { obstacles: blocking }));
+  }
+  const name = groupName(options.name, hosts);
+  const written = file(name);
+  await checkFree(dirname(written), hosts);
+  const draft = groupDraft(name, hosts, groupSchemaUrl(), { namespace, copiesSettings: true });
+  checkNew(written);
+  await writeDurably(written, draft).catch((cause) => Promise.reject(writeFailure(written, cause)));
+  const kept = namespace === undefined ? await keepPassword(hosts, terms) : undefined;
+  const obstacles = obstaclesOf(hosts, again);
+  const notes = configNotes(hosts);
+  const text = [
+    ...hosts.map(whatIsThere),
+    `Written to ${written}. Nothing was changed on the machines.`,
+    ...(kept === undefined ? [] : [kept]),
+    ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...ailmentLines(obstacles, terminal)]),
+    ...(notes.length === 0 ? [] : ['', 'Notes:', ...ailmentLines(notes, terminal)]),
+    '',
+    nextStep(options, written),
+  ].join('\n');
+  return printOutcome(terminal, options, done(text, { group: name, file: written, obstacles, notes }));
+}
+
+function nextStep({ namespace, kubeconfig, context }: AdoptOptions, file: string): string {
+  if (namespace === undefined)
+    return 'Next: review the file, put it into /var/lib/understudy-controller, and run: understudy setup';
+  const apply = commandLine(['kubectl', ...optionsOf({ kubeconfig, context }), 'apply', '-f', file]);
+  return `Next: read the file and create its Secrets (step 3 of docs/kubernetes.md). Then run: ${apply}`;
+}
+
+/** Reads --password-from. */
+export async function givenPassword(file: string | undefined): Promise<string | undefined> {
+  if (file === undefined) return undefined;
+  const use = { field: '--password-from', isPassword: true };
+  return (await resolveSecret({ file }, use, { env: process.env, folder: process.cwd() })).reveal();
+}
+
+/** The arguments of this command, to repeat it. */
+function argumentsOf(options: AdoptOptions): string[] {
+  const { file, places, name, namespace, as, identity, port, passwordFrom } = options;
+  const user = as === 'root' ? undefined : as;
+  return [
+    ...optionsOf({ file, name, namespace, as: user, identity, port, 'password-from': passwordFrom }),
+    ...places,
+  ];
+}
+
+/** Where the service gets it from (deploy/systemd/understudy.service). */
+const passwordPlace = '/etc/understudy/redis-password';
+
+/** The controller needs the password: it goes from one machine's settings to its file, and nobody sees it. */
+async function keepPassword(hosts: readonly SurveyedHost[], terms: SurveyTerms): Promise<string | undefined> {
+  const at = hosts.findIndex(({ redis }) => redis?.password !== undefined);
+  if (at < 0 || existsSync(passwordPlace)) return undefined;
+  const password = terms.password ?? (await passwordAt(terms, at));
+  try {
+    await mkdir(dirname(passwordPlace), { recursive: true, mode: 0o700 });
+    await writeDurably(passwordPlace, `${password}\n`, 0o600);
+    return `The password of Redis is in ${passwordPlace}, where the service looks for it.`;
+  } catch (cause) {
+    return `${writeFailure(passwordPlace, cause).message} The password of Redis must be put there.`;
+  }
+}
+
+export function whatIsThere(host: SurveyedHost, _at: number, hosts: readonly SurveyedHost[]): string {
+  const { name, redis } = host;
+  const info = redis?.info;
+  if (info === undefined) return `${name}: no Redis that could be examined.`;
+  const role = isReplica(host) ? `a replica of ${nameAt(info.follows, hosts)}` : 'a primary';
+  const running = foundPrograms(hosts).filter((program) => isSingle(program) && program.on.includes(host));
+  const programs = running.length === 0 ? '' : `, with ${running.map(({ unit }) => unit).join(', ')}`;
+  return `${name}: ${info.version ?? 'Redis'}, ${role}, ${info.keys} keys${programs}.`;
+}
+
+const nameAt = (address: string | undefined, hosts: readonly SurveyedHost[]): string =>
+  hosts.find((host) => host.address === address)?.name ?? address ?? '?';
+
+/** What the names of the programs begin with, such as quantshift; else main. */
+export function groupName(given: string | undefined, hosts: readonly SurveyedHost[]): string {
+  if (given !== undefined) {
+    if (dnsSubdomain.safeParse(given).success) return given;
+    throw new UnderstudyError(
+      'BadUsage',
+      `--name ${given}: lower-case letters, digits, hyphens and dots only.`,
+    );
+  }
+  const starts = foundPrograms(hosts)
+    .filter(isSingle)
+    .map(({ unit }) => unit.split(/[-.]/)[0] ?? '');
+  const [start = ''] = starts;
+  const isCommon = starts.every((other) => other === start) && dnsSubdomain.safeParse(start).success;
+  return isCommon ? start : 'main';
+}
+
+/** By the group's name, where a folder is given. Throws at once where a file is there: no machine is asked for nothing. */
+function newFile(place: string): (name: string) => string {
+  const path = resolve(place);
+  const isFolder = existsSync(path) && statSync(path).isDirectory();
+  if (!isFolder) checkNew(path);
+  return (name) => (isFolder ? join(path, `${name}.yaml`) : path);
+}
+
+function checkNew(file: string): void {
+  if (existsSync(file))
+    throw new UnderstudyError(
+      'EditFailed',
+      `${file} is there already, and was left as it is. Name another file (--file), or move this one away.`,
+    );
+}
+
+/** Two groups over one Redis would undo each other's work. */
+export async function checkFree(folder: string, hosts: readonly SurveyedHost[]): Promise<void> {
+  const { documents } = await listDocuments({ file: folder }).catch(() => ({ documents: [] }));
+  for (const { location: file, parsed } of documents) {
+    const nodes = parsed.ok ? parsed.group.spec.nodes : [];
+    const taken = nodes.find(({ redis }) =>
+      hosts.some(({ address, redis: own }) => redis.host === address && redis.port === own?.port),
+    );
+    if (taken !== undefined)
+      throw new UnderstudyError(
+        'EditFailed',
+        `${file} has a group with ${taken.name} already. Nothing was written.`,
+      );
+  }
+}

@@ -1,0 +1,83 @@
+import {
+  acceptDataOfAnnotation,
+  confirmFencedAnnotation,
+  formatNodeAtEpoch,
+} from '../../../../crd/annotations.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
+import { groupInForce } from '../../../../reconcilers/facts/members.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+import { expectsController, nobodyActs } from '../../operations/who-acts.ts';
+import { checkNode } from '../check-node.ts';
+import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
+import type { WaitFlags } from '../program-frame.ts';
+
+/** An operator's answers to what status asks: the annotation that holds each, and its effect. */
+const answers = {
+  'accept-data-of': {
+    annotation: acceptDataOfAnnotation,
+    effect: (node: string) =>
+      `The controller continues with the data of ${node} and gives up writes that only other nodes have. Once that is done, the answer has no further effect.`,
+  },
+  'confirm-off': {
+    annotation: confirmFencedAnnotation,
+    effect: (node: string) =>
+      `The controller treats ${node} as switched off until the primary changes or ${node} answers again.`,
+  },
+} as const;
+export type Answer = keyof typeof answers;
+
+/** Writes an operator's answer to a question of the controller. The answer holds for the present epoch only. */
+export async function answerCommand(
+  access: GroupAccess,
+  answer: Answer,
+  options: WaitFlags & { readonly node: string },
+): Promise<CommandOutcome> {
+  const { node } = options;
+  const { group, status } = groupInForce({ group: access.group, status: (await access.record()).status });
+  checkNode(group, node);
+  const { epoch = 0, nodes = [] } = status;
+  // Units are on record only where the host answers.
+  const isOn = nodes.some((one) => one.name === node && (one.reachable || one.units !== undefined));
+  const refuse = (reason: string, message: string) =>
+    refused(`Refused, nothing changed: ${message}`, { node, reason, message });
+  if (answer === 'confirm-off' && isOn && (await expectsController(access)))
+    return refuse('NodeAnswers', `${node} still answers the controller. Power it off, then run this again.`);
+  const { annotation, effect } = answers[answer];
+  const value = formatNodeAtEpoch({ node, epoch });
+  if (!(await clearExpired(access, annotation, value)))
+    return refuse(
+      'AnswerUsed',
+      'this answer was used once already, and no controller has cleared it yet. Start the controller, then run this again.',
+    );
+  await access.request(annotation, () => value);
+  const nobody = await nobodyActs(access);
+  const end = (isDone: boolean, state: string) =>
+    (isDone ? done : timedOut)(`${effect(node)} ${state}`, { node, epoch });
+  if (options.wait !== true) return end(true, nobody ?? 'The controller acts on it now.');
+  if (nobody !== undefined) return end(false, nobody);
+  if (await untilTrue(access, options.timeout, isServing))
+    return end(true, 'The primary is available, and its programs run.');
+  return end(false, `The group has not recovered yet. To see why, run: ${operatorCommand(access, 'status')}`);
+}
+
+const isServing = (status: Status): boolean =>
+  status.transition === undefined && isTrue(status, 'PrimaryAvailable') && isTrue(status, 'UnitsPlaced');
+
+/** How long (s) to wait until the controller has dropped an expired answer. */
+const dropSeconds = 10;
+
+/**
+ * An answer that was already used in this epoch has expired, and writing it again would change nothing. The controller
+ * drops it once the annotation has another value. Resolves with whether the answer can be given again.
+ */
+async function clearExpired(access: GroupAccess, annotation: string, value: string): Promise<boolean> {
+  const isUsable = ({ expiredOverrides = [] }: Status): boolean =>
+    !expiredOverrides.includes(`${annotation}=${value}`);
+  if (isUsable((await access.record()).status)) return true;
+  // Epoch 0 never existed, so this answers nothing.
+  await access.request(annotation, () => value.replace(/\d+$/, '0'));
+  return untilTrue(access, dropSeconds, isUsable);
+}

@@ -1,0 +1,105 @@
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { findCopy } from '../../../adapters/backup/find-copy.ts';
+import type { KeySelection } from '../../../adapters/backup/keys/key-source.ts';
+import { LivePrimary } from '../../../adapters/backup/keys/live-primary.ts';
+import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
+import type { GroupNode } from '../../../ports/group-nodes.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { withNodes } from '../../operations/connect-nodes.ts';
+import { LiveProgress } from '../live-progress.ts';
+import type { OutputOptions } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+
+export interface CopyOptions extends GroupChoice, OutputOptions {
+  /** A local backup directory. */
+  readonly to?: string | undefined;
+  readonly id: string;
+  /** Which keys, as KEYS and SCAN take it. */
+  readonly keys?: string | undefined;
+  /** Absent: the controller's own user. */
+  readonly redisUser?: string | undefined;
+}
+
+interface Compared<T> extends Pick<GroupAccess, 'commandOptions'> {
+  readonly id: string;
+  /** The primary's name. */
+  readonly name: string;
+  readonly result: T;
+}
+
+/** Runs `work` on the selected keys of a copy and on the primary, with a progress bar. Throws UnderstudyError. */
+export function besideCopy<T>(
+  terminal: Terminal,
+  options: CopyOptions,
+  work: (selection: KeySelection, primary: LivePrimary) => Promise<T>,
+): Promise<Compared<T>> {
+  return withGroup(options, (access) =>
+    withNodes(access, async (nodes) => {
+      const { group, secrets, commandOptions } = access;
+      const { status } = await access.record();
+      const primary = primaryOf(
+        nodes.find(({ name }) => name === status.currentPrimary),
+        options.redisUser,
+      );
+      const progress = new LiveProgress(terminal);
+      const stopGrowth = growYoungGeneration();
+      try {
+        await primary.connect().catch(({ message }: Error) => {
+          const inCluster = access.isRemote
+            ? ' If only pods can reach Redis, put this in front of the command: kubectl -n understudy-system exec deployment/understudy-controller --\n'
+            : ' ';
+          throw new UnderstudyError(
+            'BadUsage',
+            `${message} Nothing was changed.${inCluster}To check the group, run: ${operatorCommand(access, 'status')}`,
+          );
+        });
+        const copy = await findCopy(
+          { group, secrets, commandOptions, nodes, to: options.to },
+          status,
+          options.id,
+        );
+        const result = await work({ copy, pattern: options.keys ?? '*', progress }, primary);
+        return { id: copy.id, name: primary.name, commandOptions, result };
+      } finally {
+        stopGrowth();
+        progress.end();
+        primary.close();
+      }
+    }),
+  );
+}
+
+function primaryOf(node: GroupNode | undefined, username: string | undefined): LivePrimary {
+  if (node === undefined) throw new UnderstudyError('NotSupported', 'No primary is known.');
+  if (username === undefined) return new LivePrimary(node);
+  const password = process.env.REDISCLI_AUTH;
+  if (password === undefined)
+    throw new UnderstudyError('BadUsage', `Put the password of ${username} into $REDISCLI_AUTH first.`);
+  return new LivePrimary(node, { username, password });
+}
+
+/** Both semi-spaces together. */
+const wantedBytes = 16 * 1_048_576;
+const checkMs = 20;
+
+/**
+ * Lets V8's young generation grow until the returned function is called. main.ts keeps it so small that every batch of keys
+ * outlives it, which doubles the CPU time. Its maximum cannot be set after start-up, so growth is switched off at that size.
+ */
+function growYoungGeneration(): () => void {
+  let factor = 1;
+  const setFactor = (wanted: number): void => {
+    if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`);
+    factor = wanted;
+  };
+  const timer = setInterval(() => {
+    const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
+    setFactor(young !== undefined && young.space_size < wantedBytes ? 2 : 1);
+  }, checkMs);
+  return () => {
+    clearInterval(timer);
+    setFactor(1);
+  };
+}

@@ -1,0 +1,91 @@
+import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { compareKeys, type KeyNames } from '../../../adapters/backup/keys/compare-keys.ts';
+import { terminalText } from '../../../ports/terminal-text.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { Terminal } from '../terminal.ts';
+import { besideCopy, type CopyOptions } from './beside-copy.ts';
+
+/** So many names are printed; --json has them all. */
+const shown = 50;
+
+/** Says which keys a copy has that the primary lacks, or has otherwise. Changes nothing. */
+export async function diffCommand(terminal: Terminal, options: CopyOptions): Promise<ExitCode> {
+  const { keys = '*', json = false } = options;
+  const { id, name, result, ...target } = await besideCopy(terminal, options, (selection, primary) =>
+    compareKeys(selection, primary, json ? Number.POSITIVE_INFINITY : shown),
+  );
+  const { compared, expired, missing, otherValue, otherExpiry } = result;
+  if (json) {
+    const lists = {
+      missing: paged(missing),
+      other: paged(otherValue, otherExpiry),
+      otherExpiry: paged(otherExpiry),
+    };
+    return printPaged(terminal, {
+      code: ExitCode.done,
+      document: { outcome: 'done', id, compared, expired, ...lists },
+    });
+  }
+  const differences = [
+    ...listed(`${name} lacks`, missing),
+    ...listed(`${name} has another value of`, otherValue),
+    ...listed(`${name} has another TTL for`, otherExpiry),
+  ];
+  const lines = [
+    ...differences,
+    ...(expired === 0 ? [] : [`${expired} keys of ${id} have expired.`]),
+    differences.length > 0
+      ? `To copy keys back, run: ${storeCommand(target, options.to, 'restore', id, '--keys', 'PATTERN')}`
+      : compared === 0
+        ? `${id} has no such keys (${keys}), so nothing was compared.`
+        : `${name} has ${compared === 1 ? 'that key' : `these ${compared} keys`} of ${id}, with the same value.`,
+  ];
+  terminal.out(`${lines.join('\n')}\n`, differences.length > 0);
+  return ExitCode.done;
+}
+
+function listed(what: string, names: KeyNames): string[] {
+  if (names.count === 0) return [];
+  const more = names.count > shown ? [`  … and ${names.count - shown} more`] : [];
+  return [
+    `${what} ${names.count} keys:`,
+    ...[...names.pages()].flat().map((name) => `  ${terminalText(name)}`),
+    ...more,
+  ];
+}
+
+/** A JSON list that is too long to hold in memory. */
+interface PagedList {
+  readonly parts: readonly KeyNames[];
+}
+
+const paged = (...parts: readonly KeyNames[]): PagedList => ({ parts });
+
+/** Prints the same JSON as printOutcome, page by page. */
+async function printPaged(
+  terminal: Terminal,
+  { code, document }: { code: ExitCode; document: Record<string, string | number | PagedList> },
+): Promise<ExitCode> {
+  terminal.out(`{"ok":${code === ExitCode.done},"exitCode":${code}`);
+  for (const [field, value] of Object.entries(document)) {
+    terminal.out(`,"${field}":`);
+    if (typeof value === 'object') await printList(terminal, value);
+    else terminal.out(json(value));
+  }
+  terminal.out('}\n');
+  return code;
+}
+
+const json = (value: unknown): string => terminalText(JSON.stringify(value));
+
+async function printList(terminal: Terminal, { parts }: PagedList): Promise<void> {
+  let separator = '';
+  terminal.out('[');
+  for (const list of parts)
+    for (const page of list.pages()) {
+      terminal.out(separator + json(page).slice(1, -1), true);
+      separator = ',';
+      await terminal.drain();
+    }
+  terminal.out(']');
+}

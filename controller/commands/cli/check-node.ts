@@ -1,0 +1,12 @@
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { didYouMean } from '../../../crd/nearest-name.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+
+/** Throws UnderstudyError when the group has no such node. */
+export function checkNode({ spec }: FailoverGroup, node: string): void {
+  const names = spec.nodes.map(({ name }) => name);
+  if (names.includes(node)) return;
+  // Names of a letter or two are all near each other.
+  const hint = node.length < 3 ? '' : didYouMean(node, names);
+  throw new UnderstudyError('BadUsage', `There is no node ${node}, only ${names.join(', ')}.${hint}`);
+}

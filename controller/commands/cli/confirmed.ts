@@ -1,0 +1,20 @@
+import { createInterface } from 'node:readline/promises';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { Terminal } from './terminal.ts';
+
+/** Whether the person at the terminal types yes. `action` completes "Type yes to". */
+export async function confirmed(terminal: Terminal, what: string, action: string): Promise<boolean> {
+  terminal.err(`${what}\n`);
+  const lines = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    return (await lines.question(`Type yes to ${action}: `)).trim().toLowerCase() === 'yes';
+  } finally {
+    lines.close();
+  }
+}
+
+/** The same, but throws UnderstudyError if there is no terminal to ask on. */
+export async function agreed(terminal: Terminal, plan: string, action: string): Promise<boolean> {
+  if (terminal.isInteractive) return confirmed(terminal, plan, action);
+  throw new UnderstudyError('BadUsage', `${plan}\nTo ${action} without a question, add --yes.`);
+}

@@ -1,0 +1,55 @@
+import { type Examination, examination } from '../../../../reconcilers/doctor/examine.ts';
+import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
+import type { TaskContext } from '../../../ports/task.ts';
+import { ailmentLines } from '../../../serve/render/ailment-lines.ts';
+import { storeFindings } from '../../../serve/render/conditions.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { OutputOptions } from '../outcome.ts';
+import { runTask } from '../run-task.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Prints what is wrong with a group and how to fix it. Changes nothing. */
+export function doctorCommand(terminal: Terminal, options: GroupChoice & OutputOptions): Promise<ExitCode> {
+  return withGroup(options, async (access) => {
+    const { result, runBy } = await diagnose(terminal, access);
+    const { name } = access.group.metadata;
+    const ok = result.ailments.length === 0;
+    terminal.out(
+      options.json === true
+        ? `${JSON.stringify({ ok, group: name, runBy, ...result })}\n`
+        : doctorText(name, result, terminal),
+    );
+    return ok ? ExitCode.done : ExitCode.refused;
+  });
+}
+
+export async function diagnose(
+  terminal: Terminal,
+  access: GroupAccess,
+): Promise<{ readonly result: Examination; readonly runBy: TaskContext['runBy'] }> {
+  const { result: found, runBy } = await runTask(terminal, access, { kind: 'doctor' });
+  const { problem, leaderProblem } = await access.record();
+  const store = examination(storeFindings(problem, leaderProblem));
+  const result = {
+    ...found,
+    ailments: [...store.ailments, ...found.ailments],
+    findings: [...store.findings, ...found.findings],
+  };
+  return { result, runBy };
+}
+
+export function doctorText(
+  name: string,
+  { ailments, notes, acknowledged }: Examination,
+  page: Terminal,
+): string {
+  const others = Object.entries({ Notes: notes, Acknowledged: acknowledged }).flatMap(([title, list]) =>
+    list.length === 0 ? [] : ['', page.paint.dim(title), ...ailmentLines(list, page)],
+  );
+  const summary =
+    others.length === 0
+      ? `${name} is well: nothing was found that needs fixing.`
+      : `${name} has findings, but none needs action.`;
+  return `${[...(ailments.length === 0 ? [summary] : ailmentLines(ailments, page)), ...others].join('\n')}\n`;
+}

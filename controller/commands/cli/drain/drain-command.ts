@@ -1,0 +1,126 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { drainAnnotation } from '../../../../crd/annotations.ts';
+import { formatTimedNames, parseDrains, type TimedName } from '../../../../crd/requests/timed-names.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
+import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { endedStates, untilTrue } from '../../operations/follow-status.ts';
+import { nobodyActs, stillAbsent } from '../../operations/who-acts.ts';
+import { checkNode } from '../check-node.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type CommandOutcome, refused } from '../outcome.ts';
+
+interface DrainOptions {
+  readonly node: string;
+  /** How long (ms) it stays drained; absent: until undrain. */
+  readonly forMs?: number | undefined;
+  /** Wait until the node can be shut down. */
+  readonly wait?: boolean | undefined;
+  /** How long to wait (s). */
+  readonly timeout: number;
+}
+
+/** How long (s) a command that does not wait looks whether there is anything to wait for. */
+const lookSeconds = 2;
+/** How long (ms) the controller may take for what follows from the drain. */
+const settleMs = 1_000;
+
+/** Moves the primary and the programs away from a node, and keeps them away, so that it can be switched off. */
+export async function drainCommand(access: GroupAccess, options: DrainOptions): Promise<CommandOutcome> {
+  const { node, forMs } = options;
+  checkNode(access.group, node);
+  const known = drainsNow(access.group.metadata.annotations?.[drainAnnotation] ?? '').find(
+    ({ name }) => name === node,
+  );
+  // Who only asks how far it is keeps the end that was given before.
+  const drained: TimedName =
+    forMs === undefined ? (known ?? { name: node }) : { name: node, until: wholeSecond(Date.now() + forMs) };
+  await access.request(drainAnnotation, (value) =>
+    formatTimedNames([...othersDrained(value, node), drained]),
+  );
+  const { name: _node, ...until } = drained;
+  const nobody = await nobodyActs(access);
+  const seconds = options.wait === true ? options.timeout : lookSeconds;
+  const isFree =
+    nobody === undefined && (await untilTrue(access, seconds, (status) => canBeShutDown(status, node)));
+  // The controller records first and acts then: the other node must no longer depend on this one.
+  if (isFree) await delay(settleMs);
+  const end = until.until === undefined ? '' : ` The drain ends by itself at ${until.until}.`;
+  const undrain = operatorCommand(access, 'undrain', node);
+  const text = isFree
+    ? `${node} can be shut down now.${end} Once it is back, run: ${undrain}`
+    : `Do not shut ${node} down yet. ${nobody ?? (await stillAbsent(access)) ?? whatIsLeft((await access.record()).status, node)} ${howOn(access, options, undrain)}`;
+  const code = isFree || options.wait !== true ? ExitCode.done : ExitCode.timeout;
+  const outcome = isFree ? 'done' : code === ExitCode.done ? 'requested' : 'timeout';
+  return { code, text, document: { outcome, node, canBeShutDown: isFree, ...until } };
+}
+
+const howOn = (access: GroupAccess, { node, wait }: DrainOptions, undrain: string): string =>
+  wait === true
+    ? `The request stays, so it moves as soon as it can. To take it back, run: ${undrain}`
+    : `To wait for it, run: ${operatorCommand(access, 'drain', node, '--wait')}`;
+
+/** Lets the node take over again. */
+export async function undrainCommand(access: GroupAccess, options: DrainOptions): Promise<CommandOutcome> {
+  const { node } = options;
+  checkNode(access.group, node);
+  await access.request(drainAnnotation, (value) => formatTimedNames(othersDrained(value, node)));
+  if (access.group.spec.nodes.find(({ name }) => name === node)?.drain === true) {
+    const message = `the spec drains ${node}, too: remove "drain: true" from it in spec.nodes.`;
+    return refused(`Refused: ${message}`, { reason: 'DrainedBySpec', message, node });
+  }
+  const nobody = await nobodyActs(access);
+  const isOver =
+    nobody === undefined &&
+    (await untilTrue(access, options.timeout, ({ drainedNodes = [] }) =>
+      drainedNodes.every(({ name }) => name !== node),
+    ));
+  const { currentPrimary, lastRequestedPrimary } = (await access.record()).status;
+  const isElsewhere = access.group.spec.primary === node && currentPrimary !== node;
+  const next =
+    lastRequestedPrimary === node
+      ? `To make it primary again, run: ${operatorCommand(access, 'failback')}`
+      : 'spec.primary has asked for it meanwhile, so a switchover follows.';
+  const back = isElsewhere ? ` ${next}` : '';
+  const why = nobody ?? (isOver ? undefined : await stillAbsent(access));
+  const text = `${node} is no longer drained: it may take over again.${why === undefined ? back : ` ${why}`}`;
+  const code = nobody !== undefined || isOver ? ExitCode.done : ExitCode.timeout;
+  return { code, text, document: { outcome: isOver ? 'done' : 'requested', node } };
+}
+
+/** Without those whose time is over. */
+const drainsNow = (value: string): readonly TimedName[] =>
+  parseDrains(value).names.filter(({ until }) => until === undefined || Date.now() < Date.parse(until));
+
+const othersDrained = (value: string, node: string): readonly TimedName[] =>
+  drainsNow(value).filter(({ name }) => name !== node);
+
+const programsOn = ({ nodes = [] }: Status, node: string): readonly string[] =>
+  (nodes.find(({ name }) => name === node)?.units ?? [])
+    .filter(({ state }) => !endedStates.includes(state))
+    .map(({ name }) => name);
+
+/** The controller knows of the drain, another node works as the primary, and every program is proved to run there only. */
+function canBeShutDown(status: Status, node: string): boolean {
+  const { drainedNodes = [], currentPrimary, transition, failedAttempt } = status;
+  const isKnown = drainedNodes.some(({ name }) => name === node);
+  const isAway = currentPrimary !== undefined && currentPrimary !== node && transition === undefined;
+  const isWell = isTrue(status, 'PrimaryAvailable') && isTrue(status, 'UnitsPlaced');
+  return isKnown && isAway && isWell && failedAttempt?.back !== node && programsOn(status, node).length === 0;
+}
+
+function whatIsLeft(status: Status, node: string): string {
+  const { currentPrimary, transition } = status;
+  if (transition !== undefined) return 'The primary is on its way to another node.';
+  if (currentPrimary === node) {
+    const asked = conditionOf(status, 'PrimaryAsRequested');
+    const why = asked?.status === 'False' ? ` ${asked.message}` : '';
+    return `It is still the primary.${why}`;
+  }
+  const programs = programsOn(status, node);
+  if (programs.length > 0) return `These programs still run there: ${programs.join(', ')}.`;
+  const ready = conditionOf(status, 'Ready');
+  return ready?.status === 'False' ? ready.message : 'The controller has not taken the request up yet.';
+}

@@ -1,0 +1,182 @@
+import { writeFile } from 'node:fs/promises';
+import { drillAnnotation } from '../../../../crd/annotations.ts';
+import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
+import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../../crd/spec/drill-spec.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { whyNoDrill } from '../../../../reconcilers/drill/due-drill.ts';
+import { usualStartupSeconds } from '../../../../reconcilers/plan/programs/warm-standby.ts';
+import {
+  type DrillDowntime,
+  drillDowntime,
+  drillDowntimeLines,
+} from '../../../../reconcilers/report/change-lines.ts';
+import { formatSeconds, formatTime } from '../../../../reconcilers/report/quantities.ts';
+import { drillNames } from '../../../../reconcilers/transition/drill.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { agreed } from '../confirmed.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { CommandOutcome } from '../outcome.ts';
+import { recordedAfterBackup, refusedRequest, submitAndFollow, whyNobodyActs } from '../submit-request.ts';
+import type { Terminal } from '../terminal.ts';
+
+export interface DrillOptions {
+  readonly kind: DrillKind;
+  /** Do not ask before it begins. */
+  readonly yes?: boolean | undefined;
+  /** How long clients and programs may stand still (s). */
+  readonly targetSeconds: number;
+  /** Where the report is written, as Markdown. */
+  readonly output?: string | undefined;
+}
+
+/** How long (s) to wait after the end for what the drill's client saw. */
+const clientSeconds = 10;
+
+const notConfirmed = { reason: 'NotConfirmed', message: 'It was not confirmed, so nothing was done.' };
+
+/** Tries a failure or a switchover on purpose, puts everything back, and reports what clients saw. */
+export async function drillCommand(
+  terminal: Terminal,
+  access: GroupAccess,
+  options: DrillOptions,
+): Promise<CommandOutcome> {
+  const { kind } = options;
+  const { group, commandOptions } = access;
+  const obstacle = (status: Status) =>
+    whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now() }, kind);
+  const why = (await whyNobodyActs(access)) ?? obstacle((await recordedAfterBackup(terminal, access)).status);
+  if (why !== undefined) return refusedRequest('drill', why);
+  const plan = planText(kind, (await access.record()).status);
+  if (options.yes !== true && !(await agreed(terminal, plan, 'run the drill')))
+    return refusedRequest('drill', notConfirmed);
+  const request = formatDrillRequest({ kind, at: Date.now() });
+  let endedAt: number | undefined;
+  let report: DrillReport | undefined;
+  const outcome = await submitAndFollow(terminal, access, {
+    kind: 'drill',
+    annotation: drillAnnotation,
+    request,
+    seconds: Number.POSITIVE_INFINITY,
+    obstacle,
+    follow: (status, step) => {
+      const { open, last } = status.drills ?? {};
+      if (open?.request === request) step(words[open.step](open));
+      if (last?.request !== request) return undefined;
+      endedAt ??= performance.now();
+      const isKnown = last.writes !== undefined || last.clientProblem !== undefined;
+      const waited = (performance.now() - endedAt) / 1000;
+      if (!isKnown && waited <= clientSeconds) return undefined;
+      const programs = drillDowntime(status, last);
+      if (programs.isOpen && last.outcome === 'Passed' && waited <= usualStartupSeconds) {
+        step("waiting for the programs' first heartbeat");
+        return undefined;
+      }
+      report = reportOf(last, options.targetSeconds, programs);
+      const code = report.ok ? ExitCode.done : ExitCode.failed;
+      return { code, text: reportText(report), document: { ...report } };
+    },
+  });
+  if (report !== undefined && options.output !== undefined) await writeReport(options.output, report);
+  return outcome;
+}
+
+function planText(kind: DrillKind, { currentPrimary: from = 'the primary', nodes = [] }: Status): string {
+  const [first, second] = nodes.filter(({ name, inSync }) => name !== from && inSync === true);
+  const to = first === undefined || second !== undefined ? 'a standby' : first.name;
+  const back = `Then ${from} becomes primary again.`;
+  const mayLose = 'Writes of the last moment before that may be lost.';
+  switch (kind) {
+    case 'switchover':
+      return `The primary moves from ${from} to ${to} and back, with the programs. No write is lost.`;
+    case 'kill-redis':
+      return `Redis on ${from} is killed, and ${to} takes over. ${mayLose} ${back}`;
+    case 'kill-programs':
+      return `The programs on ${from} are killed. They must run again soon.`;
+    case 'power-off':
+      return `${from} is switched off without warning, and ${to} takes over. ${mayLose} It is switched on again. ${back}`;
+  }
+}
+
+const words: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
+  Watch: () => 'a client of the group begins to write',
+  Strike: ({ from }) => `ending it on ${from}`,
+  TakeOver: ({ to }) => `waiting until ${to} is primary`,
+  Restore: ({ from }) => `waiting until all is whole again on ${from}`,
+  Return: ({ from }) => `moving the primary back to ${from}`,
+};
+
+interface DrillReport {
+  /** It passed, and clients stood still no longer than they may. */
+  readonly ok: boolean;
+  readonly outcome: string;
+  readonly drill: DrillRecord;
+  readonly targetSeconds: number;
+  /** Only reported: the target does not apply to it. */
+  readonly programs: DrillDowntime;
+}
+
+function reportOf(drill: DrillRecord, targetSeconds: number, programs: DrillDowntime): DrillReport {
+  const isInTime = (drill.clientGapSeconds ?? 0) <= targetSeconds;
+  const outcome = drill.outcome === 'Passed' && !isInTime ? 'TooSlow' : drill.outcome;
+  return { ok: outcome === 'Passed', outcome, drill, targetSeconds, programs };
+}
+
+const stepNames: Readonly<Record<DrillStep, (drill: DrillRecord) => string>> = {
+  Watch: () => 'a client wrote while all was well',
+  Strike: ({ from }) => `ended without warning on ${from}`,
+  TakeOver: () => 'another node was primary, with the programs',
+  Restore: ({ kind, from }) =>
+    kind === 'kill-programs' ? 'the programs ran again' : `${from} was a standby again`,
+  Return: ({ from }) => `${from} was primary again`,
+};
+
+function clientLines({ drill, targetSeconds }: DrillReport): string[] {
+  const { writes, lostWrites, clientGapSeconds, clientProblem } = drill;
+  if (clientProblem !== undefined) return [`What clients saw was not measured. ${clientProblem}`];
+  if (writes === undefined) return ['What clients saw is not known: the controller was replaced meanwhile.'];
+  const lost =
+    lostWrites === undefined
+      ? 'which of them were lost is not known'
+      : lostWrites === 0
+        ? 'none lost'
+        : `${lostWrites} lost`;
+  return [
+    `A client wrote ${writes} times: ${lost}.`,
+    `It stood still for ${formatSeconds(clientGapSeconds ?? 0)}; the target is ${formatSeconds(targetSeconds)}.`,
+  ];
+}
+
+const verdicts: Readonly<Record<string, string>> = {
+  Passed: 'has passed',
+  TooSlow: 'went well, but clients stood still for too long',
+  Failed: 'has failed',
+  Stopped: 'was stopped',
+};
+
+const headOf = ({ drill, outcome }: DrillReport): string =>
+  `${drillNames[drill.kind]} ${verdicts[outcome] ?? outcome}. ${drill.message}`;
+
+const bodyLines = (report: DrillReport): string[] => [
+  ...report.drill.steps.map(
+    ({ step, seconds }) => `${formatSeconds(seconds)}: ${stepNames[step](report.drill)}`,
+  ),
+  ...clientLines(report),
+  ...drillDowntimeLines(report.programs),
+];
+
+const reportText = (report: DrillReport): string =>
+  [headOf(report), ...bodyLines(report).map((line) => `  ${line}`)].join('\n');
+
+/** The same for the file of an audit. */
+async function writeReport(path: string, report: DrillReport): Promise<void> {
+  const { drill } = report;
+  const lines = [
+    `# Drill of ${formatTime(drill.startTime)}: ${drill.kind}`,
+    '',
+    headOf(report),
+    '',
+    ...bodyLines(report).map((line) => `- ${line}`),
+    '',
+  ];
+  await writeFile(path, lines.join('\n'));
+}

@@ -1,0 +1,116 @@
+import { holdAnnotation } from '../../../../crd/annotations.ts';
+import { didYouMean } from '../../../../crd/nearest-name.ts';
+import { formatHolds, type Hold, parseHolds } from '../../../../crd/requests/timed-names.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { endedStates, untilTrue } from '../../operations/follow-status.ts';
+import { nobodyActs } from '../../operations/who-acts.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type CommandOutcome, done, timedOut } from '../outcome.ts';
+
+interface HoldOptions {
+  readonly unit: string;
+  /** How long to hold it (ms); absent: until it is released. */
+  readonly forMs?: number | undefined;
+  /** How long to wait until it has stopped, or runs again (s). */
+  readonly timeout: number;
+}
+
+/** Keeps one unit stopped on every node, while everything else goes on. */
+export async function holdCommand(access: GroupAccess, options: HoldOptions): Promise<CommandOutcome> {
+  const unit = namedUnit(access, options.unit);
+  const until = options.forMs === undefined ? {} : { until: wholeSecond(Date.now() + options.forMs) };
+  await access.request(holdAnnotation, (value) =>
+    formatHolds([...othersHeld(access, value, unit), { unit, ...until }]),
+  );
+  const nobody = await nobodyActs(access);
+  const seconds = nobody === undefined ? options.timeout : 0;
+  const isOver = await untilTrue(access, seconds, (status) => isDown(status, unit));
+  const end = until.until === undefined ? '' : ` until ${until.until}`;
+  const release = `To let it run again, ${howToRelease(access, unit)}`;
+  const text = isOver
+    ? `${unit} is stopped on every node, and nothing starts it again${end}. ${release}`
+    : `${unit} is held${end}: nothing starts it. But it ${await whereItRuns(access, unit)}. ${nobody ?? `To look again, run: ${operatorCommand(access, 'status')}`}`;
+  return (isOver ? done : timedOut)(text, { unit, held: true, ...until });
+}
+
+/** Lets the controller start a held unit again. */
+export async function releaseCommand(access: GroupAccess, options: HoldOptions): Promise<CommandOutcome> {
+  let wasHeld = false;
+  const held = parseHolds(access.group.metadata.annotations?.[holdAnnotation] ?? '').holds.map(
+    (hold) => hold.unit,
+  );
+  const unit = namedUnit(access, options.unit, held);
+  await access.request(holdAnnotation, (value) => {
+    wasHeld = parseHolds(value).holds.some((hold) => hold.unit === unit);
+    return wasHeld ? formatHolds(othersHeld(access, value, unit)) : value;
+  });
+  const inSpec = access.group.spec.units.find(({ name }) => name === unit);
+  if (inSpec?.hold === true) {
+    const message = `the spec holds ${unit}, too: ${howToRelease(access, unit)}`;
+    const document = { unit, held: true, outcome: 'refused', reason: 'HeldBySpec', message };
+    return { code: ExitCode.refused, text: `Refused: ${message}`, document };
+  }
+  const end = (code: ExitCode, outcome: 'done' | 'requested' | 'timeout', text: string) => ({
+    code,
+    text,
+    document: { unit, held: false, outcome },
+  });
+  const what = wasHeld ? 'is released' : 'was not held';
+  if (inSpec === undefined) return end(ExitCode.done, 'done', `${unit} ${what}. The group no longer has it.`);
+  const nobody = await nobodyActs(access);
+  if (nobody !== undefined) return end(ExitCode.done, 'requested', `${unit} ${what}. ${nobody}`);
+  if (await untilTrue(access, options.timeout, (status) => isUp(status, unit)))
+    return end(ExitCode.done, 'done', `${unit} ${what}. It runs beside the primary.`);
+  const text = `${unit} ${what}, but does not run yet. To see why, run: ${operatorCommand(access, 'status')}`;
+  return end(ExitCode.timeout, 'timeout', text);
+}
+
+const howToRelease = (access: GroupAccess, unit: string): string =>
+  access.group.spec.units.find(({ name }) => name === unit)?.hold === true
+    ? 'remove "hold: true" from it in spec.units.'
+    : `run: ${operatorCommand(access, 'release', unit)}`;
+
+async function whereItRuns(access: GroupAccess, unit: string): Promise<string> {
+  const { nodes = [] } = (await access.record()).status;
+  const names = nodes.filter(({ units = [] }) =>
+    units.some(({ name, state }) => name === unit && !endedStates.includes(state)),
+  );
+  return names.length === 0
+    ? 'may still be running'
+    : `still runs on ${names.map(({ name }) => name).join(', ')}`;
+}
+
+/** The controller knows of it, and every host says that the unit does not run there. */
+function isDown({ heldUnits = [], nodes = [] }: Status, unit: string): boolean {
+  const states = nodes.map(({ units = [] }) => units.find(({ name }) => name === unit)?.state);
+  return heldUnits.some(({ name }) => name === unit) && states.every((state) => endedStates.includes(state));
+}
+
+function isUp({ heldUnits = [], nodes = [], currentPrimary }: Status, unit: string): boolean {
+  const { units = [] } = nodes.find(({ name }) => name === currentPrimary) ?? {};
+  const isRunning = units.some(({ name, state }) => name === unit && state === 'running');
+  return isRunning && !heldUnits.some(({ name }) => name === unit);
+}
+
+/** The other units that are held, without those whose time is over and those that the group no longer has. */
+const othersHeld = ({ group: { spec } }: GroupAccess, value: string, unit: string): readonly Hold[] =>
+  parseHolds(value).holds.filter(
+    (hold) =>
+      hold.unit !== unit &&
+      spec.units.some(({ name }) => name === hold.unit) &&
+      (hold.until === undefined || Date.now() < Date.parse(hold.until)),
+  );
+
+/** The unit of the group, or one of `more`, with that name, with or without its ending. Throws UnderstudyError. */
+function namedUnit({ group: { spec } }: GroupAccess, name: string, more: readonly string[] = []): string {
+  const names = [...spec.units.map((unit) => unit.name), ...more];
+  const found = [name, `${name}.service`, `${name}.timer`].find((one) => names.includes(one));
+  if (found !== undefined) return found;
+  const hint = didYouMean(/\.(service|timer)$/.test(name) ? name : `${name}.service`, names);
+  const known = names.length === 0 ? 'it has none' : `only ${names.join(', ')}`;
+  throw new UnderstudyError('BadUsage', `The group has no unit ${name}, ${known}.${hint}`);
+}

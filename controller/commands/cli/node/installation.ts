@@ -1,0 +1,81 @@
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { withMembers } from '../../../../reconcilers/facts/members.ts';
+import type { RedisAccess } from '../../../adapters/hosts/ssh/lease-order.ts';
+import type { Installation } from '../../../adapters/hosts/ssh/node-installation.ts';
+import { readRedisSecrets } from '../../../adapters/secrets/redis-secrets.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+
+interface NodeChoice {
+  readonly node: string;
+  readonly user: string;
+  readonly dataFolder?: string | undefined;
+  /** For a node that has left the spec. */
+  readonly redisPort?: number;
+}
+
+/** The installer's arguments for one node of a group. */
+export async function installationOf(
+  source: Source,
+  how: 'install' | 'remove',
+  { node, user, dataFolder, redisPort }: NodeChoice,
+): Promise<Installation> {
+  const { metadata } = source.group;
+  // A removed primary has the virtual IP until it has handed over. The record is only needed to know of that node.
+  const { status = {} } = (await source.record?.().catch(() => undefined)) ?? {};
+  const { spec } = withMembers({ spec: source.group.spec, status });
+  return {
+    group: metadata.name,
+    user,
+    redisUnit: spec.redis.unit,
+    dataFolder,
+    units: spec.units.map((unit) => unit.name),
+    more: [...moreToUse(spec), ...peersOf(spec, node), `hold=${spec.switchover.shutdownHoldSeconds}`],
+    ...(how === 'remove'
+      ? await redisAccess(source, redisPort ?? spec.nodes.find(({ name }) => name === node)?.redis.port)
+      : {}),
+  };
+}
+
+/** What the spec lets the controller use on a node, beside units and Redis. */
+function moreToUse({ units, address }: FailoverGroup['spec']): string[] {
+  const words = units.flatMap(({ name, standby, check, sameFiles = [], heartbeat }) => {
+    const sign = heartbeat?.file?.path ?? heartbeat?.http?.url;
+    return [
+      ...(standby === 'Warm' ? [`warm=${name}`] : []),
+      ...(sign === undefined ? [] : [`heartbeat=${sign}`]),
+      ...(check === undefined ? [] : [`check=${check}`]),
+      ...sameFiles.map((path) => `same=${path}`),
+    ];
+  });
+  const held =
+    address === undefined
+      ? []
+      : [`address=${[address.interface, address.ip, ...(address.also ?? [])].join()}`];
+  return [...new Set([...words, ...held])];
+}
+
+/** The other hosts of the group: one of them may have the clients' address, and nobody else. */
+const peersOf = ({ address, nodes }: FailoverGroup['spec'], own: string): string[] =>
+  address === undefined
+    ? []
+    : nodes.flatMap(({ name, redis }) => (name === own ? [] : [`peer=${redis.host}`]));
+
+export type Source = Pick<GroupAccess, 'group' | 'secrets'> & Partial<Pick<GroupAccess, 'record'>>;
+
+/** An uninstallation also works when the secrets are gone: the node then prints what is left to do in Redis. */
+async function redisAccess(
+  { group, secrets }: Source,
+  redisPort: number | undefined,
+): Promise<{ redis?: RedisAccess }> {
+  const { redis } = group.spec;
+  if (redisPort === undefined) return {};
+  const { password, authority } = (await readRedisSecrets(group, secrets).catch(() => undefined)) ?? {};
+  return {
+    redis: {
+      redisPort,
+      username: redis.auth?.username ?? '',
+      ...(password === undefined ? {} : { password }),
+      ...(redis.tls === undefined ? {} : { ca: authority?.reveal() ?? '' }),
+    },
+  };
+}

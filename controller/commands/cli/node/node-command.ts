@@ -1,0 +1,200 @@
+import { existsSync } from 'node:fs';
+import { appendFile, readFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import type { SecretSource } from '../../../../crd/failover-group.ts';
+import { userName } from '../../../../crd/field-formats.ts';
+import { type Installed, installNode, installTried } from '../../../adapters/hosts/ssh/node-installation.ts';
+import { sshLogins } from '../../../adapters/hosts/ssh/transport/connect-ssh.ts';
+import {
+  fingerprint,
+  KnownHosts,
+  keyType,
+  knownHostsName,
+  shownHostKey,
+} from '../../../adapters/hosts/ssh/transport/known-hosts.ts';
+import { publicKeyOf } from '../../../adapters/hosts/ssh/transport/private-key.ts';
+import { loginName, type SshLogin } from '../../../adapters/hosts/ssh/transport/ssh-login.ts';
+import { resolveSecret } from '../../../adapters/secrets/resolve-secret.ts';
+import { writeFailure } from '../../../ports/error-code.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { checkNode } from '../check-node.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type CommandOutcome, done } from '../outcome.ts';
+import type { GroupFlags } from '../program-frame.ts';
+import type { Terminal } from '../terminal.ts';
+import { installationOf, type Source } from './installation.ts';
+
+export interface NodeOptions extends GroupFlags {
+  readonly node: string;
+  /** A login with full rights on the node: root, or one that needs no password for sudo. */
+  readonly as: string;
+  /** File with the private key of that login; absent: the controller's own key, then your own. Those of an ssh-agent are tried too. */
+  readonly identity?: string | undefined;
+  /** The login that is created for the controller. */
+  readonly user: string;
+  readonly dataFolder?: string | undefined;
+  readonly acceptNewHostKey?: boolean | undefined;
+}
+
+/** Installs or removes the one command that the controller's key may run on a node. */
+export async function nodeCommand(
+  terminal: Terminal,
+  source: Source,
+  how: 'install' | 'remove',
+  options: NodeOptions,
+): Promise<CommandOutcome> {
+  const { admins, controller } = await loginsOf(source, options, terminal);
+  const installation = await installationOf(source, how, options);
+  const { node } = options;
+  const installed = await byFirstAccepted(admins, (admin) =>
+    how === 'install'
+      ? installTried(admin, controller, installation)
+      : installNode(admin, controller, installation, 'remove'),
+  );
+  if (installed.kind !== 'done') {
+    const isRefused = installed.kind === 'unreached' && installed.refusesKey;
+    const advice = `\nThis command logs in to ${node} as ${options.as}. Give a private key that ${options.as} accepts (--identity FILE) or another login (--as LOGIN).`;
+    const message = `${installed.message}${isRefused ? advice : ''}`;
+    // `did` and `next` are for scripts written against c05b4ec.
+    const document = { outcome: installed.kind, node, message, did: [] as string[], next: message };
+    return { code: ExitCode.failed, text: message, document };
+  }
+  const last = advice(how, options, controller);
+  return done([...installed.lines, last].join('\n'), { node, did: installed.lines, next: last });
+}
+
+async function loginsOf(
+  { group, secrets }: Source,
+  options: NodeOptions,
+  terminal: Terminal,
+): Promise<{ admins: readonly SshLogin[]; controller: SshLogin }> {
+  const { spec } = group;
+  checkNode(group, options.node);
+  const index = spec.nodes.findIndex(({ name }) => name === options.node);
+  const target = spec.nodes[index]?.ssh;
+  if (target === undefined || spec.ssh === undefined)
+    throw new UnderstudyError(
+      'BadUsage',
+      `spec.nodes[${index}] (${options.node}) has no ssh. Give it a host and a user first.`,
+    );
+  for (const name of [options.as, options.user])
+    if (!userName.safeParse(name).success)
+      throw new UnderstudyError('BadUsage', `${name} is not a valid login name.`);
+  const login = sshLogins(group, secrets);
+  const known = login({ ...target, user: options.as });
+  const checked =
+    options.acceptNewHostKey === true
+      ? await acceptNewHostKey(known, spec.ssh.knownHostsFrom, terminal)
+      : known;
+  const controller = { ...checked, user: options.user };
+  const { identity } = options;
+  const socket = process.env.SSH_AUTH_SOCK;
+  const agent = socket === undefined || socket === '' ? {} : { agent: socket };
+  const admin = { ...checked, ...agent };
+  const admins = identity === undefined ? await withOwnKeys(admin) : [withKey(admin, identity, '--identity')];
+  return { admins, controller };
+}
+
+function advice(how: 'install' | 'remove', { node, user }: NodeOptions, { host, port }: SshLogin): string {
+  if (how === 'remove') return `Removed from ${node}. The controller's key no longer works there.`;
+  const address = port === 22 ? host : `${host}, port: ${port}`;
+  return `Tested: the controller's key can run understudy-node on ${node}, and nothing else. Check that the spec has this for ${node}:\n  ssh: { host: ${address}, user: ${user} }`;
+}
+
+/** Where ssh(1) looks for a key when it is given none. */
+const usualKeys = () => ['id_ed25519', 'id_ecdsa', 'id_rsa'].map((name) => join(homedir(), '.ssh', name));
+
+/** The same login with the key in that file. `field`: where the path comes from, for messages. */
+function withKey(login: SshLogin, path: string, field: string): SshLogin {
+  const read = async () => {
+    const surroundings = { env: process.env, folder: process.cwd() };
+    return {
+      ...(await login.read()),
+      privateKey: await resolveSecret({ file: path }, { field }, surroundings),
+    };
+  };
+  return { ...login, read, places: { ...login.places, privateKey: `${field} (${path})` } };
+}
+
+/** The login with each key that may work: the one in the spec, then those that ssh(1) would try without asking. */
+async function withOwnKeys(login: SshLogin): Promise<readonly SshLogin[]> {
+  const own = usualKeys()
+    .filter((path) => existsSync(path))
+    .map((path) => withKey(login, path, 'your own key'));
+  const readable = await Promise.all(own.map(isReadable));
+  return [login, ...own.filter((_login, index) => readable[index])];
+}
+
+/** A key with a passphrase is not: its place is the ssh-agent. */
+async function isReadable({ read, places }: SshLogin): Promise<boolean> {
+  try {
+    publicKeyOf((await read()).privateKey, places.privateKey);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Tries the logins in turn, until the node takes the key of one. */
+async function byFirstAccepted(
+  logins: readonly SshLogin[],
+  install: (login: SshLogin) => Promise<Installed>,
+): Promise<Installed> {
+  const refused: SshLogin[] = [];
+  for (const login of logins) {
+    const installed = await install(login);
+    if (installed.kind !== 'unreached' || !installed.refusesKey) return installed;
+    refused.push(login);
+  }
+  const [first] = refused;
+  const keys = refused.map(({ places }) => places.privateKey).join(', nor of ');
+  const who = first === undefined ? 'The node' : loginName(first);
+  return { kind: 'unreached', message: `${who} does not take the key of ${keys}.`, refusesKey: true };
+}
+
+/**
+ * Trusts the key that a host shows, because an operator asked for it. Only for a host without a known key: a key that
+ * differs from the known one is still refused. Returns the login that knows the key.
+ */
+async function acceptNewHostKey(
+  login: SshLogin,
+  source: SecretSource,
+  terminal: Terminal,
+): Promise<SshLogin> {
+  const { host, port } = login;
+  const text = source.file === undefined ? '' : await begin(source.file);
+  const { knownHosts } = await login.read();
+  if (new KnownHosts(knownHosts).keysOf(host, port).accepted.length > 0) return login;
+  const key = await shownHostKey(host, port);
+  if (!Buffer.isBuffer(key)) throw new UnderstudyError('EditFailed', key.detail);
+  const line = `${knownHostsName(host, port)} ${keyType(key)} ${key.toString('base64')}`;
+  terminal.err(`Accepted the host key of ${host}: ${fingerprint(key)}\n${line}\n`);
+  if (source.file === undefined)
+    terminal.err(
+      `Add this line to ${login.places.knownHosts} yourself: it is not a file that this command can write.\n`,
+    );
+  else {
+    await append(source.file, `${text.endsWith('\n') ? '' : '\n'}${line}\n`);
+    terminal.err(`Added to ${source.file}.\n`);
+  }
+  return {
+    ...login,
+    read: async () => ({ ...(await login.read()), knownHosts: `${knownHosts}\n${line}\n` }),
+  };
+}
+
+/**
+ * What the file holds. For the first host of all it may not be there yet, and an empty one is taken for a
+ * mistake elsewhere.
+ */
+async function begin(file: string): Promise<string> {
+  const text = await readFile(file, 'utf8').catch(() => '');
+  if (text.trim() !== '') return text;
+  const title = '# Host keys, as ssh-keyscan gives them.\n';
+  await append(file, title);
+  return title;
+}
+
+const append = (file: string, text: string): Promise<void> =>
+  appendFile(file, text).catch((cause) => Promise.reject(writeFailure(file, cause)));

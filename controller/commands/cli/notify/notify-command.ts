@@ -1,0 +1,34 @@
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { terminalText } from '../../../ports/terminal-text.ts';
+import { type CommandOutcome, done, failed } from '../outcome.ts';
+import { runTask } from '../run-task.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Has a test message sent to one sink or to all, and reports the responses. */
+export async function notifyTestCommand(
+  terminal: Terminal,
+  access: GroupAccess,
+  sink: string | undefined,
+): Promise<CommandOutcome> {
+  const { result: tried, runBy } = await runTask(terminal, access, { kind: 'notifyTest', sink });
+  for (const { name, warning } of tried)
+    if (warning !== undefined) terminal.err(`Warning: ${name}: ${warning}\n`);
+  const lines = tried.map(({ name, delivery }) => {
+    const said =
+      delivery.detail === undefined || delivery.detail === '' ? '' : ` It says: ${delivery.detail}`;
+    return delivery.kind === 'delivered'
+      ? `${name}: works (${delivery.detail})`
+      : `${name}: failed: ${delivery.problem}${said}`;
+  });
+  const isDone = tried.every(({ delivery }) => delivery.kind === 'delivered');
+  return (isDone ? done : failed)(lines.map(terminalText).join('\n'), {
+    runBy,
+    sinks: tried.map(({ name, delivery, warning }) => ({
+      name,
+      warning,
+      ...delivery,
+      kind: undefined,
+      ok: delivery.kind === 'delivered',
+    })),
+  });
+}

@@ -1,0 +1,53 @@
+import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { followStatus } from '../../operations/follow-status.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type CommandOutcome, done } from '../outcome.ts';
+import { shouldWait, type WaitFlags } from '../program-frame.ts';
+import { requested, withGitWarning } from '../spec-edit.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Sets spec.paused and waits until the controller has read it. */
+export function pauseCommand(
+  terminal: Terminal,
+  access: GroupAccess,
+  paused: boolean,
+  options: WaitFlags,
+): Promise<CommandOutcome> {
+  return withGitWarning(terminal, access, { paused }, async () => {
+    await access.editSpec({ paused });
+    if (!shouldWait(options)) return requested(access, { kind: 'paused', paused });
+    return (await access.isControllerRunning())
+      ? awaitRead(access, paused, options.timeout)
+      : noController(access, paused);
+  });
+}
+
+async function awaitRead(access: GroupAccess, paused: boolean, seconds: number): Promise<CommandOutcome> {
+  const wanted = paused ? 'True' : 'False';
+  const read = await followStatus(access, seconds, (status) => {
+    const isRead = conditionOf(status, 'Paused')?.status === wanted;
+    // A controller of 0.2.0 releases the guard first.
+    return isRead && !(paused && isTrue(status, 'ResyncGuarded')) ? true : undefined;
+  });
+  if (read === 'timeout' && (await access.read().catch(() => undefined))?.spec.paused === !paused) {
+    const text = `Another edit or a sync has set spec.paused back to ${!paused} in ${access.location}.`;
+    return { code: ExitCode.timeout, text, document: { outcome: read, paused } };
+  }
+  if (read !== true) {
+    const text = `${access.location} now says paused: ${paused}, but the controller has not read it yet. It does so by itself; to check, run: ${operatorCommand(access, 'status')}`;
+    return { code: ExitCode.timeout, text, document: { outcome: read, paused } };
+  }
+  const text = paused
+    ? `Paused: the controller watches the group and changes no role. There is no failover until you resume it. The resync guard stays on until the controller stops. To resume, run: ${operatorCommand(access, 'resume')}`
+    : 'Resumed: the controller manages the group again.';
+  return done(text, { paused });
+}
+
+function noController(access: GroupAccess, paused: boolean): CommandOutcome {
+  const guard = paused ? ' To turn the resync guard off, start a controller and stop it again.' : '';
+  const { absent, start, isStuck } = access.controllerAdvice;
+  const text = `${access.location} now says paused: ${paused}. ${absent}. The next one that starts reads it.${isStuck ? ` ${start.message}` : guard}`;
+  return { code: ExitCode.done, text, document: { outcome: 'noController', paused } };
+}

@@ -1,0 +1,96 @@
+import type { Effect } from '../../../../reconcilers/action.ts';
+import type { FieldChange } from '../../../../reconcilers/preview/changed-fields.ts';
+import type { Disruption } from '../../../../reconcilers/preview/disruptions.ts';
+import type { Finding } from '../../../../reconcilers/reasons.ts';
+import { actionText } from '../../../../reconcilers/report/timeline/action-text.ts';
+import type { GroupChoice } from '../../../ports/group-access.ts';
+import { terminalText } from '../../../ports/terminal-text.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type OutputOptions, printOutcome } from '../outcome.ts';
+import { actionDocument } from '../status/plan-command.ts';
+import type { Terminal } from '../terminal.ts';
+import { type GroupPreview, previewGroups } from './preview-groups.ts';
+
+/** Prints what the files at `path` would do to the running groups. Changes nothing. */
+export async function previewCommand(
+  terminal: Terminal,
+  path: string,
+  options: GroupChoice & OutputOptions & { readonly failOnDisruption?: boolean },
+): Promise<ExitCode> {
+  const previews = await previewGroups(path, options);
+  const summary = summaryOf(previews.flatMap(({ disruptions }) => disruptions));
+  if (options.json !== true) for (const one of previews) terminal.out(groupText(one, terminal));
+  return printOutcome(terminal, options, {
+    code: summary.disruptive && options.failOnDisruption === true ? ExitCode.refused : ExitCode.done,
+    text: `This change is ${summary.disruptive ? '' : 'not '}disruptive. Nothing was applied.`,
+    document: { ...summary, groups: previews.map(groupDocument) },
+  });
+}
+
+const summaryOf = (disruptions: readonly Disruption[]) => ({
+  disruptive: disruptions.length > 0,
+  movesPrimary: answer(disruptions, 'move') === 'yes',
+  stopsPrograms: answer(disruptions, 'stop') === 'yes',
+});
+
+function answer(disruptions: readonly Disruption[], kind: 'move' | 'stop'): string {
+  const own = disruptions.filter((one) => one.kind === kind);
+  if (own.length > 0) return own.some(({ when }) => when === 'now') ? 'yes' : 'not yet';
+  const isOpen = (one: Disruption): boolean =>
+    one.when === 'later' ? one.kind !== 'stop' : one.kind === 'group' || one.kind === 'primary';
+  return disruptions.some(isOpen) ? 'possibly' : 'no';
+}
+
+const actionsOf = ({ decision }: GroupPreview): Effect[] =>
+  decision?.actions.filter((action) => action.kind !== 'record') ?? [];
+
+const obstaclesOf = ({ decision, disruptions }: GroupPreview): Finding[] =>
+  [decision?.verdict.blocked, decision?.plan.blocked, decision?.plan.unitsBlocked]
+    .filter((one) => one !== undefined)
+    .filter((one) => !disruptions.some(({ reason }) => reason === one.reason));
+
+function groupDocument(preview: GroupPreview): object {
+  const { decision, ...rest } = preview;
+  return {
+    ...rest,
+    ...summaryOf(preview.disruptions),
+    probed: decision !== undefined,
+    actions: actionsOf(preview).map((action) => actionDocument(action, decision?.epoch ?? 0)),
+    blocked: obstaclesOf(preview),
+  };
+}
+
+const fieldText = ({ field, from, to }: FieldChange): string =>
+  `${field}: ${[from, to].map((value) => JSON.stringify(value) ?? '(none)').join(' -> ')}`;
+
+const section = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0
+    ? []
+    : ['', `${title}:`, ...lines.map((line) => `  ${terminalText(line.replaceAll('\n', ' '))}`)];
+
+const fromRecord =
+  'This answer comes from the recorded status. It lists no actions, and cannot tell whether a move would be refused.';
+
+function groupText(preview: GroupPreview, { paint }: Terminal): string {
+  const { group, change, fields, disruptions, notes, decision } = preview;
+  const lines = [
+    `${paint.bold(group)}: ${change}`,
+    `Moves the primary: ${answer(disruptions, 'move')}`,
+    `Stops a program: ${answer(disruptions, 'stop')}`,
+    ...section('Changed fields', fields.map(fieldText)),
+    ...section(
+      'Disruptions',
+      disruptions.map(({ message }) => message),
+    ),
+    ...section(
+      'Planned actions',
+      actionsOf(preview).map((action, at) => `${at + 1}. ${actionText(action)}`),
+    ),
+    ...section(
+      'Blocked',
+      obstaclesOf(preview).map(({ reason, message }) => `${reason}: ${message}`),
+    ),
+    ...section('Notes', change === 'changed' && decision === undefined ? [fromRecord, ...notes] : notes),
+  ];
+  return `${lines.join('\n')}\n\n`;
+}

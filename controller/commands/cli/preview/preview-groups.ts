@@ -1,0 +1,183 @@
+import { realpath } from 'node:fs/promises';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { withMembers } from '../../../../reconcilers/facts/members.ts';
+import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
+import type { Situation } from '../../../../reconcilers/facts/situation.ts';
+import { changedFields, type FieldChange } from '../../../../reconcilers/preview/changed-fields.ts';
+import type { Disruption } from '../../../../reconcilers/preview/disruptions.ts';
+import { type Preview, preview } from '../../../../reconcilers/preview/preview.ts';
+import { overridesOf } from '../../../loop/pass/overrides.ts';
+import { hasSameRedis } from '../../../loop/pass/retire.ts';
+import type { GroupAccess, GroupChoice, ListedDocument } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { listDocuments, withGroup } from '../../access/open-group.ts';
+import {
+  checkStorable,
+  isInFiles,
+  onceStored,
+  type ProposedGroup,
+  readProposed,
+} from '../../access/proposed-group.ts';
+import { knowsLessThanController, reliableLook } from '../../operations/look.ts';
+
+export interface GroupPreview extends Preview {
+  readonly group: string;
+  readonly change: 'unchanged' | 'changed' | 'new' | 'renamed' | 'absent';
+  readonly fields: readonly FieldChange[];
+}
+
+const nothing = { fields: [], disruptions: [], notes: [] };
+const nameOf = ({ group }: { readonly group: FailoverGroup }): string => group.metadata.name;
+
+/** Compares the groups at `path` with those of the chosen store, by name. Throws UnderstudyError. */
+export async function previewGroups(path: string, choice: GroupChoice): Promise<GroupPreview[]> {
+  const { isFolder, groups } = await readProposed(path, choice);
+  const chosen = groups.filter((one) => nameOf(one) === (choice.group ?? nameOf(one)));
+  if (chosen.length === 0)
+    throw new UnderstudyError(
+      'GroupInvalid',
+      `${path} has no group ${choice.group}, only ${groups.map(nameOf).join(', ')}.`,
+    );
+  const { documents } = await listDocuments({ ...choice, group: undefined });
+  if (isInFiles(choice)) await checkNotInForce(groups, documents);
+  const stored = documents.flatMap(({ parsed, record }) =>
+    parsed.ok ? [{ group: parsed.group, record }] : [],
+  );
+  const absent = stored.filter((one) => !groups.map(nameOf).includes(nameOf(one)));
+  const previews: GroupPreview[] = [];
+  for (const proposed of chosen) {
+    // An invalid document may be this group's, so it must not pass for a new one.
+    const mayExist = stored.map(nameOf).includes(nameOf(proposed)) || stored.length < documents.length;
+    const other = [...absent, ...groups].find(
+      (one) => one !== proposed && hasSameRedis(one.group, proposed.group),
+    );
+    const found = mayExist
+      ? await withGroup({ ...choice, group: nameOf(proposed) }, (access) => changed(choice, access, proposed))
+      : added(proposed, absent.find((one) => one === other)?.group);
+    const obstacles = [
+      ...(other === undefined ? [] : [sharedRedis(nameOf(other))]),
+      ...(await rejections(choice, proposed)),
+    ];
+    previews.push({ ...found, disruptions: [...found.disruptions, ...obstacles] });
+  }
+  if (isFolder && choice.group === undefined)
+    for (const one of absent)
+      previews.push(
+        withoutFile(nameOf(one), isInFiles(choice) && (await one.record()).status.source === undefined),
+      );
+  return previews;
+}
+
+/** A file that is compared with itself would pass every check. */
+async function checkNotInForce(
+  groups: readonly ProposedGroup[],
+  documents: readonly ListedDocument[],
+): Promise<void> {
+  const inForce = await Promise.all(
+    documents.map(({ location }) => realpath(location).catch(() => location)),
+  );
+  for (const { file } of groups)
+    if (inForce.includes(await realpath(file)))
+      throw new UnderstudyError(
+        'BadUsage',
+        `${file} would be compared with itself. Preview a copy, and name the running group with --file, --database-from or --namespace.`,
+      );
+}
+
+function added(proposed: ProposedGroup, previous: FailoverGroup | undefined): GroupPreview {
+  const group = nameOf(proposed);
+  if (previous !== undefined)
+    return { ...nothing, group, change: 'renamed', fields: changedFields(previous, proposed.group) };
+  const message =
+    'The controller would take over nodes that were not probed. It may change their roles, and stops their programs on every standby.';
+  return { ...nothing, group, change: 'new', disruptions: [{ kind: 'group', when: 'now', message }] };
+}
+
+function sharedRedis(other: string): Disruption {
+  const message = `It shares a Redis with the group ${other}, and only one group can manage a server. To rename a group, remove it first; its holds and drains do not carry over.`;
+  return { kind: 'group', when: 'now', message };
+}
+
+async function rejections(choice: GroupChoice, proposed: ProposedGroup): Promise<Disruption[]> {
+  try {
+    await checkStorable(choice, proposed);
+    return [];
+  } catch (error) {
+    if (!(error instanceof UnderstudyError)) throw error;
+    return [{ kind: 'rejected', when: 'now', message: `It would be rejected: ${error.message}` }];
+  }
+}
+
+function withoutFile(group: string, isRemoved: boolean): GroupPreview {
+  const found = { ...nothing, group, change: 'absent' as const };
+  if (!isRemoved)
+    return { ...found, notes: ['The folder has no file for it. It stays until it is deleted or pruned.'] };
+  const message = 'The folder has no file for it, so its Redis and programs would be left unmanaged.';
+  return { ...found, disruptions: [{ kind: 'group', when: 'now', message }] };
+}
+
+async function changed(
+  choice: GroupChoice,
+  access: GroupAccess,
+  proposed: ProposedGroup,
+): Promise<GroupPreview> {
+  const next = await onceStored(choice, access, proposed);
+  const [group, fields] = [nameOf(proposed), changedFields(access.group, next)];
+  const kept = changedFields(proposed.group, next).map(
+    ({ field, to }) =>
+      `${field} would be ${JSON.stringify(to) ?? 'unset'}, because a command has changed it.`,
+  );
+  if (fields.length === 0) return { ...nothing, group, change: 'unchanged', notes: kept };
+  const { situation, notes } = await probed(access).catch((error: unknown) => {
+    if (error instanceof UnderstudyError) return recorded(access, error.message);
+    throw error;
+  });
+  const found = preview(situation, {
+    spec: next.spec,
+    overrides: overridesOf(next.metadata.annotations ?? {}),
+  });
+  return { ...found, group, change: 'changed', fields, notes: [...notes, ...kept, ...found.notes] };
+}
+
+interface Known {
+  readonly situation: Situation;
+  readonly notes: readonly string[];
+}
+
+async function probed(access: GroupAccess): Promise<Known> {
+  // Only a controller shows that a document is in force. Any other file may have come with the proposed one.
+  if (!(await access.isControllerRunning())) return recorded(access, `${access.controllerAdvice.absent}.`);
+  const look = await reliableLook(access);
+  const { situation, recordProblem } = look;
+  if (recordProblem !== undefined || situation.status.currentPrimary === undefined)
+    return recorded(access, 'The planner needs a current record.');
+  if (
+    knowsLessThanController(look) ||
+    situation.observation.nodes.every(({ redis }) => redis.state !== 'answers')
+  )
+    return recorded(access, 'This machine cannot reach all nodes.');
+  return { situation, notes: [] };
+}
+
+async function recorded(access: GroupAccess, why: string): Promise<Known> {
+  const { spec, metadata } = access.group;
+  const { status, generation, problem } = await access.record();
+  const assumed =
+    status.currentPrimary === undefined
+      ? `No primary is recorded, so ${spec.primary} is assumed.`
+      : undefined;
+  return {
+    notes: [why, problem, assumed].filter((note) => note !== undefined),
+    situation: {
+      ...withMembers({
+        spec,
+        status: { currentPrimary: spec.primary, lastRequestedPrimary: spec.primary, ...status },
+      }),
+      generation,
+      overrides: overridesOf(metadata.annotations ?? {}),
+      observation: { nodes: [] },
+      memory: emptyMemory,
+      now: Date.now(),
+    },
+  };
+}

@@ -1,0 +1,84 @@
+import { type Command, InvalidArgumentError } from 'commander';
+import { parseDuration } from '../../adapters/time/time-span.ts';
+import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
+import type { ExitCode } from './exit-code.ts';
+import type { CommandOutcome } from './outcome.ts';
+import type { Terminal } from './terminal.ts';
+
+/** What every command of the program works with. */
+export interface Frame {
+  readonly terminal: Terminal;
+  readonly ended: (code: ExitCode) => void;
+  readonly choice: () => GroupChoice;
+  /** Opens the selected group, runs a command on it, prints its outcome and sets the exit code. */
+  readonly runOnGroup: (
+    flags: GroupFlags,
+    command: (access: GroupAccess) => Promise<CommandOutcome>,
+  ) => Promise<void>;
+}
+
+export interface GroupFlags {
+  readonly namespace?: string;
+  readonly kubeconfig?: string;
+  readonly context?: string;
+  readonly json?: boolean;
+}
+
+export interface TimeoutFlags extends GroupFlags {
+  readonly timeout: number;
+}
+
+/** Adds the flags of every command that works on a group. */
+export const onGroup = (command: Command): Command =>
+  command
+    .option('-n, --namespace <name>', 'Kubernetes namespace of the group')
+    .option('--kubeconfig <file>', 'with --namespace: kubeconfig file (default: same as kubectl)')
+    .option('--context <name>', 'kubeconfig context; without --namespace, its own namespace is used')
+    .option('--json', 'print one JSON document as the last line; progress goes to stderr')
+    .hook('preAction', async () => {
+      const flags = command.opts<GroupFlags>();
+      if (flags.context === undefined || flags.namespace !== undefined) return;
+      const { namespaceOf } = await import('../access/open-group.ts');
+      command.setOptionValue('namespace', await namespaceOf(flags));
+    });
+
+export interface WaitFlags extends TimeoutFlags {
+  readonly wait?: boolean;
+}
+
+/** Adds the flags of a command that edits the spec. */
+export const editsSpec = (command: Command, timeout: number): Command =>
+  onGroup(command)
+    .option('--wait', 'wait for completion (the default, except with --namespace)')
+    .option('--timeout <seconds>', 'how long to wait for completion', seconds, timeout);
+
+export const shouldWait = ({ wait, namespace }: WaitFlags): boolean => wait ?? namespace === undefined;
+
+export function portNumber(text: string): number {
+  const value = Number(text);
+  if (value >= 1 && value <= 65_535) return value;
+  throw new InvalidArgumentError('must be a number from 1 to 65535.');
+}
+
+const durationWithin =
+  (unit: 's' | 'ms', least: string, most: string, examples: string) =>
+  (text: string): number => {
+    const read = (one: string): number => parseDuration(one, unit) ?? Number.NaN;
+    const value = read(text);
+    if (value >= read(least) && value <= read(most)) return value;
+    throw new InvalidArgumentError(
+      `must be a number of ${unit === 's' ? 'seconds' : 'milliseconds'} or a duration such as ${examples}, from ${least} to ${most}.`,
+    );
+  };
+
+export const milliseconds = durationWithin('ms', '10ms', '1m', '500ms or 2s');
+export const seconds = durationWithin('s', '0', '24h', '90s, 5m or 1h30m');
+const expirySeconds = durationWithin('s', '1s', '9999d', '90s, 1h30m or 3d');
+/** The value of --for, in milliseconds. */
+export const timeSpan = (text: string): number => Math.round(expirySeconds(text) * 1000);
+
+export const durationHelp = `A duration is written as 500ms, 90s, 5m, 1h30m or 2d.
+A plain number means seconds, unless the flag says milliseconds.`;
+
+export const takesDuration = ({ options }: Command): boolean =>
+  options.some(({ parseArg }) => [milliseconds, seconds, timeSpan].some((parser) => parser === parseArg));

@@ -1,0 +1,165 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Status } from '../../../../crd/status.ts';
+import { isFenceFault } from '../../../../reconcilers/doctor/fence-checks.ts';
+import type { CheckView } from '../../../../reconcilers/facts/observation.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { unitLog } from '../../../../reconcilers/facts/programs/unit-failures.ts';
+import { type Advice, Reason } from '../../../../reconcilers/reasons.ts';
+import { questionOf } from '../../../loop/pass/watches/program-watch.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import type { GroupNode } from '../../../ports/group-nodes.ts';
+import type { HostPort, RehearsalQuestion, Rehearsed } from '../../../ports/host.ts';
+import { type Account, accountOf, recordedAccount } from '../../../serve/render/conditions.ts';
+import type { GroupDocument } from '../../../serve/render/look.ts';
+import { withNodes } from '../../operations/connect-nodes.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+import { HiddenNodesError, reliableLook } from '../../operations/look.ts';
+import { type CommandOutcome, done, refused } from '../outcome.ts';
+
+/** Runs the checks of all programs on the standbys now, and says whether a failover would succeed. */
+export async function rehearseCommand(access: GroupAccess, seconds: number): Promise<CommandOutcome> {
+  const rehearsal = await rehearseStandbys(access, seconds);
+  const account = await accountAfter(access, rehearsal);
+  return rehearsalOutcome(access, account, rehearsal);
+}
+
+/** How long (s) the controller gets to notice a fix, such as a check that passes now. */
+const catchUpSeconds = 10;
+
+/** If the checks ran and only this command's probe failed, the controller's record is enough. */
+async function accountAfter(access: GroupAccess, rehearsal: Rehearsal): Promise<Account> {
+  const { results } = rehearsal;
+  const look = await reliableLook(access).catch((error: unknown) => {
+    if (!(error instanceof HiddenNodesError) || results.some(({ problem }) => problem !== undefined))
+      throw error;
+  });
+  const probed = look?.decision.status ?? {};
+  const mayBeFixed = problemsOf(access, rehearsal).length === 0 && obstaclesIn(probed, true).length === 0;
+  if (mayBeFixed && look?.controllerRunning !== false)
+    await untilTrue(access, catchUpSeconds, (status) => obstaclesIn(status, false).length === 0);
+  const { status } = await access.record();
+  if (look !== undefined) return accountOf({ ...look, recorded: status });
+  return recordedAccount({ ...access, controllerRunning: true, status }, Date.now());
+}
+
+/** What keeps a failover from succeeding. The checks have just been run, so their absence is no obstacle. */
+function obstaclesIn(account: Partial<Account> | Status, skipsFailedChecks: boolean): readonly Advice[] {
+  const { findings = [], conditions = [] } = account;
+  const own = findings.filter(({ condition }) => condition === 'FailoverReady');
+  // Its cause may be listed under another condition.
+  const unmet = conditions.filter(
+    ({ type, status, reason }) =>
+      type === 'FailoverReady' && status !== 'True' && own.every((one) => one.reason !== reason),
+  );
+  return [...unmet, ...own].filter(
+    ({ reason }) => reason !== Reason.CheckNotRun && !(skipsFailedChecks && reason === Reason.CheckFailed),
+  );
+}
+
+/** What a standby has otherwise than the primary. */
+function differencesTo(model: Result | undefined, { node, files = {} }: Result): string[] {
+  const held = model?.files ?? {};
+  return Object.keys(held)
+    .filter((path) => files[path] !== undefined && files[path] !== held[path])
+    .map((path) => `${node}: ${path} is not what ${model?.node} has. Deploy the same version to both.`);
+}
+
+function problemsOf(document: GroupDocument, { results, model }: Rehearsal): string[] {
+  const problems = results.concat(model ?? []).flatMap(({ node, checks, problem }) => [
+    ...(problem === undefined ? [] : [`${node}: ${problem}`]),
+    ...checks
+      .filter(({ state }) => state !== 'passed')
+      .map(({ unit, state, log }) => {
+        const words = log === undefined || log.trim() === '' ? '' : ` Its last words: ${log}.`;
+        const spec = document.group.spec.nodes.find(({ name }) => name === node);
+        return `${node}: ${unit} ${state === 'missing' ? 'is not installed' : 'failed'}.${words} ${unitLog({ spec }, unit).message}`;
+      }),
+  ]);
+  return [...problems, ...results.flatMap((result) => differencesTo(model, result))];
+}
+
+export function rehearsalOutcome(
+  document: GroupDocument,
+  account: Account,
+  rehearsal: Rehearsal,
+): CommandOutcome {
+  const { results } = rehearsal;
+  const own = problemsOf(document, rehearsal);
+  const problems = [...own, ...obstaclesIn(account, own.length > 0).map(({ message }) => message)];
+  const checks = results.map(({ node, checks: ended }) => ({ node, checks: ended }));
+  if (problems.length === 0) {
+    const names = results.map(({ node }) => node).join(', ');
+    const passed = results.some((result) => result.checks.length > 0)
+      ? `every check passed on ${names}.`
+      : 'but no program has a check (units[].check), so none was tried.';
+    const warnings = account.findings.filter(isFenceFault).map(({ message }) => message);
+    const text = [`A failover would succeed now: ${passed}`, ...warnings.map((one) => `Warning: ${one}`)];
+    return done(text.join('\n'), { checks, ...(warnings.length > 0 && { warnings }) });
+  }
+  const again = operatorCommand(document, 'rehearse');
+  const message = problems.join('\n');
+  const text = `The standby could not take over.\n${message}\nTo try again, run: ${again}`;
+  return refused(text, { message, checks });
+}
+
+const commandTimeoutMs = 500;
+const askAgainMs = 500;
+
+/** How the checks ended on one standby; a text: why they could not be run. */
+interface Result {
+  readonly node: string;
+  readonly checks: readonly CheckView[];
+  readonly files?: Rehearsed['files'];
+  readonly problem?: string;
+}
+
+interface Rehearsal {
+  readonly results: readonly Result[];
+  /** The primary's files, which the standbys must match. */
+  readonly model: Result | undefined;
+}
+
+/** Runs the checks of all programs on every standby, for at most `seconds`. */
+async function rehearseStandbys(access: GroupAccess, seconds: number): Promise<Rehearsal> {
+  const { status } = await access.record();
+  const run = async (nodes: readonly GroupNode[]): Promise<Rehearsal> => {
+    const standbys = nodes.filter(({ name }) => name !== status.currentPrimary);
+    const deadline = performance.now() + seconds * 1000;
+    const { epoch = 0 } = status;
+    const results = await Promise.all(standbys.map((node) => rehearse(access, node, { epoch, deadline })));
+    const primary = nodes.find(({ name }) => name === status.currentPrimary);
+    const asked = { ...questionOf(access.group.spec), checks: [] };
+    const model = primary === undefined ? undefined : await filesOn(primary.name, primary.host, asked);
+    return { results, model };
+  };
+  return withNodes(access, run, { status, commandTimeoutMs });
+}
+
+async function rehearse(
+  { group }: GroupAccess,
+  { name: node, host }: GroupNode,
+  { epoch, deadline }: { readonly epoch: number; readonly deadline: number },
+): Promise<Result> {
+  const asked = questionOf(group.spec);
+  if (asked.checks.length === 0) return filesOn(node, host, asked);
+  const begun = await host?.runChecks(asked.checks, epoch);
+  if (begun?.kind !== 'done')
+    return { node, checks: [], problem: begun?.message ?? 'its host cannot be reached.' };
+  for (;;) {
+    await delay(askAgainMs);
+    const reply = await host?.rehearsal?.(asked);
+    if (reply?.kind === 'refused') return { node, checks: [], problem: reply.message };
+    const checks = reply?.kind === 'done' ? reply.value.checks : [];
+    const isOver = checks.length > 0 && checks.every(({ state }) => state !== 'running');
+    if (isOver) return { node, checks, files: reply?.kind === 'done' ? reply.value.files : {} };
+    if (performance.now() >= deadline)
+      return { node, checks, problem: 'the checks have not ended yet (--timeout).' };
+  }
+}
+
+async function filesOn(node: string, host: HostPort | undefined, asked: RehearsalQuestion): Promise<Result> {
+  if (asked.files.length === 0) return { node, checks: [] };
+  const reply = await host?.rehearsal?.(asked);
+  if (reply?.kind === 'done') return { node, checks: [], files: reply.value.files };
+  return { node, checks: [], problem: reply?.message ?? 'its host cannot be reached.' };
+}

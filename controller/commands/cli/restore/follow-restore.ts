@@ -1,0 +1,143 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { restoreAnnotation } from '../../../../crd/annotations.ts';
+import {
+  type Restore,
+  type RestoreRequest,
+  type RestoreResult,
+  restoreSteps,
+} from '../../../../crd/requests/restore-request.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { restoreStepText } from '../../../../reconcilers/restore/restore-plan.ts';
+import { RestoreWatch, storedBackups } from '../../../loop/pass/watches/restore-watch.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+
+/** Longer than a request stays valid. The command also waits this long for a controller to restart. */
+const patienceSeconds = 65;
+/** How long (ms) a store that hangs can keep a second signal from ending the command. */
+const storeMs = 5_000;
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+export interface FollowedRestore extends RestoreResult {
+  /** The last that was seen of it while it ran. */
+  readonly running?: Restore | undefined;
+}
+
+/**
+ * Submits the request and reports its steps. A signal cancels it; a second one kills only this command.
+ * undefined: the restore has begun, and no controller is running.
+ */
+export async function followRestore(
+  access: GroupAccess,
+  request: RestoreRequest,
+  say: (step: string) => void,
+): Promise<FollowedRestore | undefined> {
+  const replace = (next: string) =>
+    access.request(restoreAnnotation, (value) =>
+      value === '' || value.includes(request.time) ? next : value,
+    );
+  let current = request;
+  const update = (change: Partial<RestoreRequest>): void => {
+    current = { ...current, ...change };
+    submitted = submitted
+      .then(() => replace(JSON.stringify(current)))
+      .catch((cause: Error) => say(`the request could not be updated: ${cause.message}`));
+  };
+  const supplier = request.supplier && (await supplyBackup(access, update));
+  let submitted = access.request(restoreAnnotation, () => JSON.stringify(request));
+  const unlisten = (): void => {
+    for (const signal of signals) process.off(signal, cancel);
+  };
+  const cancel = (): void => {
+    if (current.cancel === true) return;
+    say('cancelling, unless the backup is already loaded');
+    update({ cancel: true });
+    // `timeout` and npm deliver one signal twice, which must not end the command before this is stored.
+    void Promise.race([submitted, delay(storeMs, undefined, { ref: false })]).then(unlisten);
+  };
+  for (const signal of signals) process.on(signal, cancel);
+  const result = await submitted
+    .then(() => resultOf(access, request, { say, onOpen: (status) => supplier?.follow(status) }))
+    .finally(() => {
+      unlisten();
+      supplier?.close();
+    });
+  await submitted;
+  // An annotation that stays has no effect.
+  if (result !== undefined) await replace('').catch(() => undefined);
+  return result;
+}
+
+async function resultOf(
+  access: GroupAccess,
+  { time }: RestoreRequest,
+  { say, onOpen }: { readonly say: (step: string) => void; readonly onOpen: (status: Status) => void },
+): Promise<FollowedRestore | undefined> {
+  let result: RestoreResult | undefined;
+  let running: Restore | undefined;
+  let isOpen = false;
+  let shown = 0;
+  const isOver = (status: Status): boolean => {
+    const { open, last, refused } = status.restores ?? {};
+    isOpen = open?.request === time;
+    if (open !== undefined && isOpen) {
+      running = open;
+      onOpen(status);
+      const at = restoreSteps.indexOf(open.step);
+      // Short steps pass between two reads.
+      for (const step of restoreSteps.slice(open.failure === undefined ? shown : at, at + 1))
+        say(restoreStepText({ ...open, step }));
+      shown = at;
+    }
+    if (last?.request === time) result = last;
+    if (refused?.request === time)
+      result = {
+        request: time,
+        completionTime: time,
+        failure: { kind: 'Refused', message: refused.message },
+      };
+    return result !== undefined;
+  };
+  let wasRunning = true;
+  while (!(await untilTrue(access, patienceSeconds, isOver))) {
+    if (!isOpen)
+      throw new UnderstudyError(
+        'BackupFailed',
+        "The controller has no record of this request, which has expired. Check that the controller and its CRD have this command's version, and that the clocks agree.",
+      );
+    const isRunning = await access.isControllerRunning();
+    if (!isRunning && !wasRunning) return undefined;
+    if (!isRunning) say('waiting for a controller');
+    wasRunning = isRunning;
+  }
+  return result && { ...result, running };
+}
+
+const heartbeatMs = 5_000;
+
+/**
+ * Reads, writes and serves the backups of a store that only the caller can use, and reports the results in the request.
+ * The controller still makes every change to the nodes.
+ */
+async function supplyBackup(access: GroupAccess, update: (change: Partial<RestoreRequest>) => void) {
+  const nodes = await connectNodes(access);
+  const byName = new Map(nodes.map((node) => [node.name, node]));
+  let latest: Status = {};
+  const take = () => watch.take(access.group, latest, byName).restoreJob;
+  const report = (): void => update({ supplier: { time: new Date().toISOString(), job: take() } });
+  const watch: RestoreWatch = new RestoreWatch(storedBackups(access.secrets), report);
+  const timer = setInterval(report, heartbeatMs);
+  return {
+    follow(status: Status): void {
+      latest = status;
+      take();
+    },
+    close(): void {
+      clearInterval(timer);
+      watch.close();
+      closeNodes(nodes);
+    },
+  };
+}

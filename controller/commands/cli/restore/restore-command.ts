@@ -1,0 +1,208 @@
+import { resolve } from 'node:path';
+import type { RestoreRequest, RestoreResult } from '../../../../crd/requests/restore-request.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
+import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
+import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
+import { findCopy } from '../../../adapters/backup/find-copy.ts';
+import { restoreKeys } from '../../../adapters/backup/keys/restore-keys.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+import { whyNotNow } from '../../operations/who-acts.ts';
+import { besideCopy, type CopyOptions } from '../backup/beside-copy.ts';
+import { agreed } from '../confirmed.ts';
+import { ExitCode } from '../exit-code.ts';
+import { LiveProgress } from '../live-progress.ts';
+import { type CommandOutcome, done, printOutcome, timedOut } from '../outcome.ts';
+import { recordedAfterBackup } from '../submit-request.ts';
+import type { Terminal } from '../terminal.ts';
+import { finishUndoBackup } from './finish-undo-backup.ts';
+import { type FollowedRestore, followRestore } from './follow-restore.ts';
+
+/** Copies single keys back while everything runs, or replaces all data by that of a backup. */
+export async function restoreCommand(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
+  const { id: wanted, keys: pattern } = options;
+  const mistake = mistakeIn(options);
+  if (mistake !== undefined) throw new UnderstudyError('BadUsage', `${mistake} Nothing was changed.`);
+  if (wanted === undefined || pattern === undefined) return restoreWhole(terminal, options);
+  return restoreKeysCommand(terminal, { ...options, id: wanted });
+}
+
+/** What would do something else than it says: all data instead of some keys. */
+function mistakeIn({ id, keys, undo, replace }: RestoreOptions): string | undefined {
+  if (undo === true && (id !== undefined || keys !== undefined))
+    return '--undo brings all data back as it was before the last restore, so it takes no backup and no --keys.';
+  if (keys !== undefined && id === undefined) return '--keys needs a backup, such as: latest';
+  if (keys === undefined && replace === true)
+    return '--replace is for single keys (--keys). Without it, all data is replaced anyway.';
+  return undefined;
+}
+
+interface RestoreOptions extends Omit<CopyOptions, 'id'> {
+  readonly id?: string | undefined;
+  readonly replace?: boolean | undefined;
+  /** The standby that becomes primary with the data; absent: one that is in sync. */
+  readonly node?: string | undefined;
+  readonly undo?: boolean | undefined;
+  readonly yes?: boolean | undefined;
+}
+
+/** `understudy restore --keys`. */
+async function restoreKeysCommand(
+  terminal: Terminal,
+  options: CopyOptions & { readonly replace?: boolean | undefined },
+): Promise<ExitCode> {
+  const { id, name, result } = await besideCopy(terminal, options, (selection, primary) =>
+    restoreKeys(selection, primary, options.replace === true),
+  );
+  const { restored, kept, expired } = result;
+  const text = [
+    `${restored} keys were copied to ${name}.`,
+    ...(expired === 0 ? [] : [`${expired} have expired.`]),
+    ...(kept === 0
+      ? []
+      : [
+          `${kept} were left alone, since ${name} has them. To overwrite them, and give up their newer values, add --replace.`,
+        ]),
+  ].join(' ');
+  return printOutcome(terminal, options, done(text, { id, ...result }));
+}
+
+/** How long the command waits for the programs after the restore. */
+const settleSeconds = 120;
+
+/** Asks the controller to replace all data by that of a backup, and waits for the result. */
+function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
+  return withGroup(options, async (access) => {
+    const request = await agreedRequest(terminal, options, access);
+    const progress = new LiveProgress(terminal);
+    try {
+      const result = await carryOut(access, request, (step) => progress.step(step));
+      const outcome = result === undefined ? unattended(access) : await outcomeOf(access, result, progress);
+      progress.end();
+      if (result?.running !== undefined) await finishUndoBackup(terminal, access, result.running);
+      return printOutcome(terminal, options, outcome);
+    } finally {
+      progress.end();
+    }
+  });
+}
+
+/** --to is a folder of the caller's. The group's own store is tried with the controller's rights first. */
+async function carryOut(
+  access: GroupAccess,
+  request: RestoreRequest,
+  say: (step: string) => void,
+): Promise<FollowedRestore | undefined> {
+  const result = await followRestore(access, request, say);
+  if (request.supplier !== undefined || result?.failure?.inStore !== true) return result;
+  const { group, secrets } = access;
+  const { preserved, restores } = (await access.record()).status;
+  const copy = await findCopy({ group, secrets, nodes: [] }, { restores }, request.backup).catch(
+    () => undefined,
+  );
+  if (copy === undefined && preserved === undefined) return result;
+  say('the controller cannot use the backup, so this command supplies it: keep it running');
+  const time = new Date().toISOString();
+  return followRestore(access, { ...request, time, supplier: { time } }, say);
+}
+
+const newObstacles: readonly Reason[] = [Reason.TaskInProgress, Reason.PasswordChangeInProgress];
+
+/** The refusals that 0.2.0 had keep their exit code 2. New ones exit with 3, as those of other commands do. */
+const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
+  new UnderstudyError(isNew ? 'AlreadyRunning' : 'BadUsage', `No data was restored. ${obstacle}`);
+
+async function agreedRequest(
+  terminal: Terminal,
+  options: RestoreOptions,
+  access: GroupAccess,
+): Promise<RestoreRequest> {
+  const { id, undo, node, to, yes } = options;
+  const { status } = await access.record();
+  const open = status.restores?.open;
+  // A rollback that has lost its supplier may need the backup of today's data.
+  if (open?.supplied === true && open.failure !== undefined && open.directory === (to && resolve(to)))
+    return { time: open.request, undo: true, supplier: { time: new Date().toISOString() } };
+  const idle = await whyNotNow(access);
+  if (idle !== undefined) throw refusal(idle, access.controllerAdvice.isStuck === true);
+  const running = blocker(await recordedAfterBackup(terminal, access), 'restore');
+  if (running !== undefined) throw refusal(running.message, newObstacles.includes(running.reason));
+  if (undo !== true && !id)
+    throw new UnderstudyError(
+      'BadUsage',
+      `Say which backup. To list them, run: ${storeCommand(access, to, 'backups')}`,
+    );
+  const backup = yes === true ? id : await confirmedBackup(terminal, options, { access, status });
+  const time = new Date().toISOString();
+  return {
+    time,
+    ...(backup === undefined ? { undo: true } : { backup }),
+    node,
+    ...(to === undefined ? {} : { directory: resolve(to), supplier: { time } }),
+  };
+}
+
+async function confirmedBackup(
+  terminal: Terminal,
+  { id, to, node }: RestoreOptions,
+  { access, status }: { readonly access: GroupAccess; readonly status: Status },
+): Promise<string | undefined> {
+  const { group, secrets } = access;
+  // The store may be readable only for the controller, which then resolves the name.
+  const copy = await findCopy({ group, secrets, nodes: [], to }, status, id).catch(() => undefined);
+  const name =
+    copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
+  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore', '--undo')}`;
+  if (!(await agreed(terminal, plan, 'restore this data')))
+    throw new UnderstudyError('BadUsage', 'Nothing was changed.');
+  return copy?.id ?? id;
+}
+
+function unattended({ controllerAdvice: { absent, start } }: GroupAccess): CommandOutcome {
+  const message = `${absent}. The next one finishes the restore or rolls it back; until then the programs may stay stopped. ${start}`;
+  return timedOut(message, { message });
+}
+
+/** A node that is down keeps the group from becoming Ready. */
+const isSettled = (status: Status): boolean =>
+  isTrue(status, 'Ready') ||
+  (isTrue(status, 'UnitsPlaced') && (status.nodes ?? []).some(({ reachable }) => !reachable));
+
+async function outcomeOf(
+  access: GroupAccess,
+  result: RestoreResult,
+  progress: LiveProgress,
+): Promise<CommandOutcome> {
+  const { backup: id = '', before = '', failure } = result;
+  if (failure?.kind === 'Refused' || failure?.kind === 'Unsupported')
+    throw new UnderstudyError(failure.kind === 'Refused' ? 'BadUsage' : 'NotSupported', failure.message);
+  if (before !== '') progress.step('starting the programs');
+  const endedAt = performance.now();
+  await untilTrue(
+    access,
+    settleSeconds,
+    (status) =>
+      isTrue(status, 'Paused') || (isSettled(status) && acceptsWrites(status, performance.now() - endedAt)),
+  );
+  if (failure?.kind === 'Cancelled')
+    throw new UnderstudyError('Interrupted', 'You stopped this command. The group is as it was before.');
+  if (failure !== undefined)
+    throw new UnderstudyError('BackupFailed', `The backup was not restored. ${failure.message}`);
+  const { status } = await access.record();
+  const { currentPrimary: primary = '' } = status;
+  if (!isTrue(status, 'PrimaryAvailable')) {
+    const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}\nToday's data is in ${before}.`;
+    return { code: ExitCode.failed, text: message, document: { outcome: 'notSettled', id, before, message } };
+  }
+  const undo = storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo');
+  const text = `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${undo}`;
+  return done(text, { id, primary, before });
+}
+
+/** The result is recorded just before the primary is opened. A config file that cannot be written stays listed. */
+const acceptsWrites = ({ configNotSaved = [], currentPrimary = '' }: Status, waitedMs: number): boolean =>
+  !configNotSaved.includes(currentPrimary) || waitedMs > 3_000;

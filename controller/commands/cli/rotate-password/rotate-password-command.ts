@@ -1,0 +1,233 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { endFormerAnnotation, newPasswordAnnotation } from '../../../../crd/annotations.ts';
+import { formatPasswordRequest } from '../../../../crd/requests/password-request.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { formatTime } from '../../../../reconcilers/report/quantities.ts';
+import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
+import { codeOf } from '../../../ports/error-code.ts';
+import type { GroupAccess, WritableSecret } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { withNodes } from '../../operations/connect-nodes.ts';
+import { followStatus, untilTrue } from '../../operations/follow-status.ts';
+import { connectedClients, type RedisClient, refusedClients } from '../../operations/redis-clients.ts';
+import { whyNotNow } from '../../operations/who-acts.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
+import { recordedAfterBackup } from '../submit-request.ts';
+import type { Terminal } from '../terminal.ts';
+
+interface RotateOptions {
+  /** Only say how far a change is. */
+  readonly show?: boolean | undefined;
+  /** End the former password now. */
+  readonly finish?: boolean | undefined;
+  /** Also when programs still use it. */
+  readonly yes?: boolean | undefined;
+  /** How long to wait for the nodes (s). */
+  readonly timeout: number;
+}
+
+type Rotation = NonNullable<Status['passwordRotation']>;
+
+/** How long (s) programs with the former password have to be refused, so that they can be named. */
+const refusalSeconds = 3;
+
+/** Changes the password of Redis, and says which programs still have the former one. It never begins a second change. */
+export async function rotatePasswordCommand(
+  terminal: Terminal,
+  target: GroupAccess,
+  options: RotateOptions,
+): Promise<CommandOutcome> {
+  const problem = await whyNotNow(target);
+  if (problem !== undefined) throw new UnderstudyError('AlreadyRunning', problem);
+  const { passwordRotation: open } = (await target.record()).status;
+  if (options.finish === true && open !== undefined) return finish(terminal, options, target, open);
+  if (open === undefined && options.finish !== true && options.show !== true)
+    await begin(terminal, options, target);
+  return tell(target);
+}
+
+const silentNodes = async (target: GroupAccess): Promise<readonly string[]> =>
+  ((await target.record()).status.nodes ?? []).filter(({ reachable }) => !reachable).map(({ name }) => name);
+
+async function whyNotRevoked(target: GroupAccess): Promise<string | undefined> {
+  const { status } = await target.record();
+  return blocker({ status, commandOptions: target.commandOptions, now: Date.now() }, 'revokePassword')
+    ?.message;
+}
+
+async function begin(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {
+  const running = blocker(await recordedAfterBackup(terminal, target), 'password')?.message;
+  if (running !== undefined) throw new UnderstudyError('AlreadyRunning', `Nothing was changed. ${running}`);
+  const [silent] = await silentNodes(target);
+  if (silent !== undefined)
+    throw new UnderstudyError(
+      'AlreadyRunning',
+      `Redis on ${silent} does not answer, so it could not be given a new password. Nothing was changed.`,
+    );
+  await renewPassword(terminal, target, options.timeout);
+}
+
+const userOf = ({ group }: GroupAccess): string => group.spec.redis.auth?.username ?? 'default';
+
+/** Connected since before the change: with the former password, whatever they have in their settings by now. */
+async function stillFormer(target: GroupAccess, { startTime }: Rotation): Promise<readonly RedisClient[]> {
+  const since = (Date.now() - Date.parse(startTime)) / 1000;
+  const user = userOf(target);
+  return (await withNodes(target, connectedClients)).filter(
+    (client) => client.user === user && client.age > since,
+  );
+}
+
+const nameOf = ({ program, address, node }: RedisClient): string =>
+  `${program === undefined ? address : `${program} on ${address}`}, connected to ${node}`;
+
+const listOf = (clients: readonly RedisClient[]): readonly string[] =>
+  [...new Set(clients.map(nameOf))].sort().map((line) => `  ${line}`);
+
+async function tell(target: GroupAccess): Promise<CommandOutcome> {
+  const { passwordRotation: open } = (await target.record()).status;
+  if (open === undefined)
+    return done('No change of the password is under way: every node takes the present one only.', {
+      former: [],
+    });
+  const former = await stillFormer(target, open);
+  return {
+    code: ExitCode.done,
+    text: [
+      await howFar(open, target),
+      await whereItIs(target),
+      ...(former.length === 0
+        ? []
+        : [
+            'These are connected since before the change, so with the former one. Restart each once it has the new one:',
+            ...listOf(former),
+          ]),
+      `To look again, run: ${operatorCommand(target, 'rotate-password', '--show')}`,
+      `To end the former one now, run: ${operatorCommand(target, 'rotate-password', '--finish')}`,
+    ].join('\n'),
+    document: { outcome: 'requested', ...open, former },
+  };
+}
+
+async function howFar({ formerUntil }: Rotation, target: GroupAccess): Promise<string> {
+  if (formerUntil !== undefined)
+    return `Every node takes the new password, and the former one too until ${formatTime(formerUntil)}.`;
+  const silent = await silentNodes(target);
+  const who = silent.length === 0 ? '' : ` (${silent.join(', ')} does not answer)`;
+  return `Not every node uses the new password yet${who}: all take the former one until then.`;
+}
+
+/** Programs on the standby need it, too: they start there one day, and nobody may be watching. */
+async function whereItIs(target: GroupAccess): Promise<string> {
+  const secret = await passwordSecret(target).catch(() => undefined);
+  const user = userOf(target);
+  const advice =
+    user === 'default'
+      ? 'Put it into the settings of your programs on every node, the standby included.'
+      : `It belongs to the controller's Redis user ${user}. Programs that authenticate as another user need no change.`;
+  return `The new one is in ${secret?.location ?? "the controller's secret"}. ${advice}`;
+}
+
+async function finish(
+  terminal: Terminal,
+  options: RotateOptions,
+  target: GroupAccess,
+  open: Rotation,
+): Promise<CommandOutcome> {
+  const former = await stillFormer(target, open);
+  if (former.length > 0 && options.yes !== true) {
+    const lines = [
+      'Refused: these are connected with the former password, and could not connect again:',
+      ...listOf(former),
+      `Restart them with the new one first. To lock them out, run: ${operatorCommand(target, 'rotate-password', '--finish', '--yes')}`,
+    ];
+    return refused(lines.join('\n'), { reason: 'FormerInUse', former });
+  }
+  const running = await whyNotRevoked(target);
+  if (running !== undefined) terminal.err(`${running}\n`);
+  const requestedAt = performance.now();
+  await target.request(endFormerAnnotation, () => open.startTime);
+  if (await untilTrue(target, options.timeout, (status) => status.passwordRotation === undefined)) {
+    await target.request(endFormerAnnotation, () => '');
+    return tellRefused(target, requestedAt);
+  }
+  const silent = (await silentNodes(target)).join(', ') || 'a node';
+  const text =
+    (await whyNotRevoked(target)) ??
+    `The former password ends as soon as every node answers. Missing: ${silent}.`;
+  return timedOut(text, { message: text });
+}
+
+/**
+ * Every program connects again: who has the former password, in its settings or as a thief, is refused now, while somebody is
+ * watching, and not at the next failover.
+ */
+async function tellRefused(target: GroupAccess, requestedAt: number): Promise<CommandOutcome> {
+  await delay(refusalSeconds * 1000);
+  const lockedOut = (await withNodes(target, refusedClients)).filter(
+    ({ age }) => age * 1000 <= performance.now() - requestedAt,
+  );
+  const who =
+    lockedOut.length === 0
+      ? ['Every program had to connect again, and none was refused.']
+      : ['These were refused. Give them the new one, and restart them:', ...listOf(lockedOut)];
+  const text = ['The former password is no longer accepted anywhere.', ...who].join('\n');
+  return done(text, { former: [], refused: lockedOut });
+}
+
+/** The controller needs less than this to add the password or to give up. */
+const requestSeconds = 65;
+
+async function passwordSecret(access: GroupAccess): Promise<WritableSecret> {
+  const source = access.group.spec.redis.auth?.passwordFrom;
+  if (source !== undefined) return access.writableSecret(source);
+  throw new UnderstudyError('NotSupported', 'Redis has no password in this group (spec.redis.auth).');
+}
+
+/**
+ * The controller adds the new password to every node, and only then does the secret change. The controller cannot write
+ * its secrets, so this command does. Throws UnderstudyError.
+ */
+async function renewPassword(terminal: Terminal, access: GroupAccess, seconds: number): Promise<void> {
+  const secret = await passwordSecret(access);
+  await secret.check?.();
+  const password = randomBytes(32).toString('hex');
+  const hash = createHash('sha256').update(password).digest('hex');
+  const at = Date.now();
+  const submit = (isCancelled: boolean) =>
+    access.request(newPasswordAnnotation, () => formatPasswordRequest({ hash, at, isCancelled }));
+  const withdraw = () =>
+    access.request(newPasswordAnnotation, (value) => (value.includes(hash) ? '' : value));
+  await submit(false);
+  const result = await followStatus(access, requestSeconds, ({ newPassword: known }) =>
+    known?.hash === hash && (known.step === 'Added' || known.step === 'Removed') ? known : undefined,
+  );
+  if (typeof result === 'string') {
+    await submit(true);
+    throw result === 'interrupted'
+      ? new UnderstudyError('Interrupted', 'You stopped this command. The group is as it was before.')
+      : new UnderstudyError('EditFailed', 'The controller did not act on the request. Nothing was changed.');
+  }
+  if (result.step === 'Removed') {
+    await withdraw();
+    throw new UnderstudyError('EditFailed', `Nothing was changed (see docs/redis-acl.md). ${result.message}`);
+  }
+  await secret.write(password).catch(async (error: Error) => {
+    // After any other error the secret may have changed, so the nodes must keep the new password.
+    if (['EACCES', 'EROFS'].includes(codeOf(error.cause) ?? '')) await submit(true);
+    throw error;
+  });
+  terminal.err(`A new password is in ${secret.location}, and every node takes it.\n`);
+  const isInUse = await untilTrue(access, seconds, ({ passwordRotation: open, newPassword }) =>
+    open === undefined ? newPassword?.step === 'InUse' : open.formerUntil !== undefined,
+  );
+  if (!isInUse)
+    throw new UnderstudyError(
+      'EditFailed',
+      `The nodes take both passwords, but not every one logs in to its primary with the new one yet. The controller goes on trying. To see why, run: ${operatorCommand(access, 'status')}`,
+    );
+  await withdraw();
+}

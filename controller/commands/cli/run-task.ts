@@ -1,0 +1,56 @@
+import type { Task } from '../../../crd/requests/task-request.ts';
+import { refusalOf } from '../../loop/tasks/task-runner.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+import type { TaskContext } from '../../ports/task.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { askController } from '../operations/tasks/ask-controller.ts';
+import { type LocalOptions, performTask, type TaskResults } from '../operations/tasks/perform-task.ts';
+import { LiveProgress } from './live-progress.ts';
+import type { Terminal } from './terminal.ts';
+
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** Has the controller do a task. If none takes it, does it here and says why. Throws UnderstudyError. */
+export async function runTask<Kind extends Task['kind']>(
+  terminal: Terminal,
+  access: GroupAccess,
+  { to, ...task }: Task & { readonly kind: Kind } & Pick<LocalOptions, 'to'>,
+): Promise<{ readonly result: TaskResults[Kind]; readonly runBy: TaskContext['runBy'] }> {
+  const progress = new LiveProgress(terminal);
+  const stopper = new AbortController();
+  const control = { say: (step: string) => progress.step(step), signal: stopper.signal };
+  const interrupt = (): void => stopper.abort(new UnderstudyError('Interrupted', 'Cancelled.'));
+  const release = (): void => {
+    for (const signal of signals) process.off(signal, interrupt);
+  };
+  for (const signal of signals) process.once(signal, interrupt);
+  try {
+    const isControllerRunning = await access.isControllerRunning();
+    if (to === undefined) {
+      const answer = isControllerRunning
+        ? await askController(access, task, control)
+        : { notTaken: access.controllerAdvice.absent };
+      if ('value' in answer) return { result: answer.value as TaskResults[Kind], runBy: 'controller' };
+      terminal.err(`${answer.notTaken}, so this runs with your permissions and network.\n`);
+    }
+    // Only a backup has something to clean up after Ctrl-C.
+    if (task.kind !== 'backup') release();
+    const { group, secrets, commandOptions, controllerAdvice, hasPeers, stateDir, databaseFolder } = access;
+    const { status } = await access.record();
+    const refusal = refusalOf(task, { status, commandOptions, now: Date.now() });
+    if (refusal !== undefined) throw refusal;
+    const context = { group, secrets, commandOptions, status, runBy: 'command', ...control } as const;
+    const result = await performTask(task, context, {
+      to,
+      isControllerRunning,
+      controllerAdvice,
+      hasPeers,
+      stateDir,
+      databaseFolder,
+    });
+    return { result: result as TaskResults[Kind], runBy: 'command' };
+  } finally {
+    release();
+    progress.end();
+  }
+}

@@ -1,0 +1,189 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { gitOriginOf } from '../../../../crd/git-source.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { isFenceFault } from '../../../../reconcilers/doctor/fence-checks.ts';
+import { isStandbyReady, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { hasTrait } from '../../../../reconcilers/plan/action-order.ts';
+import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import type { Look } from '../../../serve/render/look.ts';
+import { planText } from '../../../serve/render/plan-text.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+import { lookBeforeChange } from '../../operations/look.ts';
+import { confirmed } from '../confirmed.ts';
+import { diagnose, doctorText } from '../doctor/doctor-command.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type CommandOutcome, done, timedOut } from '../outcome.ts';
+import { asResumed } from '../status/plan-command.ts';
+import type { Session } from './admin-logins.ts';
+import type { StorePlan } from './database/store-plan.ts';
+import { askOperator, runStep, withFenceDrills } from './fence-drills.ts';
+import { awaitSource } from './git/git-plan.ts';
+import { awaitHandOver, type NodeRemovals, refuseAttached } from './removed-nodes.ts';
+import { choiceOf } from './service-group.ts';
+import { type SetupRecord, writeRecord } from './setup-record.ts';
+
+/**
+ * Resumes a new group, and waits until it is protected.
+ * Undefined: the nodes need another round, since the spec has changed or a removed primary has handed over.
+ */
+export function activate(
+  session: Session,
+  { after: found, settle }: StorePlan,
+  record: SetupRecord,
+  { needed }: NodeRemovals,
+): Promise<CommandOutcome | undefined> {
+  const { group } = found;
+  const choice = { ...choiceOf(found), stateDir: session.flags.stateDir };
+  return withGroup(choice, async (access) => {
+    await settle();
+    await awaitController(access);
+    const unsynced = await awaitSource(session, access, choice);
+    if (unsynced !== undefined) return unsynced;
+    if (!isDeepStrictEqual(installedFields(await access.read()), installedFields(group))) return undefined;
+    if (record.isUnfinished) {
+      const staysPaused = session.flags.paused === true || gitOriginOf(await access.read())?.committed.paused;
+      const paused = staysPaused ? undefined : await resumeAfterPlan(session, access);
+      if (paused !== undefined) return paused;
+      await writeRecord(group.metadata.name, { ...record, isUnfinished: false });
+    }
+    if (needed.length > 0) return awaitHandOver(session, access);
+    const outcome = (await refuseAttached(access, record)) ?? (await awaitProtection(session, access));
+    return withFinalChecks(session, choice, outcome);
+  });
+}
+
+/** Runs doctor. Its findings do not fail the setup: a fence over SSH works only once the new key is authorized. */
+function withFinalChecks(
+  { terminal, flags }: Session,
+  choice: GroupChoice,
+  outcome: CommandOutcome,
+): Promise<CommandOutcome> {
+  return withGroup(choice, async (access) => {
+    const { group, commandOptions } = access;
+    terminal.out('\nFinal checks:\n');
+    const { result } = await diagnose(terminal, access);
+    terminal.out(`${doctorText(group.metadata.name, result, terminal)}\n`);
+    if (outcome.code !== ExitCode.done || group.spec.paused) return outcome;
+    return withFenceDrills(outcome, {
+      spec: group.spec,
+      commandOptions,
+      status: (await access.record()).status,
+      found: [...result.ailments, ...result.acknowledged],
+      agrees: askOperator(terminal, flags),
+      run: runStep(terminal, choice),
+    });
+  });
+}
+
+const installedFields = ({ spec }: FailoverGroup): unknown[] => [
+  spec.nodes,
+  spec.units,
+  spec.address,
+  spec.ssh,
+];
+
+const startSeconds = 60;
+const probeAttempts = 5;
+const readySeconds = 90;
+
+async function awaitController(access: GroupAccess): Promise<void> {
+  const deadline = performance.now() + startSeconds * 1_000;
+  while (!(await access.isControllerRunning())) {
+    if (performance.now() > deadline)
+      throw new UnderstudyError(
+        'Interrupted',
+        `The service has not loaded the group after ${startSeconds} s. Check: journalctl -u understudy -n 20`,
+      );
+    await delay(200);
+  }
+}
+
+const unreachableIn = ({ situation }: Look): string[] =>
+  situation.observation.nodes
+    .filter(({ redis, host }) => redis.state !== 'answers' || host.state !== 'answers')
+    .map(({ name }) => name);
+
+/** A plan says nothing about the programs of a node that timed out, so the probe is repeated. */
+async function completeLook(access: GroupAccess): Promise<Look> {
+  for (let attempt = 1; ; attempt += 1) {
+    const look = await lookBeforeChange(access);
+    if (unreachableIn(look).length === 0 || attempt === probeAttempts) return look;
+    await delay(1_000);
+  }
+}
+
+/** Shows the plan and resumes the group. Returns the outcome if it stays paused. */
+async function resumeAfterPlan(
+  { terminal, flags }: Session,
+  access: GroupAccess,
+): Promise<CommandOutcome | undefined> {
+  const look = asResumed(await completeLook(access));
+  const situation = { ...look.situation, spec: { ...look.situation.spec, paused: false } };
+  terminal.out(`\n${planText({ ...look, situation }, terminal)}\n`);
+  const stayPaused = (why: string): CommandOutcome => {
+    const message = `The group is installed but stays paused, because ${why}. Repeat the setup, or carry out the plan as it is: ${operatorCommand(access, 'resume')}`;
+    return { code: ExitCode.refused, text: message, document: { outcome: 'paused', message } };
+  };
+  const unreachable = unreachableIn(look);
+  if (unreachable.length > 0)
+    return stayPaused(`the plan is incomplete: Redis or SSH is unreachable on ${unreachable.join(', ')}`);
+  if (look.decision.actions.some((action) => hasTrait(action, 'disruptive')))
+    return stayPaused('this plan stops a program or moves the primary');
+  if (
+    flags.yes !== true &&
+    !(await confirmed(terminal, 'The controller will carry out this plan.', 'resume the group'))
+  )
+    return stayPaused('the plan was not confirmed');
+  await access.editSpec({ paused: false });
+  return undefined;
+}
+
+/** Without a lease, only a fence can complete the protection, and its key may be authorized after the setup. */
+function lacksOnlyFence({ failover }: FailoverGroup['spec'], { findings = [] }: Status): boolean {
+  const obstacles = findings.filter(({ condition }) => condition === 'FailoverReady');
+  return failover.leaseSeconds === 0 && obstacles.length > 0 && obstacles.every(isFenceFault);
+}
+
+/** Waits until a failover would succeed. */
+async function awaitProtection({ terminal }: Session, access: GroupAccess): Promise<CommandOutcome> {
+  const { metadata, spec } = await access.read();
+  if (spec.paused) {
+    const text = `${metadata.name} is up to date, and stays paused. To resume it, run: ${operatorCommand(access, 'resume')}`;
+    return { code: ExitCode.done, text, document: { outcome: 'paused' } };
+  }
+  terminal.err(
+    `Waiting up to ${readySeconds} s until a failover would succeed. Ctrl-C ends only the wait.\n`,
+  );
+  const shown = new Set<string>();
+  const isDone = await untilTrue(access, readySeconds, (status) => {
+    const open = status.conditions?.find(
+      (one) => ['Ready', 'FailoverReady'].includes(one.type) && one.status !== 'True',
+    );
+    if (open !== undefined && !isTrue(status, 'Paused') && !shown.has(open.reason)) {
+      shown.add(open.reason);
+      terminal.err(`      ${open.message}\n`);
+    }
+    const isCurrent = spec.nodes.every(({ name }) => status.nodes?.some((node) => node.name === name));
+    return (
+      isCurrent &&
+      !isTrue(status, 'Paused') &&
+      isTrue(status, 'Ready') &&
+      (isStandbyReady(spec, status) || lacksOnlyFence(spec, status))
+    );
+  });
+  if (!isDone) {
+    const message = `${metadata.name} is installed, but not protected yet. To follow it, run: ${operatorCommand(access, 'status', '--watch')}`;
+    return timedOut(message, { message });
+  }
+  const { status } = await access.record();
+  const { currentPrimary: primary } = status;
+  const scope = isTrue(status, 'FailoverReady') ? '' : ' against a crash of Redis only';
+  const standby = spec.nodes.find(({ name }) => name !== primary)?.name;
+  const text = `${metadata.name} is protected${scope}, and ${primary} is primary. To try it, run: ${operatorCommand(access, 'switchover', standby ?? 'NODE')}`;
+  return done(text, { primary });
+}

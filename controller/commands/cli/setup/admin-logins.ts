@@ -1,0 +1,268 @@
+import { randomUUID } from 'node:crypto';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
+import type { AdminShell } from '../../../adapters/hosts/ssh/node-installation.ts';
+import { lastLine } from '../../../adapters/hosts/ssh/remote-text.ts';
+import {
+  fingerprint,
+  KnownHosts,
+  keyType,
+  knownHostsName,
+  shownHostKey,
+} from '../../../adapters/hosts/ssh/transport/known-hosts.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { identityOptions, type SshConfig, ssh, sshConfigOf } from '../../operations/survey/ssh-program.ts';
+import { agreed, confirmed } from '../confirmed.ts';
+import type { Terminal } from '../terminal.ts';
+import type { SetupFlags } from './changes.ts';
+import { textOf } from './local-files.ts';
+
+/** The operator's own ssh login on a node, pinned to the host keys that the controller will trust. */
+export interface AdminLogin extends AdminShell {
+  /** USER@HOST */
+  readonly place: string;
+  readonly destination: Destination;
+  readonly options: readonly string[];
+  readonly hostKeys: HostKeys;
+}
+
+export interface Destination {
+  readonly place: string;
+  readonly config: SshConfig;
+}
+
+/** What setup and teardown work with. */
+export interface Session {
+  readonly terminal: Terminal;
+  readonly flags: SetupFlags;
+  readonly temporaryFolder: string;
+}
+
+export async function withSession<T>(
+  terminal: Terminal,
+  flags: SetupFlags,
+  use: (session: Session) => Promise<T>,
+): Promise<T> {
+  const temporaryFolder = await mkdtemp(join(tmpdir(), 'understudy-setup-'));
+  try {
+    return await use({ terminal, flags, temporaryFolder });
+  } finally {
+    await rm(temporaryFolder, { recursive: true, force: true });
+  }
+}
+
+/** Connects to nothing. Rejects a host that the controller could not reach as ssh does. */
+export async function destinationOf(place: string, options: readonly string[] = []): Promise<Destination> {
+  const config = await sshConfigOf(place, options);
+  if (config.proxy === undefined) return { place, config };
+  throw new UnderstudyError(
+    'NotSupported',
+    `ssh_config reaches ${place} through ${config.proxy}, but the controller connects directly to SSH and Redis. Run it on a machine in the nodes' network, or name an address that needs no proxy. Nothing was changed.`,
+  );
+}
+
+const showKey = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
+
+/** Has new and changed host keys confirmed, and tries every login. */
+export async function logIn(
+  session: Session,
+  destinations: readonly Destination[],
+  controllerKeys: string | undefined,
+): Promise<AdminLogin[]> {
+  const logins = await Promise.all(
+    destinations.map(async (destination) =>
+      pinnedLogin(session, destination, await hostKeysOf(destination.config, controllerKeys)),
+    ),
+  );
+  await confirmNewKeys(
+    session,
+    logins.map(({ hostKeys }) => hostKeys),
+    `Compare these host keys with \`${showKey}\` on each host's console:`,
+  );
+  const failures = await Promise.all(logins.map(loginFailure));
+  const checked: AdminLogin[] = [];
+  for (const [index, login] of logins.entries()) {
+    const failure = failures[index];
+    const isRebuilt = hasOtherKey(login, failure) && login.hostKeys.knownFrom === controllerKeys;
+    if (failure !== undefined && !isRebuilt) throw loginError(login, failure);
+    checked.push(isRebuilt ? await withReplacedKey(session, login) : login);
+  }
+  return checked;
+}
+
+/** --yes does not confirm a changed key: an impostor would get the Redis password and all data. */
+async function withReplacedKey(
+  session: Session,
+  { destination, hostKeys: old }: AdminLogin,
+): Promise<AdminLogin> {
+  const { terminal, flags } = session;
+  const hostKeys = { ...(await hostKeysOf(destination.config, old.knownFrom, 'shown')), isReplacement: true };
+  if (!hostKeys.keys.every((key) => flags.newHostKey?.includes(fingerprint(key)))) {
+    const question = [
+      `The host key of ${destination.place} differs from the one in ${old.knownFrom}. Either the node was rebuilt, or another machine has its address.`,
+      ...[old, hostKeys].flatMap(fingerprintLines).map((line) => `  ${line}`),
+      `Compare the new key with \`${showKey}\` on the node's console.`,
+    ].join('\n');
+    if (flags.yes === true || !terminal.isInteractive)
+      throw new UnderstudyError(
+        'BadUsage',
+        `${question}\nNothing was changed. To trust that key, add --new-host-key FINGERPRINT.`,
+      );
+    if (!(await confirmed(terminal, question, 'replace the host key')))
+      throw new UnderstudyError('EditFailed', 'The host key was not confirmed. Nothing was changed.');
+  }
+  const login = await pinnedLogin(session, destination, hostKeys);
+  const failure = await loginFailure(login);
+  if (failure !== undefined) throw loginError(login, failure);
+  return login;
+}
+
+/** For a host that may be gone, or whose address may be another machine's by now. Returns the login, or why there is none. */
+export async function knownLogin(
+  session: Session,
+  destination: Destination,
+  controllerKeys: string | undefined,
+): Promise<AdminLogin | string> {
+  const hostKeys = await hostKeysOf(destination.config, controllerKeys).catch(() => undefined);
+  if (
+    hostKeys?.knownFrom === undefined ||
+    (controllerKeys !== undefined && hostKeys.knownFrom !== controllerKeys)
+  )
+    return 'the controller does not know its host key';
+  const login = await pinnedLogin(session, destination, hostKeys);
+  const failure = await loginFailure(login);
+  return failure === undefined ? login : lastLine(failure).replace(/\.$/, '');
+}
+
+export async function confirmNewKeys(
+  { terminal, flags }: Session,
+  all: readonly HostKeys[],
+  advice: string,
+): Promise<void> {
+  const lines = all.filter(({ knownFrom }) => knownFrom === undefined).flatMap(fingerprintLines);
+  if (lines.length === 0 || flags.yes === true) return;
+  // A run that can only list its changes sends no secret, unless it was given one.
+  const onlyLists = flags.dryRun === true || !terminal.isInteractive;
+  if (onlyLists && flags.passwordFrom === undefined) return;
+  const question = [advice, ...lines].join('\n  ');
+  if (!(await agreed(terminal, question, 'trust these host keys')))
+    throw new UnderstudyError('EditFailed', 'The host keys were not confirmed. Nothing was changed.');
+}
+
+async function pinnedLogin(
+  { flags, temporaryFolder }: Session,
+  destination: Destination,
+  hostKeys: HostKeys,
+): Promise<AdminLogin> {
+  const { host, port } = destination.config;
+  const user = flags.as ?? destination.config.user;
+  const place = `${user}@${destination.place.split('@').at(-1)}`;
+  const file = join(temporaryFolder, randomUUID());
+  await writeFile(file, knownHostsLines('*', hostKeys.keys));
+  const options = [
+    ...identityOptions(flags.identity),
+    ...[`-oPort=${port}`, `-oUserKnownHostsFile="${file}"`, '-oGlobalKnownHostsFile=/dev/null'],
+    ...[
+      '-oStrictHostKeyChecking=yes',
+      '-oUpdateHostKeys=no',
+      '-oControlPath=none',
+      '-oRemoteCommand=none',
+      '-oClearAllForwardings=yes',
+    ],
+  ];
+  const run: AdminShell['run'] = async ({ command, stdin, limitMs }) => {
+    const sentAt = performance.now();
+    const result = await ssh([...options, '--', place, `timeout ${limitMs / 1_000} ${command}`], stdin);
+    if (result.code === 124) return { kind: 'lost', detail: `timed out after ${limitMs / 1_000} s` };
+    if (result.code === 255) return { kind: 'lost', detail: lastLine(result.stderr).replace(/\.$/, '') };
+    return { kind: 'ended', ...result, sentAt, heardAt: performance.now() };
+  };
+  return { host, port, user, place, destination, options, hostKeys, run };
+}
+
+/** What ssh has printed, if the login fails. */
+async function loginFailure({ place, options }: AdminLogin): Promise<string | undefined> {
+  const { code, stderr } = await ssh([...options, '--', place, 'true']);
+  return code === 0 ? undefined : stderr;
+}
+
+const hasOtherKey = ({ hostKeys }: AdminLogin, stderr = ''): boolean =>
+  hostKeys.knownFrom !== undefined && stderr.includes('Host key verification failed');
+
+function loginError(login: AdminLogin, stderr: string): UnderstudyError {
+  const [{ place }, { host, port, knownFrom = '' }] = [login, login.hostKeys];
+  const advice = hasOtherKey(login, stderr)
+    ? `Its key differs from the one in ${knownFrom}. If the host was reinstalled, remove the old key: ssh-keygen -f ${shellWord(knownFrom)} -R ${shellWord(knownHostsName(host, port))}`
+    : `Choose another login with --as or --identity, or make this work without a password: ssh ${place} true`;
+  return new UnderstudyError(
+    'BadUsage',
+    `Cannot log in as ${place}: ${lastLine(stderr)}\nNothing was changed. ${advice}`,
+  );
+}
+
+/** Runs a shell script as root, and returns its stdout. */
+export async function asRoot({ user, place, run }: AdminLogin, script: string): Promise<string> {
+  const ran = await run({
+    command: user === 'root' ? 'sh -e' : 'sudo -n sh -e',
+    stdin: script,
+    limitMs: 60_000,
+  });
+  if (ran.kind === 'ended' && ran.code === 0) return ran.stdout;
+  throw new UnderstudyError(
+    'EditFailed',
+    `${place}: ${ran.kind === 'lost' ? ran.detail : lastLine(ran.stderr) || `exit code ${ran.code}`}`,
+  );
+}
+
+export interface HostKeys {
+  readonly host: string;
+  readonly port: number;
+  readonly keys: readonly Buffer[];
+  /** The file that has them; undefined for a key that only the host itself vouches for. */
+  readonly knownFrom: string | undefined;
+  /** The operator has confirmed them in place of those that the controller trusts. */
+  readonly isReplacement?: boolean;
+}
+
+/** The keys that the controller trusts, else those that the operator's ssh trusts, else the one that the host shows. */
+export async function hostKeysOf(
+  config: SshConfig,
+  controllerFile: string | undefined,
+  only?: 'shown',
+): Promise<HostKeys> {
+  const { host, port, addresses, hostKeyAlias, knownHostsFiles } = config;
+  const names = [host, ...addresses].map((name) => ({ name, port }));
+  if (hostKeyAlias !== undefined) names.unshift({ name: hostKeyAlias, port: 22 });
+  const files = [...(controllerFile === undefined ? [] : [controllerFile]), ...knownHostsFiles];
+  const texts = await Promise.all(files.map(textOf));
+  const all = new KnownHosts(texts.join('\n'));
+  const isRevoked = (key: Buffer): boolean =>
+    names.some((one) => all.judge(one.name, one.port, key) === 'revoked');
+  for (const [index, text] of only === 'shown' ? [] : texts.entries()) {
+    const known = new KnownHosts(text);
+    for (const one of names) {
+      const keys = known
+        .keysOf(one.name, one.port)
+        .accepted.map(({ bytes }) => bytes)
+        .filter((key) => !isRevoked(key));
+      if (keys.length > 0) return { host: one.name, port: one.port, keys, knownFrom: files[index] };
+    }
+  }
+  const key = await shownHostKey(host, port);
+  if (!Buffer.isBuffer(key))
+    throw new UnderstudyError('BadUsage', `SSH is unreachable at ${key.detail}. Nothing was changed.`);
+  if (isRevoked(key))
+    throw new UnderstudyError('BadUsage', `The host key of ${host} is revoked: ${fingerprint(key)}`);
+  return { host, port, keys: [key], knownFrom: undefined };
+}
+
+export const knownHostsLines = (name: string, keys: readonly Buffer[]): string =>
+  keys.map((key) => `${name} ${keyType(key)} ${key.toString('base64')}\n`).join('');
+
+export const fingerprintLines = ({ host, port, keys, knownFrom }: HostKeys): string[] =>
+  keys.map(
+    (key) =>
+      `${knownHostsName(host, port)} ${keyType(key)} ${fingerprint(key)} (${knownFrom === undefined ? 'new' : `from ${knownFrom}`})`,
+  );

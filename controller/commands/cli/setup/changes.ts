@@ -1,0 +1,107 @@
+import type { GroupChoice } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { describeFault } from '../../../serve/telemetry/event-log.ts';
+import type { GitOptions } from '../../git/git-options.ts';
+import { confirmed } from '../confirmed.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type CommandOutcome, failed } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+
+export interface ChangeFlags extends Pick<GroupChoice, 'group' | 'stateDir' | 'databaseFrom'> {
+  readonly file?: string | undefined;
+  readonly as?: string;
+  readonly identity?: string;
+  /** Fingerprints. */
+  readonly newHostKey?: readonly string[];
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+  readonly json?: boolean;
+}
+
+export interface SetupFlags extends ChangeFlags, Omit<GitOptions, 'git'> {
+  /** false: --no-git */
+  readonly git?: string | false;
+  readonly forget?: readonly string[];
+  readonly paused?: boolean;
+  readonly fileMode?: boolean;
+  readonly name?: string;
+  readonly port?: number;
+  readonly passwordFrom?: string;
+}
+
+/** One step of setup or teardown. It is listed before anything is changed, and is safe to repeat. */
+export interface Change {
+  /** A node, or `thisMachine`. */
+  readonly on: string;
+  readonly summary: string;
+  readonly details?: readonly string[];
+  /** It may move the primary or stop a program. */
+  readonly isDisruptive?: boolean;
+  apply(report: (line: string) => void): Promise<unknown>;
+}
+
+export type Listed = Omit<Change, 'apply'>;
+
+export const thisMachine = 'this machine';
+
+export const changeDocuments = (changes: readonly Listed[]): object[] =>
+  changes.map(({ on, summary, details = [] }) => ({ on, summary, details }));
+
+/** Adds what is left for the operator to do. */
+export function withAdvice(outcome: CommandOutcome, more: string | undefined): CommandOutcome {
+  if (!more) return outcome;
+  const advice = [outcome.document.advice ?? [], more].flat().join('\n');
+  return { ...outcome, text: `${outcome.text}\n${more}`, document: { ...outcome.document, advice } };
+}
+
+/** With --json, text for people goes to stderr. */
+export const textTerminal = (terminal: Terminal, { json }: ChangeFlags): Terminal =>
+  json === true ? { ...terminal, out: terminal.err } : terminal;
+
+/** Lists the changes and asks. Returns the outcome if the command must stop here. */
+export async function review(
+  terminal: Terminal,
+  changes: readonly Listed[],
+  flags: ChangeFlags,
+): Promise<CommandOutcome | undefined> {
+  for (const machine of new Set(changes.map(({ on }) => on))) {
+    terminal.out(`\nOn ${machine}:\n`);
+    for (const { summary, details = [] } of changes.filter(({ on }) => on === machine))
+      terminal.out([`  - ${summary}`, ...details.map((line) => `      ${line}`), ''].join('\n'));
+  }
+  terminal.out('\n');
+  const stop = (code: ExitCode, outcome: string, text: string): CommandOutcome => ({
+    code,
+    text,
+    document: { outcome, changes: changeDocuments(changes) },
+  });
+  if (flags.dryRun === true) return stop(ExitCode.done, 'dryRun', 'Dry run: nothing was changed.');
+  if (flags.yes === true) return undefined;
+  if (!terminal.isInteractive)
+    throw new UnderstudyError(
+      'BadUsage',
+      'Nothing was changed: there is no terminal to ask on. To make these changes, add --yes.',
+    );
+  const impact = changes.some(({ isDisruptive }) => isDisruptive)
+    ? 'This may move the primary or stop a program, as listed above.'
+    : 'Redis and the working programs are not restarted.';
+  const isConfirmed = await confirmed(terminal, impact, 'make these changes');
+  return isConfirmed ? undefined : stop(ExitCode.refused, 'refused', 'Nothing was changed.');
+}
+
+/** Returns the outcome if a change fails. */
+export async function applyChanges(
+  terminal: Terminal,
+  changes: readonly Change[],
+): Promise<CommandOutcome | undefined> {
+  for (const [index, { on, summary, apply }] of changes.entries()) {
+    terminal.err(`[${index + 1}/${changes.length}] ${on}: ${summary}\n`);
+    try {
+      await apply((line) => terminal.err(`      ${line}\n`));
+    } catch (error) {
+      const message = `Step ${index + 1} failed on ${on}: ${describeFault(error)}\nFix that and run the same command again. It continues from here.`;
+      return failed(message, { message, changes: changeDocuments(changes.slice(0, index)) });
+    }
+  }
+  return undefined;
+}

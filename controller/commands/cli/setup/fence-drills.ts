@@ -1,0 +1,123 @@
+import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
+import { canPowerOn } from '../../../../crd/spec/fence-spec.ts';
+import type { Status } from '../../../../crd/status.ts';
+import type { Ailment } from '../../../../reconcilers/doctor/ailment.ts';
+import { isFenceFault } from '../../../../reconcilers/doctor/fence-checks.ts';
+import { whyNoDrill } from '../../../../reconcilers/drill/due-drill.ts';
+import { operatorCommand, type Target } from '../../../../reconcilers/facts/operator-command.ts';
+import type { GroupChoice } from '../../../ports/group-access.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+import { confirmed } from '../confirmed.ts';
+import { drillCommand } from '../drill/drill-command.ts';
+import { defaultTargetSeconds } from '../drill/drill-flags.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { CommandOutcome } from '../outcome.ts';
+import { switchoverCommand } from '../switchover/switchover-command.ts';
+import type { Terminal } from '../terminal.ts';
+import { type ChangeFlags, withAdvice } from './changes.ts';
+
+/** The arguments of a command. */
+type DrillStep = readonly ['drill', 'power-off'] | readonly ['switchover', string];
+
+export interface FenceOffer extends Target {
+  readonly spec: Pick<FailoverGroupSpec, 'nodes'>;
+  readonly status: Pick<Status, 'powerFences' | 'currentPrimary'>;
+  /** What doctor has just found, whether acknowledged or not. */
+  readonly found: readonly Ailment[];
+  /** Shows the text, and returns whether the operator agrees. undefined: there is nobody to ask. */
+  readonly agrees: (text: string) => Promise<boolean | undefined>;
+  readonly run: (step: DrillStep) => Promise<CommandOutcome>;
+}
+
+/** Adds the state of the fences to a successful setup, and offers the power-off drills that they have not passed. */
+export async function withFenceDrills(outcome: CommandOutcome, offer: FenceOffer): Promise<CommandOutcome> {
+  const { spec, status, found } = offer;
+  if (found.some(isFenceFault))
+    return withAdvice(
+      outcome,
+      'A failover cannot count on the fences yet: see the final checks. Correct them, and repeat the setup.',
+    );
+  const untested = spec.nodes.flatMap(({ name, fence }) =>
+    fence === undefined || status.powerFences?.some(({ node, drillTime }) => node === name && drillTime)
+      ? []
+      : { name, isPossible: canPowerOn(fence) },
+  );
+  const [possible = [], impossible = []] = [true, false].map((wanted) =>
+    untested.filter(({ isPossible }) => isPossible === wanted).map(({ name }) => name),
+  );
+  const ended = await offerDrills(outcome, offer, possible);
+  if (impossible.length === 0) return ended;
+  return withAdvice(ended, `${unproven(impossible)} For that drill, add powerOn to the fence.`);
+}
+
+const unproven = (nodes: readonly string[]): string =>
+  `No power-off drill has shown yet that the fence of ${nodes.join(' and that of ')} switches the right machine.`;
+
+/** A drill powers off only the primary, so each standby is made primary first. */
+function stepsFor(nodes: readonly string[], primary: string): DrillStep[] {
+  const drill = ['drill', 'power-off'] as const;
+  const standbys = nodes.filter((node) => node !== primary);
+  return [
+    ...(nodes.includes(primary) ? [drill] : []),
+    ...standbys.flatMap((node): DrillStep[] => [['switchover', node], drill]),
+    ...(standbys.length > 0 ? [['switchover', primary] as const] : []),
+  ];
+}
+
+async function offerDrills(
+  outcome: CommandOutcome,
+  offer: FenceOffer,
+  nodes: readonly string[],
+): Promise<CommandOutcome> {
+  const { currentPrimary: primary } = offer.status;
+  if (nodes.length === 0 || primary === undefined) return outcome;
+  const steps = stepsFor(nodes, primary);
+  const commands = (from: number): string =>
+    steps
+      .slice(from)
+      .map((step) => `\n  ${operatorCommand(offer, ...step)}`)
+      .join('');
+  const text = `${unproven(nodes)} Each drill is a real failover, and may lose the latest writes. The commands are:${commands(0)}`;
+  const isAgreed = await offer.agrees(text);
+  if (isAgreed !== true) return isAgreed === undefined ? withAdvice(outcome, text) : outcome;
+  for (const [at, step] of steps.entries()) {
+    const { code, text: report } = await offer.run(step);
+    if (code === ExitCode.done) continue;
+    const message = `${report}\nThe group is set up, but the drills have stopped. When the cause is fixed, continue with:${commands(at)}`;
+    return { code, text: message, document: { outcome: 'failed', message } };
+  }
+  return outcome;
+}
+
+/** Only a person starts a drill: --yes agrees to the changes of the setup alone. */
+export const askOperator =
+  (terminal: Terminal, { yes }: ChangeFlags): FenceOffer['agrees'] =>
+  async (text) =>
+    yes === true || !terminal.isInteractive
+      ? undefined
+      : confirmed(terminal, text, 'run them now, or press Enter to skip');
+
+const settleSeconds = 90;
+const switchoverSeconds = 120;
+
+/** Opens the group anew for each step, because a switchover edits it. */
+export const runStep =
+  (terminal: Terminal, choice: GroupChoice): FenceOffer['run'] =>
+  ([command, argument]) =>
+    withGroup(choice, async (access) => {
+      const { group, commandOptions } = access;
+      terminal.err(`\n${operatorCommand(access, command, argument)}\n`);
+      const kind = command === 'drill' ? argument : command;
+      // A standby may still be syncing, or a fence may not have been asked again. After a timeout, the command says what is missing.
+      await untilTrue(
+        access,
+        settleSeconds,
+        (status) => !whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now() }, kind),
+      );
+      const outcome = await (command === 'drill'
+        ? drillCommand(terminal, access, { kind, yes: true, targetSeconds: defaultTargetSeconds })
+        : switchoverCommand(terminal, access, argument, { timeout: switchoverSeconds }));
+      if (outcome.code === ExitCode.done) terminal.out(`${outcome.text}\n`);
+      return outcome;
+    });

@@ -1,0 +1,132 @@
+import { posix } from 'node:path';
+import { gitOriginOf } from '../../../../../crd/git-source.ts';
+import { operatorCommand } from '../../../../../reconcilers/facts/operator-command.ts';
+import { Reason } from '../../../../../reconcilers/reasons.ts';
+import type { GroupAccess, GroupChoice } from '../../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../../ports/understudy-error.ts';
+import { checkPortable } from '../../../access/database/document-checks.ts';
+import { withGroup } from '../../../access/open-group.ts';
+import { checkGitOptions } from '../../../git/git-options.ts';
+import { untilTrue } from '../../../operations/follow-status.ts';
+import { ExitCode } from '../../exit-code.ts';
+import { type CommandOutcome, timedOut } from '../../outcome.ts';
+import { syncCommand } from '../../sync/sync-command.ts';
+import type { Session } from '../admin-logins.ts';
+import type { Change, Listed } from '../changes.ts';
+import { machinesOf } from '../database/machines.ts';
+import { textOf } from '../local-files.ts';
+import { type ServiceGroup, serviceDatabase, serviceGroups } from '../service-group.ts';
+import { givenKeys, requestedSource, withHostKey } from './requested-source.ts';
+import {
+  checkPackages,
+  isMirrored,
+  readSource,
+  type ServiceSource,
+  sourceChanges,
+  sourceRemoval,
+} from './service-source.ts';
+import { type Subject, takeOver, withCommittedDraft } from './take-over.ts';
+import { createDeployKey, type Fetched, trialFetch } from './trial-fetch.ts';
+
+/** The steps of a setup that concern the repository. */
+export interface GitPlan extends Subject {
+  /** Before the services start. */
+  readonly configure: readonly Change[];
+  /** After the group has moved to other machines. */
+  readonly retire: readonly Change[];
+  /** What the controller then does by itself. */
+  readonly effects: readonly Listed[];
+  /** Set if the repository lacks the group. */
+  readonly advice: string | undefined;
+}
+
+const syncSeconds = 120;
+
+/** Fetches only if a Git flag is given, so a plain setup works while the server is down. Returns an outcome if the setup stops here. */
+export async function gitPlan(session: Session, subject: Subject): Promise<GitPlan | CommandOutcome> {
+  const [{ flags }, { found, logins }] = [session, subject];
+  const { own, nodes } = await machinesOf(found.group, logins);
+  const inDatabase = flags.fileMode !== true && serviceDatabase(flags) !== undefined;
+  const next = inDatabase ? nodes : [own];
+  const holders = found.database === undefined ? [own] : nodes;
+  const previous = found.draft === undefined ? holders : next;
+  const current = await readSource([
+    ...new Set([...previous.filter((one) => one === own), ...previous, ...next]),
+  ]);
+  const requested = await requestedSource(current, flags);
+  await Promise.all(next.map((machine) => checkPackages(machine, requested)));
+  const tried = await trySource(session, requested);
+  if ('code' in tried) return tried;
+  const { source, fetched } = tried;
+  if (inDatabase) for (const { group, origin } of fetched?.groups ?? []) checkPortable(group, origin.file);
+  const isMissing = fetched?.groups.every(({ group }) => group.metadata.name !== found.group.metadata.name);
+  return {
+    ...(fetched === undefined ? subject : withCommittedDraft(subject, fetched)),
+    configure: (await Promise.all(next.map((machine) => sourceChanges(machine, source)))).flat(),
+    retire: await sourceRemoval(previous.filter((machine) => !next.includes(machine))),
+    effects: fetched === undefined ? [] : await takeOver(session, found, fetched),
+    advice: isMissing ? commitAdvice(found, inDatabase, source.options.gitPath) : undefined,
+  };
+}
+
+async function trySource(
+  session: Session,
+  requested: ServiceSource,
+): Promise<{ source: ServiceSource; fetched?: Fetched } | CommandOutcome> {
+  const checked = givenKeys(session.flags).length > 0 && checkGitOptions(requested.options);
+  if (!checked) return { source: requested };
+  const [keyFile, files] = [checked.gitSshKeyFrom, new Map(requested.files)];
+  if (isMirrored(keyFile) && !files.get(keyFile)) {
+    // An earlier run has left the key here, even if this machine runs no controller.
+    files.set(keyFile, await textOf(keyFile));
+    if (files.get(keyFile) === '') return createDeployKey(session, keyFile);
+  }
+  const source = await withHostKey(session, { ...requested, files });
+  session.terminal.err(`Fetching ${checked.place.url}.\n`);
+  const inForce = (await serviceGroups(session.flags)).flatMap(({ group }) => gitOriginOf(group) ?? []);
+  return { source, fetched: await trialFetch(session.temporaryFolder, checked, source.files, inForce) };
+}
+
+function commitAdvice({ file, group: { metadata } }: ServiceGroup, inDatabase: boolean, path = ''): string {
+  const target = /\.ya?ml$/.test(path) ? path : posix.join(path, `${metadata.name}.yaml`);
+  const content = inDatabase
+    ? `the output of \`${operatorCommand({}, 'export', '--group', metadata.name)}\``
+    : file;
+  return `The repository has no group ${metadata.name} yet. After the setup, commit ${content} as ${target}.`;
+}
+
+/** Waits until the service has acted on the Git flags. Returns the outcome if it fails to. */
+export async function awaitSource(
+  { terminal, flags }: Session,
+  access: GroupAccess,
+  choice: GroupChoice,
+): Promise<CommandOutcome | undefined> {
+  if (givenKeys(flags).length === 0) return undefined;
+  const follows = flags.git !== false;
+  if (!(await untilTrue(access, syncSeconds, ({ source }) => (source !== undefined) === follows))) {
+    const message =
+      'The service has not taken the new Git options. A drop-in may override them. Check: systemctl cat understudy';
+    return timedOut(message, { message });
+  }
+  if (!follows) return undefined;
+  const outcome = await syncCommand(terminal, {
+    ...choice,
+    group: access.group.metadata.name,
+    timeout: syncSeconds,
+  });
+  if (outcome.code === ExitCode.done || outcome.document.reason === Reason.SourceMissing) return undefined;
+  return {
+    ...outcome,
+    text: `The service is set up to follow the repository, but its first sync failed.\n${outcome.text}`,
+  };
+}
+
+/** A service that goes on following would get the group back. Throws UnderstudyError. */
+export async function checkGoneFromGit(choice: GroupChoice): Promise<void> {
+  const { source, findings = [] } = (await withGroup(choice, (access) => access.record())).status;
+  if (source?.file === undefined || findings.some(({ reason }) => reason === Reason.SourceMissing)) return;
+  throw new UnderstudyError(
+    'EditFailed',
+    `Nothing was changed, because the next fetch would bring the group back. Delete ${source.file} from ${source.url} first, and run: understudy sync`,
+  );
+}

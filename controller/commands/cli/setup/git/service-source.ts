@@ -1,0 +1,146 @@
+import { isDeepStrictEqual, parseEnv } from 'node:util';
+import { commandLine, shellWord } from '../../../../../reconcilers/facts/shell-word.ts';
+import { parseDuration } from '../../../../adapters/time/time-span.ts';
+import { UnderstudyError } from '../../../../ports/understudy-error.ts';
+import { flagOf, type GitOptions, transportOf } from '../../../git/git-options.ts';
+import { variableOf } from '../../option-variable.ts';
+import type { Change } from '../changes.ts';
+import { type Machine, readFiles, writeFiles } from '../database/machines.ts';
+import { secretsFolder } from '../local-files.ts';
+import { optionsFile } from '../service.ts';
+
+export const fileKeys = [
+  'gitSshKeyFrom',
+  'gitKnownHostsFrom',
+  'gitTokenFrom',
+  'gitCaFrom',
+  'gitSignersFrom',
+] as const;
+export const optionKeys = ['git', 'gitBranch', 'gitPath', 'gitInterval', ...fileKeys] as const;
+
+/** The repository that a service follows, if any. */
+export interface ServiceSource {
+  readonly options: GitOptions;
+  /** The texts of its files in /etc/understudy, by path. */
+  readonly files: ReadonlyMap<string, string>;
+}
+
+export const noSource: ServiceSource = { options: {}, files: new Map() };
+
+/** Where setup puts the file of an option. */
+export const installedFile = (key: (typeof fileKeys)[number]): string =>
+  `${secretsFolder}/${flagOf(key).replace(/^--|-from$/g, '')}`;
+
+export const isMirrored = (file: string | undefined): file is string =>
+  file?.startsWith(`${secretsFolder}/`) === true;
+
+export function optionsIn(text: string): GitOptions {
+  const variables = parseEnv(text);
+  return Object.fromEntries(
+    optionKeys.flatMap((key) => {
+      const given = variables[variableOf(key)] || undefined;
+      const value = key === 'gitInterval' ? parseDuration(given ?? '', 's') : given;
+      return value === undefined ? [] : [[key, value]];
+    }),
+  );
+}
+
+function optionLines(options: GitOptions): string[] {
+  return optionKeys.flatMap((key) => {
+    const value = String(options[key] ?? '');
+    if (/['\p{Cc}]/u.test(value))
+      throw new UnderstudyError(
+        'BadUsage',
+        `${flagOf(key)} must have no apostrophe or control character, since it goes into ${optionsFile}.`,
+      );
+    return value === '' ? [] : `${variableOf(key)}=${shellWord(value)}`;
+  });
+}
+
+/** Every other line stays as it is. */
+export function withOptions(text: string, options: GitOptions): string {
+  const own = new RegExp(`^[ \\t]*(${optionKeys.map(variableOf).join('|')})[ \\t]*=.*\\n?`, 'gm');
+  const others = text.replace(own, '').replace(/[^\n]$/, '$&\n');
+  return others + [...optionLines(options), ''].join('\n');
+}
+
+async function readTexts(machine: Machine, files: readonly string[]): Promise<Map<string, string>> {
+  const found = [...(await readFiles(machine, files))];
+  return new Map(found.map(([file, content]) => [file, Buffer.from(content, 'base64').toString()]));
+}
+
+const encoded = (texts: readonly (readonly [string, string])[]): Map<string, string> =>
+  new Map(texts.map(([file, text]) => [file, Buffer.from(text).toString('base64')]));
+
+const optionsText = async (machine: Machine): Promise<string> =>
+  (await readTexts(machine, [optionsFile])).get(optionsFile) ?? '';
+
+/** Where the machines differ, the first that has a repository or a file counts. */
+export async function readSource(machines: readonly Machine[]): Promise<ServiceSource> {
+  const all = (await Promise.all(machines.map(optionsText))).map(optionsIn);
+  const options = all.find(({ git }) => git !== undefined) ?? {};
+  const names = fileKeys.map((key) => options[key] ?? installedFile(key)).filter(isMirrored);
+  const found = await Promise.all(machines.map((machine) => readTexts(machine, names)));
+  return { options, files: new Map(found.toReversed().flatMap((texts) => [...texts])) };
+}
+
+/** Throws UnderstudyError. ssh needs a passwd entry, which the service's dynamic user gets from libnss-systemd. */
+export async function checkPackages(machine: Machine, { options, files }: ServiceSource): Promise<void> {
+  if (options.git === undefined) return;
+  const checks = [
+    'command -v git >/dev/null || echo git',
+    transportOf(options.git) === 'ssh' &&
+      "grep -qs '^passwd:.*systemd' /etc/nsswitch.conf || echo libnss-systemd",
+    files.get(options.gitSignersFrom ?? '')?.includes('BEGIN PGP') && 'command -v gpg >/dev/null || echo gpg',
+  ];
+  const missing = (await machine.run(checks.filter(Boolean).join('\n'))).match(/\S+/g);
+  if (missing !== null)
+    throw new UnderstudyError(
+      'BadUsage',
+      `A package for following the repository is missing. Nothing was changed. On ${machine.name}, run: ${commandLine(['apt', 'install', ...missing])}`,
+    );
+}
+
+/** Gives the machine's service these options and their files. They take effect when it restarts. */
+export async function sourceChanges(machine: Machine, { options, files }: ServiceSource): Promise<Change[]> {
+  const named = fileKeys.map((key) => options[key]).filter(isMirrored);
+  const present = await readTexts(machine, [optionsFile, ...named]);
+  const due = [...files].filter(([file, text]) => named.includes(file) && present.get(file) !== text);
+  const lines = optionLines(options);
+  const save: Change = {
+    on: machine.name,
+    summary: 'Save the credentials for Git',
+    details: due.map(([file]) => file),
+    apply: () => writeFiles(machine, encoded(due)),
+  };
+  const configure: Change = {
+    on: machine.name,
+    summary:
+      lines.length === 0
+        ? `Stop following Git: remove its options from ${optionsFile}`
+        : `Set the Git options in ${optionsFile}`,
+    details: lines,
+    apply: async () => {
+      const mode = await machine.run(`stat -Lc %a ${optionsFile} 2>/dev/null || echo 644`);
+      await writeFiles(machine, encoded([[optionsFile, withOptions(await optionsText(machine), options)]]));
+      await machine.run(`chmod ${shellWord(mode.trim())} ${optionsFile}`);
+    },
+  };
+  const isConfigured = isDeepStrictEqual(optionLines(optionsIn(present.get(optionsFile) ?? '')), lines);
+  return [...(due.length === 0 ? [] : [save]), ...(isConfigured ? [] : [configure])];
+}
+
+/** For machines that are left without a group. With the options, their service would get it back from Git. */
+export async function sourceRemoval(machines: readonly Machine[]): Promise<Change[]> {
+  const changes = machines.map(async (machine) => {
+    const files = [...(await readFiles(machine, fileKeys.map(installedFile))).keys()];
+    const remove: Change = {
+      on: machine.name,
+      summary: 'Delete the credentials for Git',
+      details: files,
+      apply: () => machine.run(commandLine(['rm', '-f', ...files])),
+    };
+    return [...(await sourceChanges(machine, noSource)), ...(files.length === 0 ? [] : [remove])];
+  });
+  return (await Promise.all(changes)).flat();
+}

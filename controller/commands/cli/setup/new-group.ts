@@ -1,0 +1,109 @@
+import { existsSync } from 'node:fs';
+import { formatProblem, parseFailoverGroup } from '../../../../crd/parse.ts';
+import { groupDraft } from '../../../../reconcilers/adopt/group-draft.ts';
+import { blockingObstacles, obstaclesOf } from '../../../../reconcilers/adopt/obstacles.ts';
+import { timingsFor } from '../../../../reconcilers/adopt/timings.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
+import { Reason, traitsOf } from '../../../../reconcilers/reasons.ts';
+import { serviceFolder } from '../../../adapters/stores/file/options-for-file.ts';
+import { groupSchemaUrl } from '../../../ports/shipped-files.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { ailmentLines } from '../../../serve/render/ailment-lines.ts';
+import {
+  linksBetween,
+  linksFromHere,
+  passwordAt,
+  type SurveyTerms,
+  survey,
+} from '../../operations/survey/survey.ts';
+import { checkFree, givenPassword, groupName, whatIsThere } from '../adopt/adopt-command.ts';
+import { type CommandOutcome, refused } from '../outcome.ts';
+import type { AdminLogin, Session } from './admin-logins.ts';
+import type { SetupFlags } from './changes.ts';
+import { secretsFolder, textOf } from './local-files.ts';
+import { type ServiceGroup, serviceDatabase, serviceGroups } from './service-group.ts';
+
+export async function surveyTerms(
+  logins: readonly AdminLogin[],
+  { port, passwordFrom }: SetupFlags,
+): Promise<SurveyTerms> {
+  return {
+    places: logins.map(({ place }) => place),
+    sshOptions: Object.fromEntries(logins.map(({ place, options }) => [place, options])),
+    as: 'root',
+    port,
+    password: await givenPassword(passwordFrom),
+  };
+}
+
+export interface DraftedGroup extends ServiceGroup {
+  /** The content of the file, if it does not exist yet. */
+  readonly draft?: string;
+}
+
+/** Inspects the hosts as `adopt` does, and writes nothing. */
+export async function newGroup(
+  { terminal, flags }: Session,
+  logins: readonly AdminLogin[],
+): Promise<DraftedGroup | CommandOutcome> {
+  const terms = await surveyTerms(logins, flags);
+  const hosts = await survey(terms);
+  terminal.out(`${hosts.map(whatIsThere).join('\n')}\n`);
+  const { identity, port, passwordFrom } = flags;
+  const given = optionsOf({ name: flags.name, identity, port, 'password-from': passwordFrom });
+  const again = (...more: string[]): string =>
+    operatorCommand({}, 'setup', ...given, ...terms.places, ...more);
+  const found = obstaclesOf(hosts, again).filter(({ subject }) => traitsOf(subject).setup !== 'fixes');
+  // A paused controller does not compete with Sentinel.
+  const isAccepted = (reason: string): boolean =>
+    traitsOf(reason).setup === 'warns' || (flags.paused === true && reason === Reason['other-agent']);
+  const obstacles = found.filter(({ subject }) => !isAccepted(subject));
+  if (obstacles.length > 0) {
+    const wayOut =
+      blockingObstacles(hosts, again).length > 0
+        ? []
+        : ['If this is intended, write the group by hand: see "New hosts" in docs/two-hosts.md.'];
+    const lines = ['Nothing was changed. Fix this first:', ...ailmentLines(obstacles, terminal), ...wayOut];
+    return refused(lines.join('\n'), { obstacles });
+  }
+  if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
+  await checkFree(serviceFolder, hosts);
+  const name = groupName(flags.name ?? flags.group, hosts);
+  const links = await linksBetween(terms, hosts);
+  // With a database the controllers run on the nodes, so the links of this machine do not matter.
+  const timings =
+    serviceDatabase(flags) === undefined
+      ? timingsFor([...links, ...(await linksFromHere(hosts))], 'one')
+      : timingsFor(links, 'onEachNode');
+  terminal.out(`${timings.message}\n`);
+  const text = groupDraft(name, hosts, groupSchemaUrl()) + timings.lines;
+  return drafted(name, text, terms, await serviceGroups(flags));
+}
+
+async function drafted(
+  name: string,
+  text: string,
+  terms: SurveyTerms,
+  others: readonly ServiceGroup[],
+): Promise<DraftedGroup> {
+  const file = `${serviceFolder}/${name}.yaml`;
+  if (existsSync(file) || others.some(({ group }) => group.metadata.name === name))
+    throw new UnderstudyError(
+      'BadUsage',
+      `The service already has a group ${name} on other hosts. Choose another name with --name.`,
+    );
+  // Groups do not share a password file: a rotation of one would rotate the other.
+  const stored = (await textOf(`${secretsFolder}/redis-password`)).trim();
+  const isTaken =
+    others.length > 0 || (stored !== '' && stored !== (terms.password ?? (await passwordAt(terms, 0))));
+  const draft = text
+    .replaceAll('/run/credentials/understudy.service', secretsFolder)
+    .replace('/redis-password', isTaken ? `/${name}-redis-password` : '$&');
+  const parsed = parseFailoverGroup(draft, file);
+  if (parsed.ok) return { file, group: parsed.group, draft };
+  throw new UnderstudyError(
+    'GroupInvalid',
+    ['These hosts do not form a valid group:', ...parsed.problems.map(formatProblem)].join('\n'),
+  );
+}

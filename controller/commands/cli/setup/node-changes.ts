@@ -1,0 +1,260 @@
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { isTimer } from '../../../../crd/spec/unit-spec.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
+import {
+  type Installation,
+  type Installed,
+  installNode,
+  installTried,
+} from '../../../adapters/hosts/ssh/node-installation.ts';
+import { sshLogins } from '../../../adapters/hosts/ssh/transport/connect-ssh.ts';
+import type { SshTarget } from '../../../adapters/hosts/ssh/transport/ssh-login.ts';
+import type { GroupChoice } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { installationOf } from '../node/installation.ts';
+import { type AdminLogin, asRoot } from './admin-logins.ts';
+import type { Change } from './changes.ts';
+import { choiceOf, type ServiceGroup } from './service-group.ts';
+import type { RecordedNode, SetupRecord } from './setup-record.ts';
+
+/** A node as setup or teardown finds it. */
+export interface NodeState {
+  readonly name: string;
+  readonly ssh: SshTarget;
+  readonly redis: RecordedNode['redis'];
+  readonly login: AdminLogin;
+  /** Equal for two logins only if they lead to the same machine. */
+  readonly identity: string;
+  /** No setup has been completed on it: it is new to the group, or was rebuilt. */
+  readonly isNew: boolean;
+  readonly isInstalled: boolean;
+  /** Other groups that are installed on its Redis unit, as after a change of `metadata.name`. */
+  readonly otherGroups: readonly string[];
+  /** The restricted login that the installer has created or would create. */
+  readonly user: string;
+  readonly restartsRedis: boolean;
+  readonly hasRestartDropIn: boolean;
+  readonly enabledUnits: readonly string[];
+  /** Running, or trying to, but not enabled at boot. */
+  readonly startedUnits: readonly string[];
+  readonly missingUnits: readonly string[];
+}
+
+const dropInFolder = ({ spec }: FailoverGroup): string => `/etc/systemd/system/${spec.redis.unit}.d`;
+const restartDropIn = (group: FailoverGroup): string => `${dropInFolder(group)}/understudy-restart.conf`;
+/** Without retries, Redis has to wait for the network at boot. */
+const restartSettings = [
+  '[Unit]',
+  'Wants=network-online.target',
+  'After=network-online.target',
+  '[Service]',
+  'Restart=no',
+];
+
+/** The installer itself writes and removes the unit of the virtual IP. */
+export const isProgram = (unit: string): boolean => !unit.startsWith('understudy-address-');
+export const programsOf = ({ spec }: FailoverGroup): string[] =>
+  spec.units.map(({ name }) => name).filter(isProgram);
+
+/** Clones share a machine ID, and containers may share a boot ID. */
+export const printIdentity =
+  'echo identity $(cat /proc/sys/kernel/random/boot_id) $(readlink /proc/self/ns/pid)';
+
+/** `logins` are in the order of the spec. Changes nothing. */
+export async function inspectNodes(
+  group: FailoverGroup,
+  logins: readonly AdminLogin[],
+  record?: SetupRecord,
+): Promise<NodeState[]> {
+  const states = group.spec.nodes.map(({ name, ssh, redis: { host, port } }, index) => {
+    const login = logins[index];
+    return login && ssh ? inspectNode(group, { name, ssh, redis: { host, port }, login }, record) : [];
+  });
+  return (await Promise.all(states)).flat();
+}
+
+export async function inspectNode(
+  group: FailoverGroup,
+  node: Pick<NodeState, 'name' | 'ssh' | 'redis' | 'login'>,
+  record?: SetupRecord,
+): Promise<NodeState> {
+  const [{ metadata, spec }, { name, ssh, login }] = [group, node];
+  const programs = programsOf(group);
+  const units = [spec.redis.unit, ...programs];
+  const script = `${printIdentity}
+    [ ! -e /etc/understudy/${metadata.name}.conf ] || echo installed
+    [ ! -e ${shellWord(restartDropIn(group))} ] || echo drop-in
+    sed -n 's/^\\([^ ]*\\) ALL=.*/user \\1/p' /etc/sudoers.d/understudy 2>/dev/null || :
+    redis=$(systemctl show -P Id -- ${shellWord(spec.redis.unit)})
+    for file in $(grep -ls '^redis-unit ' /etc/understudy/*.conf); do
+      [ "$(systemctl show -P Id -- "$(sed -n 's/^redis-unit //p' "$file")")" != "$redis" ] || echo group "$(basename "$file" .conf)"
+    done
+    for unit in ${units.map(shellWord).join(' ')}; do
+      for fact in $(systemctl show -p LoadState,ActiveState,UnitFileState,Restart -- "$unit"); do printf '%s %s\\n' "$unit" "$fact"; done
+    done`;
+  const facts = new Set((await asRoot(login, script)).split('\n'));
+  const user = facts.has(`user ${ssh.user}`) ? ssh.user : 'understudy';
+  const isAdded = record !== undefined && record.logins[name] === undefined;
+  return {
+    ...node,
+    identity: [...facts].find((fact) => fact.startsWith('identity ')) ?? '',
+    isNew: needsInstallation({ ssh, user })
+      ? !facts.has('installed')
+      : isAdded || login.hostKeys.isReplacement === true,
+    isInstalled: facts.has('installed'),
+    otherGroups: [...facts]
+      .flatMap((fact) => /^group ([a-z0-9][a-z0-9.-]*)$/.exec(fact)?.[1] ?? [])
+      .filter((other) => other !== metadata.name),
+    user,
+    restartsRedis: !facts.has(`${spec.redis.unit} Restart=no`),
+    hasRestartDropIn: facts.has('drop-in'),
+    enabledUnits: programs.filter((unit) => facts.has(`${unit} UnitFileState=enabled`)),
+    startedUnits: programs.filter(
+      (unit) => facts.has(`${unit} UnitFileState=disabled`) && !facts.has(`${unit} ActiveState=inactive`),
+    ),
+    missingUnits: units.filter((unit) => facts.has(`${unit} LoadState=not-found`)),
+  };
+}
+
+/** A node that the controller reaches with an ordinary login has the script piped to it instead. */
+const needsInstallation = ({ ssh, user }: Pick<NodeState, 'ssh' | 'user'>): boolean => ssh.user === user;
+
+export function installedParts({ metadata: { name }, spec }: FailoverGroup, { user }: NodeState): string[] {
+  const helpers = [
+    ...(spec.switchover.shutdownHoldSeconds > 0 ? ['handover'] : []),
+    ...(spec.units.some(({ standby }) => standby === 'Warm') ? ['keepalive'] : []),
+    'reset',
+  ];
+  return [
+    `the user ${user}, which can run only the node script, and /etc/sudoers.d/understudy`,
+    '/usr/local/lib/understudy and /usr/local/bin/understudy-gate',
+    `/etc/understudy/${name}.conf`,
+    `the start hook of ${spec.redis.unit}, with a copy of the Redis password in /var/lib/understudy/${name}/start`,
+    ...spec.units.map((unit) => `/etc/systemd/system/${unit.name}.d/understudy.conf`),
+    ...spec.units
+      .filter((unit) => isTimer(unit.name))
+      .map((unit) => `the same drop-in for the job of ${unit.name}`),
+    ...helpers.map((kind) => `/etc/systemd/system/understudy-${kind}-${name}.service`),
+    `/etc/systemd/system/soft-reboot.target.d/understudy-${name}.conf`,
+    ...(spec.address === undefined ? [] : [`the unit of the virtual IP ${spec.address.ip}`]),
+  ];
+}
+
+/** A removal keeps these, since Redis may still listen on the virtual IP. */
+const lastingParts = ({ metadata: { name }, spec }: FailoverGroup): string[] =>
+  spec.address === undefined ? [] : [`/etc/sysctl.d/60-understudy-${name}.conf`];
+
+/** Runs `node install`, or with `removal` (more arguments) `node uninstall`. Returns the installer's changes. */
+export function runInstaller(
+  choice: GroupChoice,
+  node: NodeState,
+  removal?: readonly string[],
+): Promise<string[]> {
+  const { name, ssh, redis, user, login } = node;
+  return withGroup(choice, async (access) => {
+    const controller = sshLogins(access.group, access.secrets)(ssh);
+    const installation = await installationOf(access, removal === undefined ? 'install' : 'remove', {
+      node: name,
+      user,
+      redisPort: redis.port,
+    });
+    if (removal === undefined) return changesOf(await installTried(login, controller, installation));
+    const changes: string[] = [];
+    for (const one of removalsOn(node, { ...installation, more: removal }))
+      changes.push(...changesOf(await installNode(login, controller, one, 'remove')));
+    return changes;
+  });
+}
+
+function changesOf(result: Installed): string[] {
+  if (result.kind !== 'done') throw new UnderstudyError('EditFailed', result.message);
+  return result.lines.filter((line) => !line.startsWith('unchanged: '));
+}
+
+/** The installation in use goes first, before its lease expires. An outdated start record must not correct redis.conf. */
+export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Installation): Installation[] {
+  const { redis: _access, ...filesOnly } = own;
+  return isInstalled
+    ? [own, ...otherGroups.map((group) => ({ ...filesOnly, group }))]
+    : [...otherGroups.map((group) => ({ ...own, group })), own];
+}
+
+/** The Redis settings that a node gets back when it is no longer managed. */
+export const originalSettings = ({ settings }: SetupRecord, node: string): [string, string][] =>
+  Object.entries({ 'min-replicas-to-write': '0', ...settings[node] });
+
+export const resetArguments = (record: SetupRecord, node: string): string[] =>
+  originalSettings(record, node).map(([name, value]) => `reset=${name}:${value}`);
+
+export function restartDropInRemoval(
+  group: FailoverGroup,
+  { name: on, login, hasRestartDropIn }: NodeState,
+): Change[] {
+  const file = restartDropIn(group);
+  const script = `rm ${shellWord(file)}; rmdir ${shellWord(dropInFolder(group))} || :; systemctl daemon-reload`;
+  return hasRestartDropIn ? [{ on, summary: `Delete ${file}`, apply: () => asRoot(login, script) }] : [];
+}
+
+function refuseSecondGroup({ metadata, spec }: FailoverGroup, node: NodeState): void {
+  const [other] = node.otherGroups;
+  if (other === undefined) return;
+  const remedy = node.isInstalled
+    ? `Remove both before you set one up again: ${operatorCommand({}, 'teardown', '--group', metadata.name)}`
+    : `Set metadata.name or --name to ${other}: under another name, the controller cannot use this host. To rename the group after that, first run: ${operatorCommand({}, 'teardown', '--group', other)}`;
+  throw new UnderstudyError(
+    'BadUsage',
+    `Nothing was changed: ${spec.redis.unit} on ${node.name} belongs to the group ${other}, so it cannot belong to ${metadata.name} too. ${remedy}`,
+  );
+}
+
+/** Restart=no is optional, so only a node's first setup adds it. */
+export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
+  const { file, group, database } = found;
+  const { name: on, login, enabledUnits, missingUnits } = node;
+  refuseSecondGroup(group, node);
+  if (missingUnits.length > 0)
+    throw new UnderstudyError(
+      'BadUsage',
+      `${on} has no ${missingUnits.join(', ')}. Install it there, or correct ${database === undefined ? file : 'the spec'}. Nothing was changed.`,
+    );
+  const changes: Change[] = [];
+  // First, because the setup after an interrupted one no longer finds an installed node new.
+  if ((isFirstSetup || node.isNew) && node.restartsRedis)
+    changes.push({
+      on,
+      summary: `Set Restart=no for ${group.spec.redis.unit}, so that it cannot come back with old data`,
+      details: [restartDropIn(group)],
+      apply: () =>
+        asRoot(
+          login,
+          `umask 022
+          file=${shellWord(restartDropIn(group))} folder=${shellWord(dropInFolder(group))}
+          mkdir -p "$folder"
+          printf '%s\\n' ${restartSettings.map(shellWord).join(' ')} >"$file.new"
+          sync -d "$file.new"
+          mv "$file.new" "$file"
+          sync -d "$folder" /etc/systemd/system
+          systemctl daemon-reload`,
+        ),
+    });
+  if (needsInstallation(node))
+    changes.push({
+      on,
+      summary: node.isInstalled
+        ? 'Update the node script and guards where they differ'
+        : 'Install the node script and guards',
+      details: [...installedParts(group, node), ...lastingParts(group)],
+      apply: async (report) =>
+        report((await runInstaller(choiceOf(found), node)).join('\n      ') || 'up to date'),
+    });
+  if (enabledUnits.length > 0)
+    changes.push({
+      on,
+      summary: 'Disable the programs at boot, since the controller starts them',
+      details: enabledUnits,
+      apply: () => asRoot(login, `systemctl disable -- ${enabledUnits.map(shellWord).join(' ')}`),
+    });
+  return changes;
+}

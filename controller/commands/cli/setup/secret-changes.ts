@@ -1,0 +1,122 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
+import { KnownHosts, knownHostsName } from '../../../adapters/hosts/ssh/transport/known-hosts.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { sshConfigOf } from '../../operations/survey/ssh-program.ts';
+import { passwordAt, type SurveyTerms } from '../../operations/survey/survey.ts';
+import {
+  type AdminLogin,
+  fingerprintLines,
+  type HostKeys,
+  hostKeysOf,
+  knownHostsLines,
+  type Session,
+} from './admin-logins.ts';
+import { type Change, thisMachine } from './changes.ts';
+import { putFile, textOf } from './local-files.ts';
+import { secretFile } from './service-group.ts';
+
+const keygen = async (...args: string[]): Promise<string> =>
+  (await promisify(execFile)('ssh-keygen', args)).stdout.trim();
+
+export const publicKeyOf = (file: string): Promise<string> => keygen('-y', '-P', '', '-f', file);
+
+/** Returns its temporary file. */
+export async function generateKey({ temporaryFolder }: Session): Promise<string> {
+  const file = join(temporaryFolder, 'key');
+  await keygen('-q', '-t', 'ed25519', '-N', '', '-C', 'understudy', '-f', file);
+  return file;
+}
+
+export async function keyChanges(session: Session, spec: FailoverGroupSpec): Promise<Change[]> {
+  const file = await secretFile(spec.ssh?.privateKeyFrom);
+  if (file === undefined || existsSync(file)) return [];
+  const apply = async (): Promise<void> => {
+    const fresh = await generateKey(session);
+    await putFile(`${file}.pub`, await textOf(`${fresh}.pub`), 0o644);
+    await putFile(file, await textOf(fresh), 0o600);
+  };
+  return [{ on: thisMachine, summary: `Create the controller's SSH key, ${file}`, apply }];
+}
+
+/** An existing file is never replaced, since that would start a rotation. */
+export async function passwordChanges(
+  { redis, nodes }: FailoverGroupSpec,
+  terms: SurveyTerms,
+): Promise<Change[]> {
+  const file = await secretFile(redis.auth?.passwordFrom);
+  if (file === undefined || (await textOf(file)) !== '') return [];
+  const isDefaultUser = (redis.auth?.username ?? 'default') === 'default';
+  const password =
+    terms.password ?? (isDefaultUser ? await passwordAt({ ...terms, port: nodes[0]?.redis.port }, 0) : '');
+  if (password === '')
+    throw new UnderstudyError(
+      'SecretUnavailable',
+      `${file} is missing, and the password is not in the config file of Redis. Add --password-from FILE.`,
+    );
+  return [
+    {
+      on: thisMachine,
+      summary: `Save the Redis password as ${file}`,
+      apply: () => putFile(file, `${password}\n`, 0o600),
+    },
+  ];
+}
+
+/** The text of a known_hosts file, with no key for that host. A line that serves other hosts too stays valid for them. */
+export function withoutHost(text: string, { host, port }: Pick<HostKeys, 'host' | 'port'>): string {
+  const lines = text.split('\n').flatMap((line) => {
+    if (new KnownHosts(line).keysOf(host, port).accepted.length === 0) return line;
+    return /^\s*\S*[,*?]/.test(line) ? line.replace(/\S+/, `$&,!${knownHostsName(host, port)}`) : [];
+  });
+  return lines.join('\n');
+}
+
+/** For the nodes, their fences and the backup server. */
+export async function hostKeyChanges(
+  spec: FailoverGroupSpec,
+  logins: readonly AdminLogin[],
+  fetchedText: (file: string) => string | undefined,
+): Promise<Change[]> {
+  const file = await secretFile(spec.ssh?.knownHostsFrom);
+  if (file === undefined) return [];
+  const rebuilt = spec.nodes.flatMap(({ ssh }, index) =>
+    ssh && logins[index]?.hostKeys.isReplacement ? ssh : [],
+  );
+  const known = new KnownHosts(rebuilt.reduce(withoutHost, fetchedText(file) ?? (await textOf(file))));
+  const targets = [
+    ...spec.nodes.map(({ ssh }) => ssh),
+    ...spec.nodes.map(({ fence }) => fence?.ssh),
+    spec.backup?.to.ssh,
+  ];
+  const missing = new Map<string, HostKeys>();
+  for (const [index, target] of targets.entries()) {
+    if (target === undefined) continue;
+    const { host, port } = target;
+    const name = knownHostsName(host, port);
+    if (missing.has(name) || known.keysOf(host, port).accepted.length > 0) continue;
+    const keys =
+      logins[index]?.hostKeys ??
+      (await hostKeysOf(await sshConfigOf(host, [`-oHostName=${host}`, `-oPort=${port}`]), file));
+    missing.set(name, { ...keys, host, port });
+  }
+  if (missing.size === 0) return [];
+  const added = [...missing].map(([name, { keys }]) => knownHostsLines(name, keys)).join('');
+  return [
+    {
+      on: thisMachine,
+      summary: `Trust host keys in ${file}`,
+      details: [
+        ...[...missing.values()].flatMap(fingerprintLines),
+        ...rebuilt.map(({ host, port }) => `delete the old key of ${knownHostsName(host, port)}`),
+      ],
+      apply: async () => {
+        const kept = rebuilt.reduce(withoutHost, await textOf(file));
+        await putFile(file, `${kept.trimEnd()}\n${added}`.trimStart(), 0o644);
+      },
+    },
+  ];
+}

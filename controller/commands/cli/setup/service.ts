@@ -1,0 +1,121 @@
+import { execFile } from 'node:child_process';
+import { existsSync, statSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { promisify } from 'node:util';
+import { entryPoint, shippedFile } from '../../../ports/shipped-files.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { type Change, thisMachine } from './changes.ts';
+import { putFile, textOf } from './local-files.ts';
+
+export const service = 'understudy.service';
+export const optionsFile = '/etc/default/understudy';
+const units = ['understudy-secrets.service', service];
+const copyOf = (unit: string): string => `/etc/systemd/system/${unit}`;
+const isPackaged = (): boolean => existsSync(`/lib/systemd/system/${service}`);
+
+export function checkMachine(): void {
+  if (process.getuid?.() !== 0)
+    throw new UnderstudyError('BadUsage', 'This command manages a system service. Run it as root.');
+  if (!existsSync('/run/systemd/system'))
+    throw new UnderstudyError(
+      'NotSupported',
+      'This machine does not run systemd. Use the commands adopt, node install and run instead.',
+    );
+}
+
+export async function systemctl(...args: string[]): Promise<string> {
+  try {
+    return (await promisify(execFile)('systemctl', args, { timeout: 120_000 })).stdout.trim();
+  } catch (cause) {
+    throw new UnderstudyError('EditFailed', (cause as Error).message.trim(), { cause });
+  }
+}
+
+const property = (name: string): Promise<string> =>
+  systemctl('show', '--timestamp=us+utc', '-P', name, service);
+
+/** A checkout or the npm package has to copy its units. */
+async function unitChanges(): Promise<Change[]> {
+  if (isPackaged()) return [];
+  const root = shippedFile();
+  if (/^\/(home|root|tmp|var\/tmp)\/|[^\w@+./-]/.test(root))
+    throw new UnderstudyError(
+      'NotSupported',
+      `The service's sandbox cannot run ${root}. Install the Debian package, or move Understudy to /opt/understudy.`,
+    );
+  const changes: Change[] = [];
+  for (const unit of units) {
+    const file = copyOf(unit);
+    const current = await textOf(file);
+    // With both units installed, the mirror replaces LoadCredential=.
+    const shipped = await textOf(shippedFile('deploy/systemd', unit));
+    const text = shipped.replaceAll('/opt/understudy', root).replaceAll(/^(# )?LoadCredential=.*\n/gm, '');
+    if (current === text) continue;
+    const apply = async (): Promise<void> => {
+      if (current !== '') await putFile(`${file}.previous`, current, 0o644);
+      await putFile(file, text, 0o644);
+    };
+    const lines = new Set([...shipped.split('\n'), ...text.split('\n')]);
+    const details = current
+      .split('\n')
+      .filter((line) => /^\w/.test(line) && !lines.has(line))
+      .map((line) => `drops ${line}`);
+    const summary = current === '' ? `Install ${file}` : `Update ${file}, keeping a copy as ${unit}.previous`;
+    changes.push({ on: thisMachine, summary, details, apply });
+  }
+  return changes;
+}
+
+/** Whether the program or its options have changed since the service started. */
+async function isOutdated(): Promise<boolean> {
+  const started = Date.parse(await property('ExecMainStartTimestamp'));
+  const files = [entryPoint('main'), shippedFile('.git/logs/HEAD'), optionsFile, ...units.map(copyOf)];
+  return files.some((file) => existsSync(file) && statSync(file).ctimeMs > started);
+}
+
+/** `hasNewSecrets` restarts the service, because a drop-in may pass them with LoadCredential=. */
+export async function serviceChanges(hasNewSecrets: boolean): Promise<Change[]> {
+  const changes = await unitChanges();
+  const isActive = (await property('ActiveState')) === 'active';
+  const needsStart = !isActive || hasNewSecrets || changes.length > 0 || (await isOutdated());
+  if ((await property('UnitFileState')) !== 'enabled')
+    changes.push({
+      on: thisMachine,
+      summary: `Enable ${service} at boot`,
+      apply: () => systemctl('enable', service),
+    });
+  const apply = async (): Promise<void> => {
+    await systemctl('daemon-reload');
+    await systemctl('restart', service);
+  };
+  return needsStart
+    ? [...changes, { on: thisMachine, summary: `${isActive ? 'Restart' : 'Start'} ${service}`, apply }]
+    : changes;
+}
+
+export async function stopService(): Promise<void> {
+  if ((await property('LoadState')) === 'loaded') await systemctl('stop', service);
+}
+
+export function serviceRemoval(): Change {
+  const copies = units
+    .map(copyOf)
+    .flatMap((file) => [file, `${file}.previous`])
+    .filter((file) => existsSync(file));
+  const apply = async (): Promise<void> => {
+    if ((await property('UnitFileState')) === 'enabled') await systemctl('disable', '--now', service);
+    const copiedSecrets = [
+      '/run/understudy-secrets',
+      '/run/understudy-controller',
+      '/run/private/understudy-controller',
+    ];
+    for (const path of [...copies, ...copiedSecrets]) await rm(path, { recursive: true, force: true });
+    await systemctl('daemon-reload');
+  };
+  return {
+    on: thisMachine,
+    summary: `Disable ${service}`,
+    details: copies.map((file) => `delete ${file}`),
+    apply,
+  };
+}

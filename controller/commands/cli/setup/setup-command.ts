@@ -1,0 +1,229 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { SecretSource } from '../../../../crd/failover-group.ts';
+import { implicitSettings } from '../../../../reconcilers/plan/settings/redis-config.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { type SurveyTerms, settingsAt } from '../../operations/survey/survey.ts';
+import type { ExitCode } from '../exit-code.ts';
+import { type CommandOutcome, printOutcome } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+import { activate } from './activation.ts';
+import { type AdminLogin, destinationOf, logIn, type Session, withSession } from './admin-logins.ts';
+import {
+  applyChanges,
+  type Change,
+  changeDocuments,
+  type Listed,
+  review,
+  type SetupFlags,
+  textTerminal,
+  thisMachine,
+  withAdvice,
+} from './changes.ts';
+import { storePlan } from './database/store-plan.ts';
+import { droppedProgramChanges } from './dropped-programs.ts';
+import { type GitPlan, gitPlan } from './git/git-plan.ts';
+import { withoutGitFlags } from './git/requested-source.ts';
+import { secretsFolder } from './local-files.ts';
+import { type DraftedGroup, newGroup, surveyTerms } from './new-group.ts';
+import { inspectNodes, type NodeState, nodeChanges, programsOf } from './node-changes.ts';
+import { type NodeRemovals, nodeRemovals } from './removed-nodes.ts';
+import { hostKeyChanges, keyChanges, passwordChanges } from './secret-changes.ts';
+import { checkMachine } from './service.ts';
+import {
+  choiceOf,
+  chosenGroup,
+  groupOfHosts,
+  logInToNodes,
+  primaryOrWork,
+  secretFile,
+  unfinishedTeardown,
+} from './service-group.ts';
+import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
+
+/** Compares the machines with what the group needs, lists the differences, asks, and applies them. */
+export async function setupCommand(
+  terminal: Terminal,
+  places: readonly string[],
+  flags: SetupFlags,
+): Promise<ExitCode> {
+  const destinations = await Promise.all([...new Set(places)].map((place) => destinationOf(place)));
+  checkMachine();
+  if (unfinishedTeardown() !== undefined)
+    throw new UnderstudyError(
+      'EditFailed',
+      'A teardown was interrupted. Finish it first: understudy teardown',
+    );
+  const existing = await groupOfHosts(destinations, flags);
+  if (existing === undefined && flags.fileMode === true)
+    throw new UnderstudyError(
+      'BadUsage',
+      'There is no group to move. Name its database with --database-from FILE.',
+    );
+  if (existing === undefined && destinations.length < 2)
+    throw new UnderstudyError(
+      'BadUsage',
+      'Name the primary and at least one standby: understudy setup HOST HOST',
+    );
+  terminal.err('Inspecting the hosts.\n');
+  const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
+    if (existing !== undefined)
+      return setUp(session, existing, await logInToNodes(session, existing, destinations));
+    const logins = await logIn(session, destinations, `${secretsFolder}/known-hosts`);
+    const drafted = await newGroup(session, logins);
+    return 'group' in drafted ? setUp(session, drafted, logins) : drafted;
+  });
+  return printOutcome(terminal, flags, outcome);
+}
+
+async function setUp(
+  session: Session,
+  found: DraftedGroup,
+  logins: readonly AdminLogin[],
+): Promise<CommandOutcome> {
+  const git = await gitPlan(session, { found, logins });
+  if ('code' in git) return git;
+  return withAdvice(await install(session, git), git.advice);
+}
+
+async function install(session: Session, git: GitPlan): Promise<CommandOutcome> {
+  const [{ terminal, flags }, { found, logins }] = [session, git];
+  const { metadata, spec } = found.group;
+  const terms = await surveyTerms(logins, flags);
+  const store = await storePlan(
+    found,
+    logins,
+    flags,
+    git.configure.map(({ on }) => on),
+  );
+  const fetchedText = (file = ''): string | undefined => {
+    const content = store.fetched.get(file);
+    return content && Buffer.from(content, 'base64').toString();
+  };
+  const previous = await readRecord(metadata.name, fetchedText(recordFile(metadata.name)));
+  const nodes = await inspectNodes(found.group, logins, previous);
+  const removals = await nodeRemovals(
+    session,
+    found,
+    nodes,
+    found.draft === undefined ? previous : undefined,
+  );
+  const record = await nextRecord(found, nodes, terms, {
+    previous,
+    pending: [...removals.pending, ...removals.needed],
+  });
+  const unlessFetched = async (source: SecretSource | undefined, changes: () => Promise<Change[]>) =>
+    store.fetched.has((await secretFile(source)) ?? '') ? [] : changes();
+  const secrets = [
+    ...(await unlessFetched(spec.ssh?.privateKeyFrom, () => keyChanges(session, spec))),
+    ...(await hostKeyChanges(spec, logins, fetchedText)),
+    ...(await unlessFetched(spec.redis.auth?.passwordFrom, () => passwordChanges(spec, terms))),
+  ];
+  const save: Change = {
+    on: thisMachine,
+    summary: `Record what teardown restores in ${recordFile(metadata.name)}`,
+    apply: () => writeRecord(metadata.name, record),
+  };
+  const recording = isDeepStrictEqual(record, await readRecord(metadata.name)) ? [] : [save];
+  const installations = nodes.flatMap((node) => nodeChanges(store.during, node, record.isUnfinished));
+  // The service comes last: logins that fail before its user exists could get this machine banned.
+  const changes = [
+    ...store.fetch,
+    ...secrets,
+    // Before the record forgets them, and before any node may start a program's successor.
+    ...removals.changes,
+    ...(await droppedProgramChanges(found.group, nodes, previous)),
+    ...recording,
+    ...store.draft,
+    ...(await primaryLast(found, installations, flags)),
+    ...git.configure,
+    ...(await store.services({
+      hasNewSecrets: secrets.length + store.fetch.length > 0,
+      hasNewRecord: recording.length > 0,
+    })),
+    ...git.retire,
+  ];
+  const listed = [
+    ...changes,
+    ...git.effects,
+    ...(record.isUnfinished && flags.paused !== true ? [resumption] : []),
+  ];
+  const outcome =
+    (await review(terminal, listed, flags)) ??
+    (await applyChanges(terminal, changes)) ??
+    (await activate(session, store, record, removals)) ??
+    (await catchUp(session, metadata.name, listed));
+  return withAdvice(
+    {
+      ...outcome,
+      document: {
+        group: metadata.name,
+        ...(store.after.database === undefined ? { file: found.file } : {}),
+        changes: changeDocuments(listed),
+        ...outcome.document,
+      },
+    },
+    removals.advice,
+  );
+}
+
+/** A new program or virtual IP starts as soon as the primary knows it, so the standbys are prepared first. */
+async function primaryLast(
+  found: DraftedGroup,
+  changes: readonly Change[],
+  { stateDir }: SetupFlags,
+): Promise<Change[]> {
+  const primary = found.draft === undefined && (await primaryOrWork({ ...choiceOf(found), stateDir }));
+  return changes.toSorted((one, other) => Number(one.on === primary) - Number(other.on === primary));
+}
+
+/** A second round, for what a commit, an edit or a handover has changed during the first. */
+async function catchUp(first: Session, group: string, made: readonly Listed[]): Promise<CommandOutcome> {
+  first.terminal.err('The group has changed. Inspecting the hosts again.\n');
+  const session = {
+    ...first,
+    flags: { ...withoutGitFlags(first.flags), group, file: undefined, forget: [] },
+  };
+  const found = await chosenGroup(session.flags);
+  const outcome = await setUp(session, found, await logInToNodes(session, found, []));
+  const changes = [changeDocuments(made), outcome.document.changes ?? []].flat();
+  return { ...outcome, document: { ...outcome.document, changes } };
+}
+
+const resumption = {
+  on: 'every node',
+  summary: "Show the controller's plan for Redis, and resume the group",
+  details: [
+    'set up replication, with ACL users understudy-replica-NODE',
+    'apply spec.redis.config',
+    `manage ${implicitSettings.join(', ')}`,
+  ],
+};
+
+async function nextRecord(
+  { group, draft }: DraftedGroup,
+  nodes: readonly NodeState[],
+  terms: SurveyTerms,
+  { previous, pending }: { previous: SetupRecord | undefined; pending: NodeRemovals['pending'] },
+): Promise<SetupRecord> {
+  const { enabled, disabled, settings } = previous ?? emptyRecord;
+  const found: SetupRecord['settings'] = {};
+  for (const [index, { name, redis }] of group.spec.nodes.entries())
+    if (group.spec.paused && nodes[index]?.isNew)
+      found[name] = await settingsAt({ ...terms, port: redis.port }, index, implicitSettings);
+  const isFirst = previous === undefined && nodes.every(({ isNew }) => isNew);
+  const programs = programsOf(group);
+  return {
+    isUnfinished: group.spec.paused && (draft !== undefined || (previous?.isUnfinished ?? isFirst)),
+    logins: Object.fromEntries(nodes.map(({ name, login }) => [name, login.place])),
+    settings: { ...found, ...settings },
+    enabled: [...new Set([...enabled, ...nodes.flatMap(({ enabledUnits }) => enabledUnits)])],
+    disabled: isFirst
+      ? programs.filter((unit) => nodes.every(({ enabledUnits }) => !enabledUnits.includes(unit)))
+      : disabled,
+    programs,
+    nodes: [
+      ...nodes.map(({ name, login, ssh, redis }) => ({ name, place: login.place, ssh, redis })),
+      ...pending,
+    ],
+  };
+}

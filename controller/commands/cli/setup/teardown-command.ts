@@ -1,0 +1,257 @@
+import { existsSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { usesDatabase } from '../../access/database/choose-database.ts';
+import { forgetState } from '../../access/file/file-access.ts';
+import type { ExitCode } from '../exit-code.ts';
+import { done, printOutcome } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+import { type AdminLogin, asRoot, withSession } from './admin-logins.ts';
+import {
+  applyChanges,
+  type Change,
+  type ChangeFlags,
+  changeDocuments,
+  review,
+  textTerminal,
+  thisMachine,
+  withAdvice,
+} from './changes.ts';
+import { machinesOf } from './database/machines.ts';
+import { forgetDatabaseHere, moveOut } from './database/move-group.ts';
+import { checkGoneFromGit } from './git/git-plan.ts';
+import { sourceRemoval } from './git/service-source.ts';
+import { secretsFolder } from './local-files.ts';
+import {
+  inspectNodes,
+  installedParts,
+  type NodeState,
+  originalSettings,
+  resetArguments,
+  restartDropInRemoval,
+  runInstaller,
+} from './node-changes.ts';
+import { nodeRemovals } from './removed-nodes.ts';
+import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';
+import {
+  checkSettled,
+  choiceOf,
+  chosenGroup,
+  logInToNodes,
+  primaryOrWork,
+  removingSuffix,
+  type ServiceGroup,
+  secretFile,
+  serviceGroups,
+  unfinishedTeardown,
+} from './service-group.ts';
+import {
+  emptyRecord,
+  joinedRecord,
+  readRecord,
+  recordFile,
+  type SetupRecord,
+  writeRecord,
+} from './setup-record.ts';
+
+interface Removal extends ServiceGroup {
+  readonly stateDir: string | undefined;
+  readonly record: SetupRecord;
+  readonly primary: string;
+  /** The groups that stay. */
+  readonly others: readonly ServiceGroup[];
+}
+
+/** Undoes setup, or an installation made by hand. Every node must be reachable. */
+export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): Promise<ExitCode> {
+  checkMachine();
+  const found = await findRemoval(flags);
+  if (found === undefined)
+    return printOutcome(terminal, flags, done('The service has no group: nothing to undo.', { changes: [] }));
+  const { group, primary, others } = found;
+  const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
+    const logins = await logInToNodes(session, found, []);
+    // A group on the same Redis unit that the service does not have is this one under a previous name.
+    const isPrevious = (name: string): boolean => others.every((one) => one.group.metadata.name !== name);
+    const nodes = (await inspectNodes(group, logins)).map((node) => ({
+      ...node,
+      otherGroups: node.otherGroups.filter(isPrevious),
+    }));
+    const names = [group.metadata.name, ...new Set(nodes.flatMap(({ otherGroups }) => otherGroups))];
+    const removal = {
+      ...found,
+      record: joinedRecord(await Promise.all(names.map((name) => readRecord(name)))),
+    };
+    // The primary's watchdog has to go before its lease expires.
+    nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
+    // An interrupted teardown has dealt with them before it renamed the file.
+    const removed = await nodeRemovals(
+      session,
+      removal,
+      nodes,
+      unfinishedTeardown() === undefined ? removal.record : undefined,
+    );
+    const [needed] = removed.needed;
+    if (needed !== undefined)
+      throw new UnderstudyError(
+        'EditFailed',
+        `Nothing was removed, because ${needed.name} has left the spec but is still in the group. Wait for its handover, or put it back into spec.nodes.`,
+      );
+    const advice = removed.pending.map(
+      ({ name }) => `${name} has left the spec and is unreachable, so it keeps its installation.`,
+    );
+    const changes = [
+      ...removed.changes,
+      ...(await leaveGit(removal, logins)),
+      ...(await leaveDatabase(removal, logins)),
+      release(removal),
+      ...nodes.flatMap((node) => nodeRemoval(removal, node)),
+      ...(others.length === 0 ? [serviceRemoval()] : []),
+      await fileRemoval(removal, names),
+    ];
+    const text = `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`;
+    return withAdvice(
+      (await review(session.terminal, changes, flags)) ??
+        (await applyChanges(terminal, changes)) ??
+        done(text, { group: group.metadata.name, primary, changes: changeDocuments(changes) }),
+      advice.join('\n'),
+    );
+  });
+  return printOutcome(terminal, flags, outcome);
+}
+
+/** The service follows its repository until the last group goes. */
+async function leaveGit(removal: Removal, logins: readonly AdminLogin[]): Promise<Change[]> {
+  const { group, database, others, stateDir } = removal;
+  if (others.length === 0) {
+    const { own, nodes } = await machinesOf(group, logins);
+    return sourceRemoval(database === undefined ? [own] : nodes);
+  }
+  if (unfinishedTeardown() === undefined) await checkGoneFromGit({ ...choiceOf(removal), stateDir });
+  return [];
+}
+
+/** A group in a database first becomes a group in a file on this machine. */
+async function leaveDatabase(removal: Removal, logins: readonly AdminLogin[]): Promise<Change[]> {
+  const { group, database, others } = removal;
+  if (database === undefined && (others.length > 0 || !usesDatabase())) return [];
+  const machines = await machinesOf(group, logins);
+  if (database === undefined) return [forgetDatabaseHere(machines.own)];
+  if (machines.nodes.includes(machines.own))
+    return moveOut({ ...removal, database, hasOthers: others.length > 0 }, machines);
+  throw new UnderstudyError(
+    'BadUsage',
+    "The group's controllers run on its nodes. Run this command on one of them.",
+  );
+}
+
+async function findRemoval(given: ChangeFlags): Promise<Omit<Removal, 'record'> | undefined> {
+  const flags = { ...given, fileMode: true };
+  const { stateDir } = flags;
+  const all = await serviceGroups(flags);
+  const begun = unfinishedTeardown();
+  if (begun === undefined && all.length === 0 && flags.file === undefined) return undefined;
+  const found = await chosenGroup({ ...flags, file: begun ?? flags.file });
+  const file = begun?.slice(0, -removingSuffix.length) ?? found.file;
+  const record = (await readRecord(found.group.metadata.name)) ?? emptyRecord;
+  const primary =
+    begun === undefined
+      ? await checkSettled({ ...choiceOf(found), stateDir })
+      : (record.lastPrimary ?? found.group.spec.primary);
+  return { ...found, file, stateDir, primary, others: all.filter((one) => one.file !== file) };
+}
+
+/** Only a stopped controller is certain not to act on the nodes while they are cleaned up. */
+function release({ file, group, stateDir, record, primary, others }: Removal): Change {
+  const apply = async (): Promise<void> => {
+    await stopService();
+    try {
+      if (existsSync(file)) {
+        if ((await primaryOrWork({ file, stateDir })) !== primary)
+          throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
+        await writeRecord(group.metadata.name, { ...record, lastPrimary: primary });
+        await rename(file, file + removingSuffix);
+      }
+      await forgetState(file, group.metadata.name, stateDir);
+    } finally {
+      if (others.length > 0 || existsSync(file)) await systemctl('start', service);
+    }
+  };
+  return {
+    on: thisMachine,
+    summary: others.length === 0 ? `Stop ${service}` : `Restart ${service} without this group`,
+    details: [
+      'clients of its Sentinel port, proxy checks or virtual IP lose the primary',
+      'its status and requests are deleted',
+    ],
+    apply,
+  };
+}
+
+function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState): Change[] {
+  const { name: on, login } = node;
+  // A program that was added later was never enabled, because the controller started it.
+  const wasAdded = (unit: string): boolean =>
+    node.startedUnits.includes(unit) && !record.disabled.includes(unit);
+  const enabled = group.spec.units
+    .map(({ name }) => name)
+    .filter((unit) => (record.enabled.includes(unit) || wasAdded(unit)) && !node.missingUnits.includes(unit));
+  const changes: Change[] = [
+    {
+      on,
+      summary: 'Remove the node script and guards, and restore ordinary replication',
+      details: [
+        ...installedParts(group, node),
+        ...node.otherGroups.map((name) => `the same for the group ${name}, which has the same Redis unit`),
+        'the Redis users understudy-replica-NODE',
+        ...originalSettings(record, on).map(([name, value]) => `CONFIG SET ${name} ${value}`),
+        'edit redis.conf if Redis would start from it with another role, password, replication login or appendonly',
+        'other settings of spec.redis.config last until Redis restarts, unless redis.conf has them',
+      ],
+      apply: async (report) => {
+        for (const line of await runInstaller(
+          { file: file + removingSuffix },
+          node,
+          resetArguments(record, on),
+        ))
+          report(line);
+      },
+    },
+    ...restartDropInRemoval(group, node),
+  ];
+  if (on === primary && enabled.length > 0)
+    changes.push({
+      on,
+      summary: 'Enable the programs at boot, here only, so that they cannot run twice',
+      details: enabled,
+      apply: () => asRoot(login, `systemctl enable -- ${enabled.map(shellWord).join(' ')}`),
+    });
+  return changes;
+}
+
+/** The secrets that setup creates, unless the operator keeps them elsewhere or another group uses them. */
+async function fileRemoval(
+  { file, group: { spec }, others }: Removal,
+  names: readonly string[],
+): Promise<Change> {
+  const sources = [spec.ssh?.privateKeyFrom, spec.ssh?.knownHostsFrom, spec.redis.auth?.passwordFrom];
+  const inUse = JSON.stringify(others);
+  const secrets = (await Promise.all(sources.map(secretFile)))
+    .flatMap((secret) => secret ?? [])
+    .filter((secret) => dirname(secret) === secretsFolder && !inUse.includes(`/${basename(secret)}"`))
+    .flatMap((secret) => [secret, `${secret}.pub`])
+    .filter((secret) => existsSync(secret));
+  const files = [...secrets, ...names.map(recordFile)];
+  const apply = async (): Promise<void> => {
+    for (const one of files) await rm(one, { force: true });
+    await rename(file + removingSuffix, `${file}.removed`);
+  };
+  return {
+    on: thisMachine,
+    summary: `Delete the group's credentials, and keep its spec as ${file}.removed`,
+    details: files,
+    apply,
+  };
+}

@@ -1,0 +1,33 @@
+import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import type { GroupAccess, SpecEdit } from '../../ports/group-access.ts';
+import { ExitCode } from './exit-code.ts';
+import type { CommandOutcome } from './outcome.ts';
+import type { Terminal } from './terminal.ts';
+
+/** Runs `apply`, which makes the edit. Warns first if the next sync will undo it. */
+export async function withGitWarning(
+  terminal: Terminal,
+  access: GroupAccess,
+  edit: SpecEdit,
+  apply: () => Promise<CommandOutcome>,
+): Promise<CommandOutcome> {
+  const revertedBy = await access.revertedBy(edit);
+  if (revertedBy === undefined) return apply();
+  const fields = Object.entries(edit).map(([field, value]) => `spec.${field} to ${value}`);
+  const warning = `Warning: ${revertedBy} manages ${access.location}, so the next sync undoes this change. To keep it, set ${fields.join(' and ')} in Git.`;
+  terminal.err(`${terminal.errPaint.yellow(warning)}\n`);
+  const outcome = await apply();
+  return { ...outcome, document: { ...outcome.document, revertedBy } };
+}
+
+type SpecRequest =
+  | { readonly kind: 'switchover'; readonly node: string }
+  | { readonly kind: 'failback' }
+  | { readonly kind: 'paused'; readonly paused: boolean };
+
+/** The outcome of a command that does not wait. */
+export const requested = (access: GroupAccess, request: SpecRequest): CommandOutcome => ({
+  code: ExitCode.done,
+  text: `Requested. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
+  document: { outcome: 'requested', group: access.group.metadata.name, ...request },
+});

@@ -1,0 +1,78 @@
+import { withFormerNames } from '../../../../crd/former-names.ts';
+import type { Action } from '../../../../reconcilers/action.ts';
+import { derive } from '../../../../reconcilers/facts/derive.ts';
+import { editCosts } from '../../../../reconcilers/plan/settings/costly-settings.ts';
+import { reconcile } from '../../../../reconcilers/reconcile.ts';
+import type { GroupChoice } from '../../../ports/group-access.ts';
+import type { Look } from '../../../serve/render/look.ts';
+import { planText } from '../../../serve/render/plan-text.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { reliableLook } from '../../operations/look.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { OutputOptions } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Prints what the controller would do now, or after `resume`, and why. Changes nothing. */
+export async function planCommand(
+  terminal: Terminal,
+  options: GroupChoice & OutputOptions,
+): Promise<ExitCode> {
+  const look = asResumed(await withGroup(options, reliableLook));
+  if (options.json === true) terminal.out(`${JSON.stringify(planDocument(look))}\n`);
+  else terminal.out(planText(look, terminal));
+  return ExitCode.done;
+}
+
+/** A paused group has no plan; this gives the plan that starts when it is resumed. */
+export function asResumed(look: Look): Look {
+  const { situation } = look;
+  if (!situation.spec.paused) return look;
+  return { ...look, decision: reconcile({ ...situation, spec: { ...situation.spec, paused: false } }) };
+}
+
+function planDocument({ document, controllerRunning, situation, decision }: Look): object {
+  const { verdict, epoch, plan, actions, lookAgainInMs } = decision;
+  const costs = editCosts(derive(situation));
+  return {
+    group: document.group.metadata.name,
+    controllerRunning,
+    paused: situation.spec.paused,
+    lead: verdict,
+    epoch,
+    actions: actions.map((action) => actionDocument(action, epoch)),
+    ...(costs.length > 0 && { costs }),
+    blocked: plan.blocked,
+    unitsBlocked: plan.unitsBlocked,
+    lookAgainInMs,
+  };
+}
+
+/** An action as `plan --json` prints it. Renamed fields also appear under the names that c05b4ec released. */
+export function actionDocument(action: Action, epoch: number): object {
+  switch (action.kind) {
+    case 'record':
+      return { ...action, status: withFormerNames({ ...action.status, events: undefined }) };
+    case 'applyConfig':
+      // Names only: the value of a setting may be a secret.
+      return { ...action, epoch, settings: Object.keys(action.settings) };
+    case 'promote':
+      return {
+        ...action,
+        epoch,
+        rescue: action.evenWhileSyncing,
+        unheard: action.onlyIfPrimaryUnreachable,
+        held: action.expectedData,
+      };
+    case 'repoint':
+      return {
+        ...action,
+        epoch,
+        dropClients: action.wasPrimary,
+        heldTo: action.expectedOffset,
+        ahead: action.beforePromotion,
+        resume: action.unpauseFirst,
+      };
+    default:
+      return { ...action, epoch };
+  }
+}

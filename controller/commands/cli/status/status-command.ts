@@ -1,0 +1,133 @@
+import { withFormerNames } from '../../../../crd/former-names.ts';
+import { withoutRemoved } from '../../../../reconcilers/facts/members.ts';
+import type { GroupAccess, GroupChoice, ListedDocument } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { type Account, accountOf, isReady, recordedAccount } from '../../../serve/render/conditions.ts';
+import { downtimeOf } from '../../../serve/render/downtime.ts';
+import { headlines } from '../../../serve/render/headline.ts';
+import type { GroupDocument, LastRecord, Look } from '../../../serve/render/look.ts';
+import { type Page, recordText, statusText } from '../../../serve/render/status-text.ts';
+import { listDocuments, openGroup } from '../../access/open-group.ts';
+import { HiddenNodesError, reliableLook } from '../../operations/look.ts';
+import { ExitCode, exitCodeOf } from '../exit-code.ts';
+import { type CommandOutcome, type OutputOptions, printOutcome } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+
+/**
+ * Prints the state of a group. Exit code 0 when it is ready, else 1. When the nodes cannot be checked (a mistake in the
+ * file, a secret that cannot be read), the recorded status is shown above the problem.
+ */
+export async function statusCommand(
+  terminal: Terminal,
+  options: GroupChoice & OutputOptions,
+): Promise<ExitCode> {
+  let access: GroupAccess | undefined;
+  try {
+    access = await openGroup(options);
+    const { code, text, document } = lookReport(await reliableLook(access), terminal);
+    terminal.out(options.json === true ? `${JSON.stringify(document)}\n` : text);
+    return code;
+  } catch (error) {
+    const report = await recordReport(options, access, error, terminal);
+    if (report.text === '') throw error;
+    if (options.json !== true) terminal.out(report.text);
+    return printOutcome(terminal, options, { ...report, text: report.error?.message ?? '' });
+  } finally {
+    access?.close();
+  }
+}
+
+/** What `status` shows, once or with --watch. */
+interface StatusReport extends CommandOutcome {
+  /** Why the nodes were not probed. `text` then has the record, and is empty if there is none. */
+  readonly error?: UnderstudyError;
+}
+
+const codeOf = (account: Account): ExitCode => (isReady(account) ? ExitCode.done : ExitCode.failed);
+
+export function lookReport(look: Look, page: Page): StatusReport {
+  const { document, controllerRunning, recorded: status, recordProblem, leader, situation, decision } = look;
+  const account = accountOf(look);
+  const nodes = (decision.status.nodes ?? []).map((node) => {
+    const seen = situation.observation.nodes.find((one) => one.name === node.name);
+    return { ...node, redis: seen?.redis.state, host: seen?.host.state };
+  });
+  const { current: currentPrimary, analysis } = decision.verdict;
+  return {
+    code: codeOf(account),
+    text: statusText(look, page),
+    document: {
+      ...groupDocument(document, { controllerRunning, status }, account, situation.now),
+      recordProblem,
+      leader,
+      worstDowntime: downtimeOf(look),
+      observation: { currentPrimary, analysis, conditions: account.conditions, nodes },
+    },
+  };
+}
+
+/** When the nodes cannot be probed. `access` is undefined if the group could not be opened. Rethrows an unexpected error. */
+export async function recordReport(
+  choice: GroupChoice,
+  access: GroupAccess | undefined,
+  error: unknown,
+  page: Page,
+): Promise<StatusReport> {
+  if (!(error instanceof UnderstudyError)) throw error;
+  const sources = access === undefined ? await invalidDocuments(choice) : [access];
+  const read = await Promise.all(sources.map(lastRecord)).catch(() => []);
+  const records = read.filter(({ status }) => status.conditions !== undefined);
+  const now = Date.now();
+  const text = records.map((record) => `${recordText(record, now, page)}\n`).join('');
+  const [record] = records;
+  // The record answers the question if the controller is remote, or sees more than this command.
+  if (access && record && (access.isRemote === true || error instanceof HiddenNodesError)) {
+    const account = recordedAccount(record, now);
+    const document = { ...groupDocument(access, record, account, now), probeProblem: error.message };
+    return { code: codeOf(account), text, document, error };
+  }
+  const document = {
+    outcome: 'error',
+    reason: error.code,
+    message: error.message,
+    records: records.map(({ location: file, controllerRunning, status }) => ({
+      file,
+      controllerRunning,
+      status,
+    })),
+  };
+  return { code: exitCodeOf(error.code), text, document, error };
+}
+
+function groupDocument(
+  { group, location }: GroupDocument,
+  { controllerRunning, status }: Pick<LastRecord, 'controllerRunning' | 'status'>,
+  account: Account,
+  now: number,
+): object {
+  const { primary, paused, nodes, units } = withoutRemoved(group).spec;
+  return {
+    group: group.metadata.name,
+    file: location,
+    ready: isReady(account),
+    headline: headlines(account, group.spec, now)
+      .map(({ text }) => text.message)
+      .join('\n'),
+    findings: account.findings,
+    controllerRunning,
+    spec: { primary, paused, nodes: nodes.map(({ name }) => name), units: units.map(({ name }) => name) },
+    // The timeline has its own command.
+    status: withFormerNames({ ...status, events: undefined }),
+  };
+}
+
+async function invalidDocuments(choice: GroupChoice): Promise<readonly ListedDocument[]> {
+  const { documents } = await listDocuments(choice).catch(() => ({ documents: [] }));
+  return documents.filter(({ parsed }) => !parsed.ok);
+}
+
+export async function lastRecord(source: Omit<ListedDocument, 'parsed'>): Promise<LastRecord> {
+  const [controllerRunning, { status }] = await Promise.all([source.isControllerRunning(), source.record()]);
+  const { location, commandOptions, controllerAdvice } = source;
+  return { location, commandOptions, controllerAdvice, controllerRunning, status };
+}

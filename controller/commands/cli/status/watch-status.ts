@@ -1,0 +1,96 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
+import { terminalOutput } from '../../../ports/terminal-text.ts';
+import { openGroup } from '../../access/open-group.ts';
+import { Looker, reliableLook } from '../../operations/look.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { Terminal } from '../terminal.ts';
+import { lookReport, recordReport } from './status-command.ts';
+
+const everyMs = 1_000;
+// ECMA-48 and xterm: alternate screen, no cursor, no wrapping; home, clear to the end of the line, clear below.
+const screen = {
+  open: '\u001b[?1049h\u001b[?25l\u001b[?7l',
+  home: '\u001b[H',
+  clearLine: '\u001b[K',
+  clearBelow: '\u001b[J',
+  close: '\u001b[?7h\u001b[?25h\u001b[?1049l',
+};
+
+/** Shows the status again every second until q or Ctrl-C. The code is that of the last look. */
+export async function watchStatus(terminal: Terminal, choice: GroupChoice): Promise<ExitCode> {
+  const ended = new AbortController();
+  const release = terminal.isInteractive ? listenForEnd(ended) : () => undefined;
+  if (terminal.isInteractive) terminal.raw('stdout', screen.open);
+  let last: { text: string; code: ExitCode } = { text: '', code: ExitCode.failed };
+  const source = new LookSource(choice);
+  try {
+    while (!ended.signal.aborted && !terminal.isClosed) {
+      last = await source.page(terminal);
+      last.text = terminal.masker.mask(last.text);
+      if (terminal.isInteractive) terminal.raw('stdout', frame(last.text, terminal.rows));
+      else terminal.out(`${last.text}\n`);
+      await delay(everyMs, undefined, { signal: ended.signal }).catch(() => undefined);
+    }
+  } finally {
+    source.close();
+    release();
+    if (terminal.isInteractive) terminal.raw('stdout', `${screen.close}${terminalOutput(last.text, true)}`);
+  }
+  return last.code;
+}
+
+/** Overwrites the frame before line by line: nothing is blank in between. What is below the last row is left out. */
+function frame(text: string, rows: number): string {
+  const lines = terminalOutput(text, true).trimEnd().split('\n').slice(0, rows);
+  return `${screen.home}${lines.map((line) => `${line}${screen.clearLine}`).join('\r\n')}${screen.clearBelow}`;
+}
+
+/** Keeps the connections between probes, and opens new ones when the group has changed. */
+class LookSource {
+  readonly #choice: GroupChoice;
+  #access: GroupAccess | undefined;
+  #looker: Looker | undefined;
+
+  constructor(choice: GroupChoice) {
+    this.#choice = choice;
+  }
+
+  async page(terminal: Terminal): Promise<{ text: string; code: ExitCode }> {
+    try {
+      const current = await this.#access?.read().catch(() => undefined);
+      if (!isDeepStrictEqual(current, this.#access?.group)) this.close();
+      this.#access ??= await openGroup(this.#choice);
+      this.#looker ??= await Looker.connect(this.#access);
+      const looker = this.#looker;
+      return lookReport(await reliableLook(this.#access, () => looker.look()), terminal);
+    } catch (error) {
+      const report = await recordReport(this.#choice, this.#access, error, terminal);
+      return { ...report, text: `${report.text}${report.error?.message}\n` };
+    }
+  }
+
+  close(): void {
+    this.#looker?.close();
+    this.#access?.close();
+    this.#looker = undefined;
+    this.#access = undefined;
+  }
+}
+
+function listenForEnd(ended: AbortController): () => void {
+  const { stdin } = process;
+  const end = () => ended.abort();
+  const onKey = (key: Buffer) => {
+    // In raw mode Ctrl-C comes as a character, and so does Ctrl-D.
+    if (['q', 'Q', '\u0003', '\u0004'].includes(key.toString('latin1'))) end();
+  };
+  stdin.setRawMode(true);
+  stdin.on('data', onKey).resume();
+  process.once('SIGINT', end).once('SIGTERM', end);
+  return () => {
+    stdin.off('data', onKey).setRawMode(false).pause();
+    process.off('SIGINT', end).off('SIGTERM', end);
+  };
+}

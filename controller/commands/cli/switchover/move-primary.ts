@@ -1,0 +1,191 @@
+import { withFormerNames } from '../../../../crd/former-names.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
+import { formatTime } from '../../../../reconcilers/report/quantities.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import type { GroupDocument } from '../../../serve/render/look.ts';
+import { followStatus, type Unfinished } from '../../operations/follow-status.ts';
+import { knowsLessThanController, lookBeforeChange, reliableLook } from '../../operations/look.ts';
+import {
+  isPrimaryAlready,
+  type MoveRequest,
+  moveRequest,
+  type RequestRefusal,
+  submitMove,
+  whyInactive,
+  whyRefused,
+} from '../../operations/move-request.ts';
+import { ExitCode } from '../exit-code.ts';
+import { LiveProgress } from '../live-progress.ts';
+import { type CommandOutcome, done, refused } from '../outcome.ts';
+import { withGitWarning } from '../spec-edit.ts';
+import type { Terminal } from '../terminal.ts';
+import { type MoveVerdict, moveStep, moveVerdict } from './move-verdict.ts';
+
+/** What is known about a change of primary before it is requested. */
+interface CheckedMove {
+  readonly recorded: Status;
+  readonly from: string | undefined;
+  readonly request: MoveRequest;
+  readonly isThere: boolean;
+  readonly refusal: RequestRefusal | undefined;
+}
+
+/** Runs the planner on a fresh probe. A caller that sees less than the running controller leaves the decision to it. */
+export async function checkMove(access: GroupAccess, to: string): Promise<CheckedMove> {
+  try {
+    const look = await (access.isRemote === true ? reliableLook(access) : lookBeforeChange(access));
+    if (knowsLessThanController(look)) return await checkByRecord(access, to);
+    const { recorded } = look;
+    const from = look.decision.verdict.current;
+    const request = moveRequest(recorded, to, from);
+    const isThere = isPrimaryAlready(look, to);
+    return { recorded, from, request, isThere, refusal: whyRefused(look, request) };
+  } catch (error) {
+    if (access.isRemote === true && error instanceof UnderstudyError) return checkByRecord(access, to);
+    throw error;
+  }
+}
+
+async function checkByRecord(access: GroupAccess, to: string): Promise<CheckedMove> {
+  const isRunning = await access.isControllerRunning();
+  const { status: recorded } = await access.record();
+  const { currentPrimary: from, transition } = recorded;
+  return {
+    recorded,
+    from,
+    request: moveRequest(recorded, to, from),
+    isThere: isRunning && from === to && transition === undefined && isTrue(recorded, 'PrimaryAvailable'),
+    refusal: whyInactive(access, isRunning),
+  };
+}
+
+/** Submits a request unless it was refused, and follows the record until the move has ended. */
+export async function movePrimary(
+  terminal: Terminal,
+  access: GroupAccess,
+  move: CheckedMove,
+  timeoutSeconds: number,
+): Promise<CommandOutcome> {
+  const { to } = move.request;
+  const { refusal } = move;
+  if (refusal !== undefined) {
+    const text = `Refused, nothing changed: ${refusal.reason}.\n${refusal.message}`;
+    return refused(text, { to, ...refusal });
+  }
+  return withGitWarning(terminal, access, { primary: to }, () => {
+    const progress = new LiveProgress(terminal);
+    return submitAndFollow(progress, access, move, timeoutSeconds).finally(() => progress.end());
+  });
+}
+
+async function submitAndFollow(
+  progress: LiveProgress,
+  access: GroupAccess,
+  { recorded, from, request }: CheckedMove,
+  timeoutSeconds: number,
+): Promise<CommandOutcome> {
+  const { to } = request;
+  const isNew = await submitMove(access, request);
+  let message = notStarted(to);
+  const following = followStatus(access, timeoutSeconds - progress.seconds, (status) => {
+    const step = moveStep(status, to);
+    if (step !== undefined) progress.step(step);
+    message = step ?? message;
+    return moveVerdict(recorded, status, to);
+  });
+  // An operator who has read this may press Ctrl-C at once: the watch above has begun.
+  progress.step(`${isNew ? 'requested' : 'already requested'} in ${access.location}`);
+  const verdict = await following;
+  const { seconds } = progress;
+  if (verdict === 'timeout' || verdict === 'interrupted')
+    return stillGoing(access, from, verdict, { to, seconds, message });
+  return ended(access, { from, to }, seconds, verdict);
+}
+
+const notStarted = (to: string): string => `the controller has not started the switchover to ${to} yet`;
+
+/** The last step may be a sentence with a command at its end, and what follows a command would be pasted with it. */
+const lastStep = (step: string): string => (/\.$| run(?: there)?: /.test(step) ? step : `${step}.`);
+
+async function stillGoing(
+  access: GroupAccess,
+  from: string | undefined,
+  outcome: Unfinished,
+  reached: { readonly to: string; readonly seconds: number; readonly message: string },
+): Promise<CommandOutcome> {
+  const { to, seconds, message } = reached;
+  const wanted = (await access.read().catch(() => undefined))?.spec.primary ?? to;
+  const text = [
+    outcome === 'interrupted'
+      ? `The switchover to ${to} continues without this command. Last step: ${lastStep(message)}`
+      : `The switchover to ${to} is not complete after ${seconds.toFixed(1)} s. Last step: ${lastStep(message)}`,
+    ...(wanted === to ? [] : [`Another edit or a sync has set spec.primary to ${wanted} since.`]),
+    ...((await access.isControllerRunning())
+      ? []
+      : [`The controller has stopped. ${access.controllerAdvice.start.message}`]),
+    `To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
+    ...(from === undefined || wanted !== to ? [] : [cancelAdvice(access, from)]),
+  ].join('\n');
+  return { code: ExitCode.timeout, text, document: { outcome, ...reached } };
+}
+
+function ended(
+  document: GroupDocument,
+  { from, to }: { readonly from: string | undefined; readonly to: string },
+  seconds: number,
+  verdict: MoveVerdict,
+): CommandOutcome {
+  if (verdict.kind === 'done') {
+    const { record } = verdict;
+    const change = record && describeChange(record);
+    const details = change === undefined ? [] : [...change.downtime, ...change.losses];
+    const text = [`${to} is primary now (${seconds.toFixed(2)} s).`, ...details].join('\n');
+    return done(text, { from, to, seconds, change: withFormerNames(record) });
+  }
+  const { reason, message } = verdict;
+  return {
+    code: verdict.kind === 'refused' ? ExitCode.refused : ExitCode.failed,
+    text: [
+      ...failureLines(document, verdict, { from, to }),
+      ...(from === undefined || !isPending(verdict) ? [] : [cancelAdvice(document, from)]),
+    ].join('\n'),
+    document: { outcome: verdict.kind, from, to, seconds, reason, message },
+  };
+}
+
+type Failure = Exclude<MoveVerdict, { kind: 'done' }>;
+
+/** Whether the controller would still carry out the request by itself. */
+const isPending = (verdict: Failure): boolean =>
+  verdict.kind === 'refused' || (verdict.kind === 'rolledBack' && verdict.retryTime !== undefined);
+
+function failureLines(
+  document: GroupDocument,
+  verdict: Failure,
+  { from, to }: { readonly from: string | undefined; readonly to: string },
+): string[] {
+  const { reason, message } = verdict;
+  switch (verdict.kind) {
+    case 'rolledBack':
+      return [
+        `Rolled back${from === undefined ? '' : `, ${from} is primary again`} (${reason}): ${message}`,
+        verdict.retryTime === undefined
+          ? `The controller does not try again by itself. Fix the cause, then run: ${operatorCommand(document, 'switchover', to)}`
+          : `spec.primary still names ${to}, so the controller tries again at ${formatTime(verdict.retryTime)}.`,
+      ];
+    case 'refused':
+      return [
+        `Not started yet (${reason}): ${message}`,
+        `The request stands: spec.primary names ${to}, so the controller switches over as soon as it can.`,
+      ];
+    case 'superseded':
+      return [`${message} (${reason})`];
+  }
+}
+
+const cancelAdvice = (document: GroupDocument, from: string): string =>
+  `To cancel the request, run: ${operatorCommand(document, 'switchover', from)}`;

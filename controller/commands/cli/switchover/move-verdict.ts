@@ -1,0 +1,79 @@
+import type { Status, TransitionRecord } from '../../../../crd/status.ts';
+import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
+import { switchoverWaits } from '../../../../reconcilers/primary/guards.ts';
+import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
+import { waitsForPerson } from '../../../../reconcilers/transition/failed-attempt.ts';
+
+/** How a requested change of primary ended. */
+export type MoveVerdict =
+  | { readonly kind: 'done'; readonly record?: TransitionRecord }
+  /** The switchover could not finish and was rolled back. */
+  | {
+      readonly kind: 'rolledBack';
+      readonly reason: string;
+      readonly message: string;
+      /** undefined: not before an operator requests it again. */
+      readonly retryTime: string | undefined;
+    }
+  /** The controller has read the request and does not carry it out now. */
+  | { readonly kind: 'refused'; readonly reason: string; readonly message: string }
+  /** Another change moved the primary in the meantime. */
+  | { readonly kind: 'superseded'; readonly reason: string; readonly message: string };
+
+/** How the record says that a move to `to` ended, requested when `before` was recorded; nothing while it runs. */
+export function moveVerdict(before: Status, status: Status, to: string): MoveVerdict | undefined {
+  if (status.transition !== undefined) return undefined;
+  const { currentPrimary, lastRequestedPrimary, lastTransition, failedAttempt, history = [] } = status;
+  // The same move may have been asked for before, and be under way already.
+  const first = before.transition?.epoch ?? (before.epoch ?? 0) + 1;
+  const record = lastTransition !== undefined && lastTransition.epoch >= first ? lastTransition : undefined;
+  if (failedAttempt?.to === to && failedAttempt.time !== before.failedAttempt?.time) {
+    const { reason, message } = failedAttempt;
+    const retryTime = waitsForPerson(failedAttempt) ? undefined : failedAttempt.retryTime;
+    const isBack = failedAttempt.back === undefined && areUnitsStarted(status);
+    return isBack ? { kind: 'rolledBack', reason, message, retryTime } : undefined;
+  }
+  if (currentPrimary === to && lastRequestedPrimary === to)
+    return record === undefined ? { kind: 'done' } : { kind: 'done', record };
+  const wasMade = history.some((change) => change.to === to && change.epoch >= first);
+  if (record !== undefined && record.to !== to && (lastRequestedPrimary === to || wasMade))
+    return {
+      kind: 'superseded',
+      reason: record.cause,
+      message: `Another change came first. ${describeChange(record).title}.`,
+    };
+  return refusalOf(before, status);
+}
+
+function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
+  if ((status.observedGeneration ?? 0) <= (before.observedGeneration ?? 0)) return undefined;
+  const asRequested = conditionOf(status, 'PrimaryAsRequested');
+  const available = conditionOf(status, 'PrimaryAvailable');
+  if (asRequested?.status !== 'False' || asRequested.reason.endsWith('InProgress')) return undefined;
+  if (switchoverWaits.includes(asRequested.reason)) return undefined;
+  // The controller has read the spec, but not yet the failback request that follows it.
+  if (asRequested.reason === 'FailedOver') return undefined;
+  // While the state of the primary is unclear, nothing is refused yet.
+  if (asRequested.reason === available?.reason) return undefined;
+  const { reason, message } = asRequested;
+  return { kind: 'refused', reason, message };
+}
+
+/** Whether a rollback has started the units again. A unit that is slow to stop starts only after it has ended. */
+function areUnitsStarted(status: Status): boolean {
+  return conditionOf(status, 'UnitsPlaced')?.reason !== 'UnitsNotRunning';
+}
+
+/** The progress of a move in words, or the reason why it waits. */
+export function moveStep(status: Status, to: string): string | undefined {
+  const { transition } = status;
+  if (transition !== undefined) {
+    if (status.currentPrimary === to) return `${to} is primary; checking that its programs keep running`;
+    const from = transition.from === undefined ? '' : ` from ${transition.from}`;
+    return `${transition.kind.toLowerCase()}${from} to ${transition.to} started (epoch ${transition.epoch})`;
+  }
+  const condition = conditionOf(status, 'PrimaryAsRequested');
+  const past: readonly (string | undefined)[] = ['FailedOver', 'SwitchoverFailed'];
+  const isNews = condition?.status === 'False' && !past.includes(condition.reason);
+  return isNews ? `waiting: ${condition.message}` : undefined;
+}

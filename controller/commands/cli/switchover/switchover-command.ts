@@ -1,0 +1,66 @@
+import { failbackAnnotation } from '../../../../crd/annotations.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { moveRequest, submitMove } from '../../operations/move-request.ts';
+import { checkNode } from '../check-node.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { CommandOutcome } from '../outcome.ts';
+import { shouldWait, type WaitFlags } from '../program-frame.ts';
+import { requested, withGitWarning } from '../spec-edit.ts';
+import type { Terminal } from '../terminal.ts';
+import { checkMove, movePrimary } from './move-primary.ts';
+
+/** Makes a node the primary without losing a write. */
+export async function switchoverCommand(
+  terminal: Terminal,
+  access: GroupAccess,
+  node: string,
+  options: WaitFlags,
+): Promise<CommandOutcome> {
+  checkNode(access.group, node);
+  const edit = (apply: typeof submit): Promise<CommandOutcome> =>
+    withGitWarning(terminal, access, { primary: node }, () => apply(access, node));
+  if (!shouldWait(options)) return edit(submit);
+  const move = await checkMove(access, node);
+  return move.isThere ? edit(alreadyThere) : movePrimary(terminal, access, move, options.timeout);
+}
+
+async function submit(access: GroupAccess, node: string): Promise<CommandOutcome> {
+  const { status } = await access.record();
+  await submitMove(access, moveRequest(status, node, status.currentPrimary));
+  return requested(access, { kind: 'switchover', node });
+}
+
+/** The node is primary already. A request for another node is cancelled, or the primary would move after all. */
+async function alreadyThere(access: GroupAccess, node: string): Promise<CommandOutcome> {
+  const before = access.group.spec.primary;
+  const edited = before !== node && (await access.editSpec({ primary: node }));
+  const note = edited ? ` ${access.location} named ${before} as spec.primary; it names ${node} now.` : '';
+  const cancelled = edited ? before : undefined;
+  // `withdrawn` is the name that c05b4ec released.
+  const document = { outcome: 'alreadyThere', to: node, cancelled, withdrawn: cancelled };
+  return { code: ExitCode.done, text: `${node} is already primary.${note}`, document };
+}
+
+/** After a failover, moves the primary back to the node that spec.primary names. */
+export async function failbackCommand(
+  terminal: Terminal,
+  access: GroupAccess,
+  options: WaitFlags,
+): Promise<CommandOutcome> {
+  if (!shouldWait(options)) {
+    const { epoch = 0 } = (await access.record()).status;
+    await access.request(failbackAnnotation, () => String(epoch));
+    return requested(access, { kind: 'failback' });
+  }
+  const to = access.group.spec.primary;
+  const move = await checkMove(access, to);
+  if (move.isThere) {
+    const text = `Nothing to do: ${to} is already primary, as spec.primary says.`;
+    return { code: ExitCode.done, text, document: { outcome: 'alreadyThere', to } };
+  }
+  if (move.request.failbackEpoch === undefined && move.from !== to)
+    terminal.err(
+      `This is a switchover, not a failback: ${to} has not been primary since spec.primary was set to it.\n`,
+    );
+  return movePrimary(terminal, access, move, options.timeout);
+}

@@ -1,0 +1,176 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { commitText, gitOriginOf } from '../../../../crd/git-source.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
+import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { listDocuments, withGroup } from '../../access/open-group.ts';
+import { missingGroup, type SyncResult, syncFinding } from '../../git/source-findings.ts';
+import { followStatus } from '../../operations/follow-status.ts';
+import { askController } from '../../operations/tasks/ask-controller.ts';
+import { ExitCode } from '../exit-code.ts';
+import { LiveProgress } from '../live-progress.ts';
+import { type CommandOutcome, done, failed, refused, timedOut } from '../outcome.ts';
+import type { TimeoutFlags } from '../program-frame.ts';
+import { moveStep, moveVerdict } from '../switchover/move-verdict.ts';
+import type { Terminal } from '../terminal.ts';
+
+export interface SyncFlags extends Pick<TimeoutFlags, 'timeout' | 'json'> {
+  readonly commit?: string;
+  readonly force?: boolean;
+}
+
+type Say = (step: string) => void;
+
+/** Has the controller fetch, and then follows each group until it has acted on the commit. */
+export async function syncCommand(
+  terminal: Terminal,
+  options: GroupChoice & SyncFlags,
+): Promise<CommandOutcome> {
+  const progress = new LiveProgress(terminal);
+  const say: Say = (step) => progress.step(step);
+  try {
+    // Any group can carry the request.
+    const group = await firstGroup(options, say);
+    return await withGroup({ ...options, group }, async (access) => {
+      const result = await fetchNow(access, options, say);
+      if ('code' in result) return result;
+      if (result.kind === 'applied') return followGroups(result, options, say);
+      const { reason, message } = syncFinding(result, { commandOptions: sameGroups(access, options) });
+      return failed(message, { reason, message, ...('head' in result && result.head) });
+    });
+  } finally {
+    progress.end();
+  }
+}
+
+async function groupNames(choice: GroupChoice): Promise<string[]> {
+  if (choice.group !== undefined) return [choice.group];
+  const { documents } = await listDocuments(choice);
+  return documents.flatMap(({ parsed }) => (parsed.ok ? parsed.group.metadata.name : []));
+}
+
+/** A controller without a group fetches every few seconds by itself. */
+const firstCommitSeconds = 20;
+
+async function firstGroup(options: GroupChoice & SyncFlags, say: Say): Promise<string> {
+  const deadline = performance.now() + Math.min(options.timeout, firstCommitSeconds) * 1000;
+  do {
+    const [name] = await groupNames(options);
+    if (name !== undefined) return name;
+    say('waiting for the first good commit');
+    await delay(500);
+  } while (performance.now() < deadline);
+  throw new UnderstudyError(
+    'GroupInvalid',
+    'There is no valid group yet. If the controller follows a repository, its log says why no commit was accepted.',
+  );
+}
+
+/** The arguments that select the groups of this command again, not only the one that has carried the request. */
+function sameGroups(
+  { commandOptions: words = [] }: GroupAccess,
+  { file, group }: GroupChoice,
+): readonly string[] {
+  if (group !== undefined) return words;
+  if (words[0] === '--file') return ['--file', file];
+  return words.filter((word, at) => word !== '--group' && words[at - 1] !== '--group');
+}
+
+async function fetchNow(
+  access: GroupAccess,
+  { commit, force }: SyncFlags,
+  say: Say,
+): Promise<SyncResult | CommandOutcome> {
+  say('fetching');
+  const answer = (await access.isControllerRunning())
+    ? await askController(
+        access,
+        { kind: 'sync', commit, force },
+        { say, signal: new AbortController().signal },
+      )
+    : { notTaken: access.controllerAdvice.absent };
+  if ('value' in answer) return answer.value as SyncResult;
+  const message = `${answer.notTaken}, so nothing was fetched. ${access.controllerAdvice.start.message}`;
+  return refused(message, { reason: Reason.NoController, message });
+}
+
+async function followGroups(
+  { head, groups: committed, warnings = [] }: Extract<SyncResult, { kind: 'applied' }>,
+  options: GroupChoice & SyncFlags,
+  say: Say,
+): Promise<CommandOutcome> {
+  const ends: (CommandOutcome & { readonly group: string })[] = [];
+  for (const group of await groupNames(options)) {
+    const end = await withGroup({ ...options, group }, async (access) => {
+      if (committed.includes(group)) return followGroup(access, options.timeout, say);
+      const { reason, message } = missingGroup(group, (await access.record()).status.source?.path);
+      return failed(message, { reason });
+    });
+    ends.push({ ...end, group });
+  }
+  const worst = ends.find(({ code }) => code !== ExitCode.done) ?? done('');
+  return {
+    code: worst.code,
+    text: [
+      `Fetched ${commitText(head)}.`,
+      ...warnings,
+      ...ends.map(({ group, text }) => `${group}: ${text}`),
+    ].join('\n'),
+    document: {
+      ...worst.document,
+      ...head,
+      ...(warnings.length > 0 && { warnings }),
+      groups: ends.map(({ group, text, document }) => ({ group, ...document, message: text })),
+    },
+  };
+}
+
+/** A later commit or command may overtake this one, so the stored group is read again with every change. */
+export async function followGroup(access: GroupAccess, seconds: number, say: Say): Promise<CommandOutcome> {
+  let { group } = access;
+  const record: GroupAccess['record'] = async () => {
+    group = await access.read();
+    return access.record();
+  };
+  // A copy would not see `controllerAdvice` change when the controller freezes.
+  const followed: GroupAccess = Object.create(access, { record: { value: record } });
+  const end = await followStatus(followed, seconds, (status) => {
+    say(moveStep(status, group.spec.primary) ?? 'waiting for the controller');
+    return status.source?.commit === gitOriginOf(group)?.commit ? effectOf(status, group.spec) : undefined;
+  });
+  if (typeof end !== 'string') return end;
+  return timedOut(
+    `The commit is stored, but has not taken effect yet. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
+    { outcome: end },
+  );
+}
+
+/** undefined while the primary moves. */
+function effectOf(
+  status: Status,
+  { primary, paused }: GroupAccess['group']['spec'],
+): CommandOutcome | undefined {
+  const { findings = [], currentPrimary, lastRequestedPrimary, transition, failedAttempt } = status;
+  const unused = findings.find(({ reason }) => reason === Reason.Unconnected);
+  if (unused !== undefined) return failed(unused.message, { reason: unused.reason });
+  const notes = findings
+    .filter(({ reason }) => reason === Reason.DiffersFromGit)
+    .map(({ message }) => message);
+  const inForce = (text: string): CommandOutcome => done([text, ...notes].join('\n'));
+  if (paused) return inForce('In force. The group is paused, so nothing changes until it resumes.');
+  if (lastRequestedPrimary === primary && transition === undefined && failedAttempt?.to !== primary)
+    return inForce(`In force. ${currentPrimary} is primary.`);
+  const verdict = moveVerdict({ epoch: status.epoch ?? 0 }, status, primary);
+  if (verdict === undefined || verdict.kind === 'done')
+    return verdict && inForce(`In force. ${primary} is primary.`);
+  const { kind, reason, message } = verdict;
+  return (kind === 'refused' ? refused : failed)(
+    `${primary} has not become primary${kind === 'refused' ? ', but will as soon as it can' : ''}. ${message}`,
+    {
+      outcome: kind,
+      reason,
+    },
+  );
+}

@@ -1,0 +1,47 @@
+import { formatProblem, type ParsedGroup, problemsOf, warningsOf } from '../../../../crd/parse.ts';
+import { twinsOf } from '../../../../reconcilers/facts/power-fence.ts';
+import type { GroupChoice } from '../../../ports/group-access.ts';
+import { checkFolder } from '../../access/check-folder.ts';
+import { listDocuments } from '../../access/open-group.ts';
+import { isInFiles } from '../../access/proposed-group.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type OutputOptions, printOutcome } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Reports every problem of a file, folder or namespace. Connects to no node. */
+export async function validateCommand(
+  terminal: Terminal,
+  options: OutputOptions & GroupChoice,
+): Promise<ExitCode> {
+  const { location, documents, whenEmpty } = await listDocuments(options);
+  const groups = documents.flatMap(({ parsed }) => (parsed.ok ? [parsed.group.metadata.name] : []));
+  const isFolder = isInFiles(options) && documents[0]?.location !== location;
+  const { problems, warnings: ofFolder } = isFolder
+    ? await checkFolder(location, documents)
+    : { problems: documents.flatMap(({ parsed }) => problemsOf(parsed)), warnings: [] };
+  const warnings = [
+    ...documents.flatMap(({ parsed }) => [...warningsOf(parsed), ...copiedFences(parsed)]),
+    ...ofFolder,
+  ];
+  const document = { groups, problems, ...(warnings.length > 0 && { warnings }) };
+  const end = (code: ExitCode, text: string) =>
+    printOutcome(terminal, options, {
+      code,
+      text: [...warnings.map((one) => `Warning: ${one}`), text].join('\n'),
+      document,
+    });
+  if (problems.length > 0) return end(ExitCode.badInput, problems.map(formatProblem).join('\n'));
+  if (groups.length === 0) return end(ExitCode.badInput, whenEmpty);
+  return end(ExitCode.done, `${location}: valid (${groups.join(', ')}).`);
+}
+
+/** Only a warning, because earlier releases accepted such a spec. */
+function copiedFences(parsed: ParsedGroup): string[] {
+  if (!parsed.ok) return [];
+  const { metadata, spec } = parsed.group;
+  const names = spec.nodes.map(({ name }) => name).filter((name) => twinsOf(name, spec).length > 0);
+  if (names.length === 0) return [];
+  return [
+    `${metadata.name}: the fences of ${names.join(' and ')} are identical, so they are not used. Give each node's fence its own ID or address.`,
+  ];
+}

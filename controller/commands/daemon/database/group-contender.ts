@@ -1,0 +1,228 @@
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Finding } from '../../../../reconcilers/reasons.ts';
+import {
+  Election,
+  type ElectionEvent,
+  logElection,
+  type Term,
+} from '../../../adapters/leadership/election.ts';
+import { Sightings } from '../../../adapters/leadership/sightings.ts';
+import {
+  nodeElectionTimes,
+  type Reach,
+  reachOf,
+  Succession,
+} from '../../../adapters/leadership/succession.ts';
+import type { Log } from '../../../adapters/log/log.ts';
+import { FileSecrets } from '../../../adapters/secrets/file-secrets.ts';
+import type { DatabaseFault } from '../../../adapters/stores/postgres/database.ts';
+import { foldersIn } from '../../../adapters/stores/postgres/database-folder.ts';
+import type { Mirror } from '../../../adapters/stores/postgres/mirror.ts';
+import { PostgresStore } from '../../../adapters/stores/postgres/postgres-store.ts';
+import { type Member, Roster } from '../../../adapters/stores/postgres/roster.ts';
+import { RowLease } from '../../../adapters/stores/postgres/row-lease.ts';
+import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../../loop/connect/connect-group.ts';
+import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
+import type { ControllerEvent } from '../../../loop/pass/controller.ts';
+import { ownNode } from '../../../loop/pass/own-machine.ts';
+import type { FindingSource } from '../../../ports/finding-source.ts';
+import type { SpecSource } from '../../../ports/store.ts';
+import type { FindDocument } from '../../../serve/page/group-feed.ts';
+import type { Look } from '../../../serve/render/look.ts';
+import { describeFault, EventLog } from '../../../serve/telemetry/event-log.ts';
+import { performTask } from '../../operations/tasks/perform-task.ts';
+import { FollowerProbe } from '../follower-probe.ts';
+import { runTerm } from '../run-term.ts';
+import { expectingSilence, keepingLogins } from './leader-nodes.ts';
+import { PeerFindings, secretMismatch, secretReport } from './peer-findings.ts';
+
+export interface ContenderOptions {
+  readonly mirror: Mirror;
+  readonly store: PostgresStore;
+  readonly find: FindDocument;
+  readonly log: Log;
+  readonly probeMs: number;
+  /** The name of this controller. Default: its node, or else its host name. */
+  readonly identity?: string | undefined;
+  readonly over: (connect: ConnectGroup) => ConnectGroup;
+  readonly findingSources: readonly FindingSource[];
+  readonly portFindings: () => readonly Finding[];
+  readonly specSource?: SpecSource | undefined;
+  readonly hasDatabase: () => boolean;
+  readonly flapping: () => string | undefined;
+  /** Gets the events of the loop, and `waiting` when a term has ended. */
+  readonly note: (event: ControllerEvent) => void;
+  readonly onLook: (key: string, look: Look) => void;
+  readonly onElection: (event: ElectionEvent<DatabaseFault>) => void;
+}
+
+const reportMs = 1_000;
+const secretsMs = 4_000;
+const successionMs = 100;
+const nowhere: Reach = { redis: [], hosts: [] };
+
+/** This process's part in one group: it probes and reports while it follows, and runs the loop while it leads. */
+export class GroupContender {
+  readonly #key: string;
+  readonly #options: ContenderOptions;
+  readonly #secrets: FileSecrets;
+  /** A follower probes too, so that a broken one is known before it is needed. */
+  readonly #probe: FollowerProbe;
+  readonly #sightings = new Sightings();
+  readonly #roster: Roster;
+  #member: Member = { identity: '', reach: nowhere };
+  #look: Look | undefined;
+  #leadership: 'leading' | 'following' | 'none' = 'none';
+
+  constructor(key: string, options: ContenderOptions) {
+    this.#key = key;
+    this.#options = options;
+    const { env } = process;
+    this.#secrets = new FileSecrets({ folder: '/', env, masker: options.log.masker }, env.RUNTIME_DIRECTORY);
+    this.#probe = new FollowerProbe({ secrets: this.#secrets, hasPeers: true });
+    this.#roster = new Roster(options.mirror, key);
+  }
+
+  get isLeading(): boolean {
+    return this.#leadership === 'leading';
+  }
+
+  /** Runs until `signal` is aborted, and then releases the lease. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { mirror, log, onElection } = this.#options;
+    const name = this.#options.identity ?? (await this.#ownNode()) ?? hostname();
+    const identity = `${name}_${randomBytes(8).toString('hex')}`;
+    this.#member = { identity, reach: nowhere };
+    const election = new Election(new RowLease(mirror, this.#key), {
+      identity,
+      times: nodeElectionTimes,
+      tell: (event) => {
+        logElection(log, event, { group: this.#key });
+        if (!this.isLeading && event.kind !== 'leading')
+          this.#leadership = event.kind === 'following' ? 'following' : 'none';
+        onElection(event);
+      },
+    });
+    await Promise.all([election.run(signal, (term) => this.#lead(term)), this.#keepReporting(name, signal)]);
+    await this.#roster.report(name, { ...this.#member, hasLeft: true });
+    this.#roster.stop();
+    this.#secrets.close();
+  }
+
+  async #ownNode(): Promise<string | undefined> {
+    const group = this.#options.store.get(this.#key)?.group;
+    return group && (await ownNode(group))?.name;
+  }
+
+  async #keepReporting(name: string, signal: AbortSignal): Promise<void> {
+    for (let spec: unknown, checkedAt = 0; !signal.aborted; ) {
+      const next = delay(reportMs, undefined, { signal }).catch(() => undefined);
+      const group = this.#options.store.get(this.#key)?.group;
+      if (group !== undefined && (group.spec !== spec || performance.now() - checkedAt > secretsMs)) {
+        [spec, checkedAt] = [group.spec, performance.now()];
+        const found = { node: await this.#ownNode(), ...(await secretReport(group)) };
+        this.#member = { ...this.#member, ...found };
+      }
+      if (this.isLeading) this.#probe.close();
+      else await this.#follow();
+      const { hasDatabase, flapping } = this.#options;
+      this.#member = { ...this.#member, hasDatabase: hasDatabase(), flapping: flapping() };
+      await this.#roster.report(name, this.#member);
+      await next;
+    }
+    this.#probe.close();
+  }
+
+  async #follow(): Promise<void> {
+    const { store, find, onLook, note } = this.#options;
+    const [stored, document] = [store.get(this.#key), find(this.#key)];
+    if (stored === undefined || document === undefined)
+      return this.#noteReach(nowhere, 'Its release cannot read the spec.');
+    try {
+      const look = await this.#probe.look(document, stored, this.#leadership === 'following');
+      if (this.isLeading) return;
+      this.#look = look;
+      this.#sightings.note(look.situation);
+      this.#noteReach(reachOf(look.situation.observation));
+      onLook(this.#key, look);
+    } catch (cause) {
+      if (this.isLeading) return;
+      this.#look = undefined;
+      this.#noteReach(nowhere, describeFault(cause).split('\n')[0]);
+      note({ kind: 'fault', key: this.#key, cause, findings: stored.status.findings });
+    }
+  }
+
+  #noteReach(reach: Reach, problem?: string): void {
+    this.#member = { ...this.#member, reach, problem };
+  }
+
+  async #lead(term: Term): Promise<void> {
+    const { mirror, log, probeMs, over, note, findingSources, portFindings, specSource } = this.#options;
+    const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
+    const seen = this.#look?.situation.observation.nodes ?? [];
+    [this.#leadership, this.#look] = ['leading', undefined];
+    const shared = { hasPeers: true, databaseFolder: foldersIn(mirror.table.database) };
+    const logins = keepingLogins(
+      connectGroups({ secrets, commandTimeoutMs, ...shared, connectionPrefix: controllerPrefix }),
+      this.#probe.release(),
+      seen,
+    );
+    const [lines, findings, succession] = [
+      new EventLog(log, randomBytes(4).toString('hex')),
+      new PeerFindings(),
+      new Succession(),
+    ];
+    const controllers = () => ({
+      own: this.#member,
+      peers: this.#roster.peers(identity),
+      now: performance.now(),
+    });
+    // While a foreign controller has the servers, a peer could not probe them either.
+    let probe: 'pending' | 'made' | 'impossible' = 'pending';
+    const timer = setInterval(() => {
+      const stored = this.#options.store.get(key);
+      if (stored === undefined || probe !== 'made' || term.signal.aborted) return;
+      const { own, peers, now } = controllers();
+      const fit = peers.filter((peer) => secretMismatch(own, peer) === undefined);
+      const next = succession.decide({
+        own,
+        peers: fit,
+        now,
+        spec: stored.group.spec,
+        status: stored.status,
+      });
+      if (next === undefined) return;
+      log.write('info', 'handing over', { group: key, detail: `to ${next.to.identity}: ${next.why}` });
+      term.handOver(next.to.identity);
+    }, successionMs);
+    await runTerm(term, {
+      ...{ secrets, commandTimeoutMs, probeMs, log, identity, specSource },
+      store: new PostgresStore(mirror, { group: key, identity }),
+      firstMemory: (now) => this.#sightings.memory(now),
+      connect: expectingSilence(over(logins.connect), seen),
+      performTask: (task, context) => performTask(task, context, { over, portFindings, ...shared }),
+      findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
+      tell: (event) => {
+        // First, since clients wait for it.
+        note(event);
+        lines.note(event);
+        if (event.kind === 'decided') {
+          this.#sightings.note(event.situation);
+          this.#noteReach(reachOf(event.situation.observation));
+          probe = 'made';
+        } else if (event.kind === 'waiting') probe = 'impossible';
+        else if (event.kind === 'fault' && probe === 'pending') {
+          this.#noteReach(nowhere);
+          probe = 'made';
+        }
+      },
+    });
+    clearInterval(timer);
+    logins.close();
+    this.#leadership = 'none';
+    note({ kind: 'waiting', key });
+  }
+}

@@ -1,0 +1,145 @@
+import { createHmac } from 'node:crypto';
+import type { FailoverGroup, SecretSource } from '../../../../crd/failover-group.ts';
+import { secretSourcesIn } from '../../../../crd/spec/secret-source.ts';
+import { runOn, say } from '../../../../reconcilers/facts/advice.ts';
+import { type Finding, Reason } from '../../../../reconcilers/reasons.ts';
+import { findAgent, notInstalled } from '../../../adapters/hosts/agent/run-agent.ts';
+import { covers, type Peer } from '../../../adapters/leadership/succession.ts';
+import { resolveSecret } from '../../../adapters/secrets/resolve-secret.ts';
+import type { Member } from '../../../adapters/stores/postgres/roster.ts';
+import type { StoredGroup } from '../../../ports/store.ts';
+
+interface Controllers {
+  readonly own: Member;
+  readonly peers: readonly (Member & Peer)[];
+  /** Monotonic, in ms. */
+  readonly now: number;
+}
+
+/** A restart, or a slow probe, is no finding. */
+const patienceMs = 15_000;
+
+const peerReasons: readonly string[] = [Reason.PeerControllerMissing, Reason.PeerControllerImpaired];
+
+/** The leader's findings about the set-up with several controllers, for one term. */
+export class PeerFindings {
+  /** When (ms) a peer was last fit to take over. */
+  #fitAt: number | undefined;
+  #hasSeenFit = false;
+
+  of(stored: StoredGroup, controllers: Controllers): Finding[] {
+    const peers = this.#aboutPeers(stored, controllers);
+    return [...(peers.length > 0 ? peers : aboutFences(controllers)), ...aboutStorage(stored, controllers)];
+  }
+
+  #aboutPeers({ group: { spec }, status }: StoredGroup, { own, peers, now }: Controllers): Finding[] {
+    const live = peers.filter(({ heardAt }) => now - heardAt < patienceMs);
+    const fit = live.filter(
+      (peer) => covers(peer.reach, own.reach) && secretMismatch(own, peer) === undefined,
+    );
+    // Other findings report an unreachable node, and a peer behind a partition cannot reach this one.
+    const isExcused = spec.nodes.some(({ name }) => !own.reach.hosts.includes(name));
+    this.#fitAt = Math.max(isExcused ? now : (this.#fitAt ?? now), ...fit.map(({ heardAt }) => heardAt));
+    this.#hasSeenFit ||= fit.length > 0;
+    if (now - this.#fitAt < patienceMs)
+      return this.#hasSeenFit || isExcused
+        ? []
+        : (status.findings ?? [])
+            .filter(({ reason }) => peerReasons.includes(reason))
+            .map((one) => one as Finding);
+    const [impaired] = live;
+    const subject = impaired?.node ?? spec.nodes.find(({ name }) => name !== own.node)?.name ?? '';
+    const risk =
+      own.node === undefined
+        ? 'If the leader dies, there is no failover.'
+        : `If ${own.node} loses power, there is no failover, and a healthy primary stops its programs.`;
+    const severity = own.node === undefined ? 'warning' : 'critical';
+    if (impaired === undefined) {
+      const advice = say`No second controller reports to the database. ${risk} On ${subject}, check the log of the service: ${runOn(subject, 'journalctl', '-n', '20', '-u', 'understudy')}`;
+      return [{ reason: Reason.PeerControllerMissing, subject, severity, ...advice }];
+    }
+    const why =
+      impaired.problem ??
+      secretMismatch(own, impaired) ??
+      'It lacks access to Redis or SSH on a node. Compare /etc/understudy on both machines.';
+    const advice = say`The controller on ${subject} could not take over. ${risk} ${why} To give it the leader's secrets, run on ${own.node ?? subject}: ${runOn(own.node ?? subject, 'understudy', 'setup')}`;
+    return [{ reason: Reason.PeerControllerImpaired, subject, severity, ...advice }];
+  }
+}
+
+/** Only the leader checks the fences, so nothing else would show this before the takeover. */
+function aboutFences({ peers, now }: Controllers): Finding[] {
+  const peer = peers.find(
+    ({ fenceProblem, heardAt }) => fenceProblem !== undefined && now - heardAt < patienceMs,
+  );
+  if (peer === undefined) return [];
+  const subject = peer.node ?? peer.identity;
+  const message = `The controller on ${subject} could not power a node off after a takeover. ${peer.fenceProblem}`;
+  return [{ reason: Reason.PeerControllerImpaired, subject, severity: 'warning', message }];
+}
+
+function aboutStorage({ group: { spec } }: StoredGroup, { own, peers }: Controllers): Finding[] {
+  const beside = [own, ...peers].flatMap(({ node, hasDatabase }) =>
+    hasDatabase === true ? (node ?? []) : [],
+  );
+  const findings: Finding[] = [...new Set(beside)].sort().map((subject) => ({
+    reason: Reason.DatabaseOnNode,
+    subject,
+    message: `The database runs on ${subject}. If that machine loses power, no controller can lead: there is no failover, and the other node stops its programs. Move the database to a third machine.`,
+  }));
+  const directory = spec.backup?.to.directory;
+  if (directory === undefined) return findings;
+  const message = `Backups go to ${directory} on whichever machine leads, so each controller finds only some of them. Use spec.backup.to.ssh or s3. If the directory is a shared mount, add this reason to spec.acknowledge.`;
+  return [...findings, { reason: Reason.BackupsOnLeader, subject: 'spec.backup.to.directory', message }];
+}
+
+type SecretReport = Pick<Member, 'unreadable' | 'passwordTag' | 'fenceProblem'>;
+
+const read = (source: SecretSource | undefined): Promise<string | undefined> | undefined =>
+  source &&
+  resolveSecret(source, { field: '' }, { folder: '/', env: process.env }).then(
+    (secret) => secret.reveal().trim(),
+    () => undefined,
+  );
+
+const isOfFence = (field: string): boolean => field.includes('.fence.agent.');
+
+function fenceProblemOf(
+  { nodes }: FailoverGroup['spec'],
+  unreadable: string | undefined,
+): string | undefined {
+  const absent = nodes
+    .flatMap(({ fence }) => fence?.agent?.name ?? [])
+    .find((name) => findAgent(name) === undefined);
+  if (absent !== undefined) return notInstalled(absent);
+  return unreadable && `It cannot read ${unreadable}. Copy that secret to its machine.`;
+}
+
+/**
+ * What a controller may tell its peers about its secrets. The tag is keyed with the SSH key, so it reveals nothing to a
+ * reader of the database. Its first part shows whether two tags have the same key.
+ */
+export async function secretReport({ spec }: FailoverGroup): Promise<SecretReport> {
+  const sources = secretSourcesIn(spec);
+  const values = await Promise.all(sources.map(([, source]) => read(source)));
+  const missing = sources.filter((_, at) => values[at] === undefined).map(([field]) => field);
+  const unreadable = missing.filter((field) => !isOfFence(field));
+  const report = { unreadable, fenceProblem: fenceProblemOf(spec, missing.find(isOfFence)) };
+  const [key, password] = await Promise.all([
+    read(spec.ssh?.privateKeyFrom),
+    read(spec.redis.auth?.passwordFrom),
+  ]);
+  if (key === undefined || password === undefined) return { ...report, passwordTag: undefined };
+  const tag = (text: string): string => createHmac('sha256', key).update(text).digest('hex').slice(0, 16);
+  return { ...report, passwordTag: [tag(''), tag(password)] };
+}
+
+/** Why a peer would lead with other secrets than this controller has. */
+export function secretMismatch(own: SecretReport, peer: SecretReport): string | undefined {
+  const missing = (peer.unreadable ?? []).filter((field) => !own.unreadable?.includes(field));
+  if (missing.length > 0) return `It cannot read ${missing.join(', ')}.`;
+  const [[ownKey, ownPassword] = [], [key, password] = []] = [own.passwordTag, peer.passwordTag];
+  return key !== undefined && key === ownKey && password !== ownPassword
+    ? 'Its file for spec.redis.auth.passwordFrom has another password, which it would set on Redis.'
+    : undefined;
+}

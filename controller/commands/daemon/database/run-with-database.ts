@@ -1,0 +1,176 @@
+import { hostname } from 'node:os';
+import { dirname } from 'node:path';
+import { nodeElectionTimes } from '../../../adapters/leadership/succession.ts';
+import { stderrLog } from '../../../adapters/log/log.ts';
+import { connectionWarning } from '../../../adapters/postgres/connection-string.ts';
+import { FileSecrets } from '../../../adapters/secrets/file-secrets.ts';
+import { Database, type DatabaseFault } from '../../../adapters/stores/postgres/database.ts';
+import { groupNamesIn, locationOf } from '../../../adapters/stores/postgres/group-rows.ts';
+import { Mirror } from '../../../adapters/stores/postgres/mirror.ts';
+import { PostgresStore } from '../../../adapters/stores/postgres/postgres-store.ts';
+import { ownCopyFile } from '../../../adapters/stores/postgres/saved-rows.ts';
+import { Table } from '../../../adapters/stores/postgres/table.ts';
+import { monotonicClock } from '../../../adapters/time/monotonic-clock.ts';
+import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
+import type { ControllerEvent } from '../../../loop/pass/controller.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { Directory } from '../../../serve/clients/directory.ts';
+import type { FindDocument } from '../../../serve/page/group-feed.ts';
+import { databaseAdvice } from '../../../serve/render/controller-advice.ts';
+import { checkGitOptions } from '../../git/git-options.ts';
+import { certificateFindings } from '../certificate-file.ts';
+import { checkPortOptions, openPorts } from '../open-ports.ts';
+import { endSignal, exitOnFault } from '../own-process.ts';
+import { keepProbingRoutes } from '../route-probes.ts';
+import type { RunOptions } from '../run-with-files.ts';
+import { settingFindings } from '../setting-findings.ts';
+import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
+import { DatabaseWatch } from './database-watch.ts';
+import { type ContenderOptions, GroupContender } from './group-contender.ts';
+import { withoutLocalHosts } from './leader-nodes.ts';
+
+export interface DatabaseRunOptions extends Omit<RunOptions, 'file'> {
+  readonly databaseFrom: string;
+  readonly identity?: string | undefined;
+  /** Wraps the connections of the loop, for tests. Default: refuse `local` hosts. */
+  readonly over?: (connect: ConnectGroup) => ConnectGroup;
+}
+
+/** How long (ms) clients wait for the first read of the database. */
+const firstPollMs = 500;
+
+/** Contends for every group of a database until SIGTERM. It starts without the database, too. Throws UnderstudyError. */
+export async function runWithDatabase(options: DatabaseRunOptions): Promise<void> {
+  checkPortOptions(options);
+  const source = checkGitOptions(options);
+  const { databaseFrom, stateDir, probeMs, identity, over = withoutLocalHosts } = options;
+  const database = new Database(databaseFrom, nodeElectionTimes.attemptMs, { mustWrite: true });
+  const flaw = connectionWarning(await database.readConnectionString());
+  const slips = new Map(options.slips);
+  if (flaw !== undefined) slips.set('database', `${databaseFrom}: ${flaw}`);
+  const log = stderrLog(options.logLevel, options.logFormat);
+  exitOnFault(log);
+  const copyFile = await ownCopyFile(databaseFrom, stateDir);
+  const mirror = new Mirror(new Table(database), {
+    copyFile,
+    warn: (message, detail) => log.write('warn', message, { detail }),
+  });
+  const store = new PostgresStore(mirror);
+  const contenders = new Map<string, Running>();
+  const leadsAny = (): boolean => [...contenders.values()].some(({ contender }) => contender.isLeading);
+  const follower =
+    source &&
+    new (await import('../../git/follower.ts')).GitFollower(source, {
+      destination: (await import('../../git/destinations.ts')).databaseDestination(store, mirror.table),
+      stateDir: stateDirOf(copyFile),
+      log,
+      // An empty database has no leader.
+      isLeading: () =>
+        leadsAny() || (contenders.size === 0 && mirror.staleMs < nodeElectionTimes.renewDeadlineMs),
+    });
+  const find: FindDocument = (key) => {
+    const { group, commandOptions } = store.get(key) ?? {};
+    return (
+      group && { location: locationOf(key), group, commandOptions, controllerAdvice: databaseAdvice(key) }
+    );
+  };
+  const firstRead = Promise.withResolvers<void>();
+  const directory = new Directory({
+    store,
+    firstRead: firstRead.promise,
+    isStale: () => mirror.staleMs >= nodeElectionTimes.renewDeadlineMs,
+  });
+  const ending = new AbortController();
+  const ended = endSignal(log);
+  const ports = await openPorts(options, {
+    ...{ directory, find, log, ending: ending.signal },
+    choiceOf: ({ group }) => ({ file: '', databaseFrom, stateDir, group: group.metadata.name }),
+    whyNotReady: () => (mirror.staleMs < 30_000 ? undefined : 'the database cannot be read'),
+  });
+  const outage = new LeaseProbe<DatabaseFault>(
+    ({ message }) =>
+      `${message} Unless the controller on another machine than ${hostname()} can, there is no failover. A primary that also loses its standby refuses writes and stops its programs.`,
+  );
+  const secrets = new FileSecrets({ folder: '/', env: process.env, masker: log.masker });
+  const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => outage.problem });
+  const watch = new DatabaseWatch(database, log);
+  const note = (event: ControllerEvent): void => {
+    directory.note(event);
+    ports.note(event);
+    alarm.note(event);
+    if (event.kind === 'waiting') alarm.forgetWrites();
+    if (event.kind === 'waiting' || event.kind === 'decided') ports.setLeading(leadsAny());
+  };
+  const shared: ContenderOptions = {
+    ...{ mirror, store, find, log, probeMs, identity, over, note },
+    findingSources: [settingFindings(log, slips), ...(await certificateFindings(options))],
+    portFindings: ports.findings,
+    specSource: follower,
+    hasDatabase: () => watch.isHere,
+    flapping: () => outage.flapping,
+    onLook: (key, look) => {
+      ports.show(key, look);
+      alarm.noteProbe(key, look.situation);
+    },
+    onElection: (event) => {
+      outage.note(event);
+      watch.noteElection(event);
+    },
+  };
+  const stopFollowing = mirror.onChange(({ group, kind }) => {
+    if (kind === 'spec') followGroups(contenders, shared);
+    if (kind === 'status') directory.refresh(group);
+  });
+  await mirror.start((fault) => {
+    firstRead.resolve();
+    if (!ending.signal.aborted) watch.note(fault);
+  });
+  // The database may be slow to fail. The copy on disk will do then, but it lacks a failover during the restart.
+  if (store.keys().length > 0) setTimeout(firstRead.resolve, firstPollMs).unref();
+  log.write('info', 'started', {
+    detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
+  });
+  void follower?.run();
+  void keepProbingRoutes(directory, secrets, ending.signal);
+  await ended;
+  ending.abort();
+  stopFollowing();
+  alarm.stop();
+  await Promise.all([follower?.stop(), ...[...contenders.values()].map(({ stop }) => stop())]);
+  await mirror.stop();
+  await ports.close();
+  log.write('info', 'stopped');
+  log.flush();
+}
+
+function stateDirOf(copyFile: string | undefined): string {
+  if (copyFile !== undefined) return dirname(copyFile);
+  throw new UnderstudyError(
+    'BadUsage',
+    '--git needs a writable folder for its clone. Name one with --state-dir.',
+  );
+}
+
+interface Running {
+  readonly contender: GroupContender;
+  stop(): Promise<void>;
+}
+
+/** Keeps one contender for each group of the database. */
+function followGroups(contenders: Map<string, Running>, options: ContenderOptions): void {
+  const names = groupNamesIn(options.mirror.rows());
+  for (const [key, { stop }] of contenders) {
+    if (names.includes(key)) continue;
+    contenders.delete(key);
+    void stop().then(() => options.note({ kind: 'gone', key }));
+  }
+  for (const key of names.filter((name) => !contenders.has(name))) {
+    const [contender, stopping] = [new GroupContender(key, options), new AbortController()];
+    const running = contender.run(stopping.signal);
+    const stop = (): Promise<void> => {
+      stopping.abort();
+      return running;
+    };
+    contenders.set(key, { contender, stop });
+  }
+}

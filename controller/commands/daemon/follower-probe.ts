@@ -1,0 +1,78 @@
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { commandTimeoutMs } from '../../loop/connect/connect-group.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+import type { GroupDocument, Look } from '../../serve/render/look.ts';
+import { closeNodes, connectNodes } from '../operations/connect-nodes.ts';
+import { Looker } from '../operations/look.ts';
+
+/** The connections that a controller probed over while it followed. */
+export interface FollowerNodes {
+  readonly nodes: readonly GroupNode[];
+  /** Whether they were made for this spec and the current secrets. */
+  readonly fit: (group: FailoverGroup) => boolean;
+}
+
+interface FollowerOptions {
+  readonly secrets: Pick<SecretsPort, 'read' | 'version'>;
+  readonly hasPeers?: boolean;
+}
+
+/** Probes a group read-only while another controller leads it. Reconnects when the group or its secrets change. */
+export class FollowerProbe {
+  readonly #options: FollowerOptions;
+  #looker: Looker | undefined;
+  #nodes: readonly GroupNode[] = [];
+  /** The group and secrets that the looker was connected with. */
+  #version = '';
+  #stored: StoredGroup | undefined;
+  #hasLeader = false;
+
+  constructor(options: FollowerOptions) {
+    this.#options = options;
+  }
+
+  /** One call at a time. Throws UnderstudyError. */
+  async look(document: GroupDocument, stored: StoredGroup, hasLeader: boolean): Promise<Look> {
+    const { group } = stored;
+    [this.#stored, this.#hasLeader] = [stored, hasLeader];
+    const version = this.#versionOf(group);
+    if (version !== this.#version) this.close();
+    this.#version = version;
+    const source = {
+      ...document,
+      ...this.#options,
+      record: async () => ({
+        generation: group.metadata.generation ?? 0,
+        status: this.#stored?.status ?? {},
+      }),
+      isControllerRunning: async () => this.#hasLeader,
+    };
+    if (this.#looker === undefined) {
+      this.#nodes = await connectNodes(source, { status: stored.status, commandTimeoutMs });
+      this.#looker = new Looker(source, this.#nodes);
+    }
+    return this.#looker.look();
+  }
+
+  /** Whether the last probe was for this spec and the current secrets. */
+  fits(group: FailoverGroup): boolean {
+    return this.#versionOf(group) === this.#version;
+  }
+
+  /** Gives up its connections, which the caller must close. */
+  release(): FollowerNodes {
+    const [nodes, version] = [this.#nodes, this.#version];
+    [this.#nodes, this.#looker] = [[], undefined];
+    return { nodes, fit: (group) => this.#versionOf(group) === version };
+  }
+
+  close(): void {
+    closeNodes(this.release().nodes);
+  }
+
+  #versionOf(group: FailoverGroup): string {
+    return JSON.stringify([group, this.#options.secrets.version(group)]);
+  }
+}

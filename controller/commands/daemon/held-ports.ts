@@ -1,0 +1,116 @@
+/** Keeps the controller's ports in systemd's file descriptor store, so that connections wait through a restart. */
+import { spawn } from 'node:child_process';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { rm } from 'node:fs/promises';
+import { type AddressInfo, type Server, Socket, SocketAddress } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import type { Log } from '../../adapters/log/log.ts';
+import { attempt } from '../../ports/error-code.ts';
+import { shippedFile } from '../../ports/shipped-files.ts';
+import { type Listen, listenOn, splitAddress } from '../../serve/clients/listening.ts';
+
+interface Inherited {
+  readonly descriptor: number;
+  readonly socket: Socket;
+}
+
+/** The number of the system call sendmsg. */
+const sendmsg: Partial<Record<string, string>> = { x64: '46', arm64: '211' };
+
+export class HeldPorts {
+  readonly #log: Log;
+  readonly #notifySocket = process.env.NOTIFY_SOCKET;
+  /** The sockets that no server has taken yet, by the value of their option. */
+  readonly #waiting = new Map<string, Inherited>();
+
+  private constructor(log: Log) {
+    this.#log = log;
+  }
+
+  /** Takes the sockets that systemd has passed on, and releases those at none of the `addresses` (HOST:PORT). */
+  static async inherit(addresses: readonly string[], log: Log): Promise<HeldPorts> {
+    const ports = new HeldPorts(log);
+    const sockets = inheritedSockets();
+    // A child, such as the Redis that verifies a backup, must not speak for the service.
+    for (const name of ['NOTIFY_SOCKET', 'LISTEN_PID', 'LISTEN_FDS', 'LISTEN_FDNAMES'])
+      delete process.env[name];
+    const wanted = sockets.length === 0 ? [] : await Promise.all(addresses.map(resolved));
+    for (const inherited of sockets) {
+      const { address, port } = inherited.socket.address() as AddressInfo;
+      const option = addresses[wanted.indexOf(`${address} ${port}`)];
+      if (option === undefined) await ports.#release(inherited);
+      else ports.#waiting.set(option, inherited);
+    }
+    return ports;
+  }
+
+  isWaiting(address: string): boolean {
+    return this.#waiting.has(address);
+  }
+
+  /** Listens on the inherited socket of that address, or on a new one that systemd then holds. */
+  listener(address: string): Listen {
+    return async (server, fresh) => {
+      const inherited = this.#waiting.get(address);
+      await listenOn(server, inherited?.socket ?? fresh);
+      this.#waiting.delete(address);
+      if (inherited === undefined && this.#notifySocket !== undefined)
+        await this.#run(descriptorOf(server), ['hold', sendmsg[process.arch] ?? '-1', this.#notifySocket]);
+    };
+  }
+
+  /** For a port that cannot be served: a refusal sends its clients to another controller. */
+  async releaseUnused(address: string): Promise<void> {
+    const inherited = this.#waiting.get(address);
+    this.#waiting.delete(address);
+    if (inherited !== undefined) await this.#release(inherited);
+  }
+
+  /** The unit's ExecStopPost= creates this file, and releases the ports once it has grown old. */
+  async markServed(): Promise<void> {
+    const folder = process.env.RUNTIME_DIRECTORY;
+    if (folder !== undefined) await rm(join(folder, 'unserved'), { force: true }).catch(() => undefined);
+  }
+
+  async #release({ descriptor, socket }: Inherited): Promise<void> {
+    await this.#run(descriptor, ['release']);
+    socket.destroy();
+  }
+
+  async #run(descriptor: number, args: readonly string[]): Promise<void> {
+    try {
+      const child = spawn('/usr/bin/perl', [shippedFile('deploy/systemd/held-port.pl'), ...args], {
+        stdio: ['ignore', 'ignore', 'pipe', descriptor],
+        env: {},
+      });
+      const [[code], problem] = await Promise.all([once(child, 'close'), child.stderr && text(child.stderr)]);
+      if (code !== 0) throw new Error(problem?.trim() || 'timed out');
+    } catch (cause) {
+      const detail = `systemd could not be asked to ${args[0]} a port: ${(cause as Error).message}`;
+      this.#log.write('warn', 'port not handed over', { detail });
+    }
+  }
+}
+
+/** See sd_listen_fds(3). They are not read from, so their connections stay in the kernel's queue. */
+function inheritedSockets(): Inherited[] {
+  const { LISTEN_PID, LISTEN_FDS } = process.env;
+  const length = Number(LISTEN_PID) === process.pid ? Number(LISTEN_FDS) : 0;
+  return Array.from({ length }, (_, at) => at + 3).flatMap((descriptor) => {
+    const socket = attempt(() => new Socket({ fd: descriptor, readable: false, writable: false }));
+    return socket === undefined ? [] : [{ descriptor, socket }];
+  });
+}
+
+/** The address as the kernel reports it for a socket. */
+async function resolved(option: string): Promise<string | undefined> {
+  const { host, port } = splitAddress(option);
+  const found = await lookup(host).catch(() => undefined);
+  const family = found?.family === 6 ? 'ipv6' : 'ipv4';
+  return found && `${new SocketAddress({ address: found.address, family }).address} ${port}`;
+}
+
+/** Node has no public way to ask for it. */
+const descriptorOf = (server: Server): number => (server as Server & { _handle: { fd: number } })._handle.fd;

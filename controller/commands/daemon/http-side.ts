@@ -1,0 +1,99 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { passwordTextIn } from '../../adapters/secrets/resolve-secret.ts';
+import type { ControllerEvent } from '../../loop/pass/controller.ts';
+import type { Masker } from '../../ports/secret.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { Directory } from '../../serve/clients/directory.ts';
+import type { Listen } from '../../serve/clients/listening.ts';
+import type { FindDocument, GroupFeed } from '../../serve/page/group-feed.ts';
+import type { PageRequests } from '../../serve/page/page-server.ts';
+import type { Metrics } from '../../serve/telemetry/metrics.ts';
+import { certificateIn } from './certificate-file.ts';
+
+export interface HttpOptions {
+  /** host:port of the page, healthz, readyz and metrics. */
+  readonly http: string;
+  /** A file with the token that allows changes on the page. */
+  readonly httpTokenFrom?: string | undefined;
+  /** A file with a certificate and its key. */
+  readonly httpCertFrom?: string | undefined;
+  /** Host names under which the web UI is served. */
+  readonly httpHost?: readonly string[] | undefined;
+}
+
+interface HttpTerms {
+  readonly whyNotReady: () => string | undefined;
+  readonly metrics: Metrics;
+  readonly masker: Masker;
+  readonly find: FindDocument;
+  readonly directory: Directory;
+  /** Hears of a certificate that browsers will refuse. */
+  readonly warn: (detail: string) => void;
+  readonly listen?: Listen;
+  /** Absent: the page can only be read. */
+  readonly requests?: (feed: GroupFeed) => PageRequests;
+}
+
+export interface HttpSide {
+  readonly feed: GroupFeed;
+  /** Begins to listen, and gives the port. Throws UnderstudyError; it may be called again then. */
+  open(): Promise<number>;
+  note(event: ControllerEvent): void;
+  close(): Promise<void>;
+}
+
+/** Everything that the controller serves by HTTP. Its parts are loaded only for this. */
+export async function httpSide(options: HttpOptions, terms: HttpTerms): Promise<HttpSide> {
+  const { serveHttp } = await import('../../serve/telemetry/http-endpoint.ts');
+  const { GroupFeed } = await import('../../serve/page/group-feed.ts');
+  const { PageServer } = await import('../../serve/page/page-server.ts');
+  const { healthAnswer } = await import('../../serve/clients/health.ts');
+  const { Sessions } = await import('../../serve/page/sessions.ts');
+  const { http, httpTokenFrom, httpCertFrom } = options;
+  const { metrics, whyNotReady, requests, warn } = terms;
+  const feed = new GroupFeed(terms.find);
+  const sessions = httpTokenFrom === undefined ? undefined : new Sessions(() => tokenIn(httpTokenFrom));
+  const page = new PageServer({
+    feed,
+    masker: terms.masker,
+    isSecure: httpCertFrom !== undefined,
+    ...(sessions === undefined || requests === undefined
+      ? {}
+      : { control: { sessions, requests: requests(feed) } }),
+  });
+  let served: Awaited<ReturnType<typeof serveHttp>> | undefined;
+  const answers = {
+    whyNotReady,
+    hostNames: options.httpHost,
+    metrics: () => metrics.page(),
+    health: (url: string) => healthAnswer(terms.directory, url),
+    page: (request: IncomingMessage, response: ServerResponse) => page.answer(request, response),
+  };
+  return {
+    feed,
+    open: async () => {
+      const certificate =
+        httpCertFrom === undefined
+          ? undefined
+          : await certificateIn(httpCertFrom, { option: '--http-cert-from', warn });
+      served ??= await serveHttp(http, answers, certificate, terms.listen);
+      // A token that cannot be read is told now, not only to the first who logs in.
+      if (httpTokenFrom !== undefined) await tokenIn(httpTokenFrom);
+      return served.port;
+    },
+    note: (event) => {
+      metrics.note(event);
+      feed.note(event);
+    },
+    close: async () => served?.close(),
+  };
+}
+
+const shortestToken = 16;
+
+async function tokenIn(file: string): Promise<string> {
+  const token = (await passwordTextIn(file, '--http-token-from')).trim();
+  if (token.length >= shortestToken) return token;
+  const message = `--http-token-from: the token in ${file} must have at least ${shortestToken} characters. To make one, run: openssl rand -hex 32`;
+  throw new UnderstudyError('BadUsage', message);
+}

@@ -1,0 +1,216 @@
+import { randomBytes } from 'node:crypto';
+import type { Term } from '../../../adapters/leadership/election.ts';
+import type { Log } from '../../../adapters/log/log.ts';
+import type { ApiFault } from '../../../adapters/stores/kubernetes/api-fault.ts';
+import { EventRecorder } from '../../../adapters/stores/kubernetes/events/event-recorder.ts';
+import type { KubeAccess } from '../../../adapters/stores/kubernetes/kube-access.ts';
+import { KubernetesSecrets } from '../../../adapters/stores/kubernetes/kubernetes-secrets.ts';
+import { KubernetesStore } from '../../../adapters/stores/kubernetes/kubernetes-store.ts';
+import { PasswordStore } from '../../../adapters/stores/kubernetes/password-store.ts';
+import { PodPlaces } from '../../../adapters/stores/kubernetes/pod-places.ts';
+import { ClaimApi } from '../../../adapters/stores/kubernetes/shards/claim-api.ts';
+import type { Shard } from '../../../adapters/stores/kubernetes/shards/shard.ts';
+import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../../loop/connect/connect-group.ts';
+import { withoutLocalHosts } from '../../../loop/connect/no-local-hosts.ts';
+import { guardedStore } from '../../../loop/guarded/guarded-store.ts';
+import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
+import type { ControllerEvent } from '../../../loop/pass/controller.ts';
+import type { FindingSource } from '../../../ports/finding-source.ts';
+import type { PerformTask } from '../../../ports/task.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { CheckTimes } from '../../../serve/kubernetes/check-times.ts';
+import { EndpointPublisher } from '../../../serve/kubernetes/endpoint-publisher.ts';
+import { GroupEvents } from '../../../serve/kubernetes/group-events.ts';
+import { EventLog } from '../../../serve/telemetry/event-log.ts';
+import type { Metrics } from '../../../serve/telemetry/metrics.ts';
+import { runTerm } from '../run-term.ts';
+import { type ShardStore, shardStore } from './shard-store.ts';
+
+export interface ReplicaTerms {
+  /** Absent: the whole cluster. */
+  readonly namespace?: string | undefined;
+  /** Absent: all groups, without claims. */
+  readonly shard?: Shard | undefined;
+  /** Where passwords are kept for the next leader. Absent: they are not. */
+  readonly ownNamespace?: string;
+  readonly identity: string;
+  readonly probeMs: number;
+  readonly log: Log;
+  readonly metrics: Metrics;
+  readonly findingSources?: readonly FindingSource[];
+  readonly performTask?: PerformTask;
+  /** Also hears of everything that the loop does. */
+  readonly note?: (event: ControllerEvent) => void;
+  /** Wraps the connections of the loop, for tests. Absent: a wrapper that refuses hosts on the controller's machine. */
+  readonly over?: ((connect: ConnectGroup) => ConnectGroup) | undefined;
+}
+
+/** How long (ms) to wait at the end for unsent Events. */
+const flushMs = 1_000;
+
+/**
+ * One replica of the controller in a cluster. Its mirrors last as long as the process, so that a standby is warm.
+ * Everything that acts is created for one term of leading and ends with it.
+ */
+export class Replica {
+  readonly store: KubernetesStore;
+  readonly faults: FaultLog;
+  readonly #terms: ReplicaTerms;
+  readonly secrets: KubernetesSecrets;
+  readonly #access: KubeAccess;
+  readonly #recorder: EventRecorder;
+  readonly #publisher: EndpointPublisher;
+  readonly #pods: PodPlaces;
+  /** The API server's answer to a selector that it cannot parse. */
+  readonly #rejection = Promise.withResolvers<ApiFault>();
+  #events: GroupEvents;
+  /** Of the current or last term. */
+  #shardStore: ShardStore | undefined;
+
+  constructor(access: KubeAccess, terms: ReplicaTerms) {
+    const { namespace, metrics } = terms;
+    this.#terms = terms;
+    this.#access = access;
+    this.faults = new FaultLog(terms.log);
+    const note = (resource: string) => (fault: Parameters<FaultLog['note']>[1]) =>
+      this.faults.note(resource, fault);
+    const selector = terms.shard?.selector;
+    const onFault = (fault: ApiFault): void => {
+      this.faults.note('failovergroups', fault);
+      if (fault.code === 'Invalid' && selector !== undefined) this.#rejection.resolve(fault);
+    };
+    this.store = new KubernetesStore(access, namespace, onFault, selector);
+    metrics.mirror('failovergroups', this.store);
+    this.secrets = new KubernetesSecrets(access, note('secrets'), terms.log.masker);
+    this.#recorder = new EventRecorder(access, {
+      component: 'understudy',
+      instance: terms.identity,
+    });
+    this.#events = new GroupEvents(this.#recorder, this.store);
+    this.#publisher = new EndpointPublisher(access, {
+      store: { get: (key) => (this.#shardStore ?? this.store).get(key) },
+      namespace,
+      tell: (key, news) => this.#events.tell(key, news),
+      onFault: note('endpoints'),
+    });
+    const sliceVersion = (): string => this.#publisher.sliceVersion;
+    this.#pods = new PodPlaces(access, { namespace, sliceVersion, onFault: note('endpoints') });
+  }
+
+  /** Resolves when the groups were listed. Throws UnderstudyError. */
+  async mirror(): Promise<void> {
+    // Not awaited: the controller also works in a cluster that refuses it Services and EndpointSlices. The log says so.
+    void this.#publisher.start();
+    const fault = await Promise.race([this.store.mirror(), this.#rejection.promise]);
+    if (fault === undefined) return;
+    throw new UnderstudyError(
+      'BadUsage',
+      `The API server rejects --selector: ${fault.message}. Use a label selector, such as shard=a.`,
+    );
+  }
+
+  /** One term of leading, from the first look to the last. */
+  async lead(term: Term): Promise<void> {
+    const { log, metrics, probeMs, over = withoutLocalHosts } = this.#terms;
+    const lines = new EventLog(log, randomBytes(4).toString('hex'));
+    this.#events = new GroupEvents(this.#recorder, this.store);
+    const checkTimes = new CheckTimes(this.store, term, () => metrics.wroteCheckTime());
+    const tell = (event: ControllerEvent): void => {
+      // The publisher comes first, since clients wait for it.
+      this.#publisher.note(event);
+      lines.note(event);
+      metrics.note(event);
+      this.#terms.note?.(event);
+      this.#events.note(event);
+      checkTimes.note(event);
+    };
+    const secrets = this.secrets;
+    const direct = over(connectGroups({ secrets, commandTimeoutMs, connectionPrefix: controllerPrefix }));
+    this.#shardStore = this.#shardStoreFor(term);
+    const connect = this.#shardStore?.guard(direct) ?? direct;
+    this.#publisher.lead(term);
+    const passwords = this.#passwordStore();
+    secrets.refresh(passwords);
+    const { performTask, findingSources = [] } = this.#terms;
+    const store = this.#shardStore ?? guardedStore(this.store, term);
+    await runTerm(term, {
+      ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
+      identity: this.#terms.identity,
+      podsOf: (stored) => this.#pods.of(stored),
+      onEnd: () => passwords?.stop(),
+    });
+    this.#publisher.resign();
+  }
+
+  #shardStoreFor(term: Term): ShardStore | undefined {
+    const { shard, namespace, log } = this.#terms;
+    if (shard === undefined) return undefined;
+    const api = new ClaimApi(this.#access, shard, namespace);
+    return shardStore({
+      ...{ shard, store: this.store, api, term, log },
+      onFault: (fault) => this.faults.note('failovergroups', fault),
+    });
+  }
+
+  #passwordStore(): PasswordStore | undefined {
+    const { ownNamespace: namespace, log } = this.#terms;
+    if (namespace === undefined) return undefined;
+    return new PasswordStore(this.#access, {
+      namespace,
+      selector: this.#terms.shard?.selector,
+      store: this.store,
+      onFault: ({ message }) =>
+        log.write('warn', 'passwords not saved', {
+          detail: `${message}. A password that is edited while no leader runs would lock the controller out. Apply this version's manifests.`,
+        }),
+    });
+  }
+
+  /** Sends the remaining Events and ends every mirror. */
+  async stop(): Promise<void> {
+    await this.#recorder.flush(flushMs);
+    await this.#publisher.stop();
+    await this.#pods.stop();
+    this.secrets.close();
+    await this.store.close();
+  }
+}
+
+/** An outage is one log line, not one a second: a fault is logged again only after a pause of this length (ms). */
+const faultSilenceMs = 30_000;
+
+/** Logs the API server's faults, separately for each collection. */
+class FaultLog {
+  readonly #log: Log;
+  readonly #last = new Map<string, { readonly code: string; readonly at: number }>();
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  note(resource: string, { code, message }: ApiFault): void {
+    const last = this.#last.get(resource);
+    const at = performance.now();
+    const known = last?.code === code && at - last.at < faultSilenceMs;
+    this.#last.set(resource, { code, at });
+    this.#log.write(known ? 'debug' : 'warn', 'API server fault', {
+      reason: code,
+      detail: `${resource}: ${message}`,
+    });
+  }
+}
+
+/** A healthy watch is never silent for more than 25 s: then the server ends it, and a new one begins. */
+const longestHealthyMs = 30_000;
+const longestSilenceMs = 60_000;
+
+/** Whether a mirror of this age (ms) still follows the API server. */
+export const isMirrorFresh = (staleMs: number | undefined): boolean =>
+  staleMs !== undefined && staleMs <= longestHealthyMs;
+
+/** Why a replica is not ready when its mirror of the groups is this old (ms); undefined when it is ready. */
+export function whyNotReady(staleMs: number | undefined): string | undefined {
+  if (staleMs === undefined) return 'the groups have not been listed yet';
+  if (staleMs <= longestSilenceMs) return undefined;
+  return `the API server has said nothing about the groups for ${Math.round(staleMs / 1000)} s`;
+}

@@ -1,0 +1,177 @@
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
+import { logElection } from '../../../adapters/leadership/election.ts';
+import { type Log, stderrLog } from '../../../adapters/log/log.ts';
+import type { ApiFault } from '../../../adapters/stores/kubernetes/api-fault.ts';
+import { KubeAccess } from '../../../adapters/stores/kubernetes/kube-access.ts';
+import { LeaderElection } from '../../../adapters/stores/kubernetes/leader-election.ts';
+import { leaseName, shardedName, shardOf } from '../../../adapters/stores/kubernetes/shards/shard.ts';
+import { monotonicClock } from '../../../adapters/time/monotonic-clock.ts';
+import { withoutLocalHosts } from '../../../loop/connect/no-local-hosts.ts';
+import type { ControllerEvent } from '../../../loop/pass/controller.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { Directory, type ListedGroup } from '../../../serve/clients/directory.ts';
+import type { FindDocument } from '../../../serve/page/group-feed.ts';
+import { clusterAdvice } from '../../../serve/render/controller-advice.ts';
+import { Metrics } from '../../../serve/telemetry/metrics.ts';
+import { performTask } from '../../operations/tasks/perform-task.ts';
+import { certificateFindings, certificateLog } from '../certificate-file.ts';
+import { type HttpOptions, type HttpSide, httpSide } from '../http-side.ts';
+import { openPort } from '../open-ports.ts';
+import { endSignal, exitOnFault } from '../own-process.ts';
+import { keepProbingRoutes } from '../route-probes.ts';
+import type { RunOptions } from '../run-with-files.ts';
+import type { SentinelOptions, SentinelSide } from '../sentinel-side.ts';
+import { allowForManyGroups } from '../small-heap.ts';
+import { StandbyPage } from '../standby-page.ts';
+import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
+import { isMirrorFresh, Replica, type ReplicaTerms, whyNotReady } from './replica.ts';
+
+export interface ClusterRunOptions
+  extends Partial<Omit<HttpOptions, 'httpTokenFrom'>>,
+    Partial<SentinelOptions>,
+    Pick<RunOptions, 'probeMs' | 'logLevel' | 'logFormat'> {
+  /** Absent: the one that kubectl would use, or the pod's service account. */
+  readonly kubeconfig?: string;
+  readonly context?: string;
+  /** Absent: the whole cluster. */
+  readonly namespace?: string;
+  /** A label selector. Absent: all groups. */
+  readonly selector?: string;
+  /** Where the Lease of the election is. Absent: the namespace of the pod. */
+  readonly leaseNamespace?: string;
+  /** The first part of this process's name in the election; absent: the host's name. */
+  readonly identity?: string;
+  /** See ReplicaTerms. */
+  readonly over?: ReplicaTerms['over'];
+}
+
+/** Manages the groups of a cluster while this replica leads, until SIGTERM. Throws UnderstudyError. */
+export async function runInKubernetes(options: ClusterRunOptions): Promise<void> {
+  const { namespace, selector, probeMs, over } = options;
+  const log = stderrLog(options.logLevel, options.logFormat);
+  exitOnFault(log);
+  allowForManyGroups();
+  const metrics = new Metrics();
+  const access = KubeAccess.from(options.kubeconfig, {
+    context: options.context,
+    note: (call) => metrics.call(call),
+  });
+  const identity = `${options.identity ?? hostname()}_${randomBytes(8).toString('hex')}`;
+  const served: { side?: HttpSide; directory?: Directory } = {};
+  const note = (event: ControllerEvent): void => {
+    served.directory?.note(event);
+    alarm.note(event);
+    served.side?.feed.note(event);
+  };
+  const ownNamespace =
+    options.leaseNamespace ?? process.env.POD_NAMESPACE ?? access.namespace ?? 'understudy-system';
+  const replica = new Replica(access, {
+    findingSources: await certificateFindings(options),
+    performTask: (task, context) => performTask(task, context, { over: over ?? withoutLocalHosts }),
+    namespace,
+    shard: selector === undefined ? undefined : shardOf(selector, ownNamespace),
+    ownNamespace,
+    identity,
+    probeMs,
+    log,
+    metrics,
+    over,
+    note,
+  });
+  const { store, secrets } = replica;
+  const lease = new LeaseProbe<ApiFault>(
+    ({ message }) =>
+      `The controller ${options.identity ?? hostname()} cannot use the Kubernetes API server: ${message}. Unless another replica can, there is no failover. Check the control plane, the network and RBAC.`,
+  );
+  const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => lease.problem });
+  const directory = new Directory({ store, isStale: () => !isMirrorFresh(store.staleMs) });
+  served.directory = directory;
+  store.onSeen((key) => directory.refresh(key));
+  const ending = new AbortController();
+  const ended = endSignal(log).then(() => ending.abort());
+  const { http: place = '[::]:8080', httpCertFrom, httpHost } = options;
+  served.side = await httpSide(
+    { http: place, httpCertFrom, httpHost },
+    {
+      metrics,
+      directory,
+      masker: log.masker,
+      warn: certificateLog(log),
+      whyNotReady: () => whyNotReady(store.staleMs),
+      find: documentIn(store),
+    },
+  );
+  const sentinel = await sentinelFor(options, directory, { log, ending: ending.signal });
+  const labels = selector === undefined ? '' : `, selector ${selector}`;
+  log.write('info', 'started', {
+    detail: `${namespace ?? 'the whole cluster'}${labels}; http port ${await served.side.open()}`,
+  });
+  await Promise.race([replica.mirror(), ended]);
+  const standbyPage = new StandbyPage({
+    feed: served.side.feed,
+    store,
+    secrets: replica.secrets,
+    find: documentIn(store),
+    isStoreReachable: () => isMirrorFresh(store.staleMs),
+  });
+  standbyPage.start();
+  void keepProbingRoutes(directory, secrets, ending.signal);
+  const election = new LeaderElection(access, {
+    namespace: ownNamespace,
+    name: shardedName(leaseName, selector),
+    identity,
+    tell: (event) => {
+      logElection(log, event);
+      if (event.kind === 'leading' || event.kind === 'lost') metrics.leading = event.kind === 'leading';
+      if (event.kind === 'leading') standbyPage.stop();
+      lease.note(event);
+      if (event.kind === 'following') alarm.forgetWrites();
+      // What this replica knows of the groups grows old from now on.
+      if (event.kind === 'lost') {
+        served.side?.feed.clear();
+        directory.clear();
+        standbyPage.start();
+      }
+      if (event.kind === 'fault') replica.faults.note('leases', event.fault);
+    },
+  });
+  await election.run(ending.signal, (term) => replica.lead(term));
+  standbyPage.stop();
+  alarm.stop();
+  await replica.stop();
+  await served.side.close();
+  await sentinel?.close();
+  log.write('info', 'stopped');
+  log.flush();
+}
+
+async function sentinelFor(
+  options: ClusterRunOptions,
+  directory: Directory,
+  { log, ending }: { readonly log: Log; readonly ending: AbortSignal },
+): Promise<SentinelSide | undefined> {
+  const { sentinel } = options;
+  if (sentinel === undefined) return undefined;
+  const { sentinelSide } = await import('../sentinel-side.ts');
+  const failover = async ({ key }: ListedGroup): Promise<void> => {
+    const [namespace, group] = key.split('/');
+    const message = `In a cluster this is decided by kubectl: ${operatorCommand({}, 'switchover', 'NODE', ...optionsOf({ namespace, group }))}`;
+    throw new UnderstudyError('NotSupported', message);
+  };
+  const side = sentinelSide({ ...options, sentinel }, { directory, failover, warn: certificateLog(log) });
+  await openPort(side, 'sentinel', { log, ending });
+  return side;
+}
+
+/** The groups of a cluster, as the page names them. */
+const documentIn =
+  (store: Replica['store']): FindDocument =>
+  (key) => {
+    const stored = store.get(key);
+    if (stored === undefined) return undefined;
+    const { group, commandOptions } = stored;
+    return { location: key, group, commandOptions, controllerAdvice: clusterAdvice() };
+  };

@@ -1,0 +1,166 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { preferredStandby } from '../../../reconcilers/primary/choose-successor.ts';
+import type { Finding } from '../../../reconcilers/reasons.ts';
+import type { Log } from '../../adapters/log/log.ts';
+import type { ControllerEvent } from '../../loop/pass/controller.ts';
+import type { GroupChoice } from '../../ports/group-access.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { Directory, ListedGroup } from '../../serve/clients/directory.ts';
+import type { FindDocument, GroupFeed } from '../../serve/page/group-feed.ts';
+import type { GroupDocument, Look } from '../../serve/render/look.ts';
+import { describeFault } from '../../serve/telemetry/event-log.ts';
+import { certificateLog } from './certificate-file.ts';
+import { HeldPorts } from './held-ports.ts';
+import type { HttpOptions } from './http-side.ts';
+import type { SentinelOptions } from './sentinel-side.ts';
+
+/** Without `http` there is no web UI and no metrics, and without `sentinel` no Sentinel port. */
+export type PortOptions = Partial<HttpOptions> & Partial<SentinelOptions>;
+
+interface PortTerms {
+  readonly directory: Directory;
+  readonly find: FindDocument;
+  /** How a request from the web UI or the Sentinel port reaches its group. */
+  readonly choiceOf: (document: GroupDocument) => GroupChoice;
+  readonly whyNotReady: () => string | undefined;
+  readonly log: Log;
+  readonly ending: AbortSignal;
+}
+
+/** The HTTP and Sentinel ports of a controller outside Kubernetes. */
+export interface Ports {
+  note(event: ControllerEvent): void;
+  /** Shows a follower's own probe. */
+  show(key: string, look: Look): void;
+  setLeading(isLeading: boolean): void;
+  /** For doctor. */
+  findings(): readonly Finding[];
+  close(): Promise<void>;
+}
+
+export function checkPortOptions(options: PortOptions): void {
+  if (options.http === undefined && (options.httpTokenFrom ?? options.httpCertFrom) !== undefined)
+    throw new UnderstudyError(
+      'BadUsage',
+      '--http-token-from and --http-cert-from do nothing without --http.',
+    );
+  const forSentinel = options.sentinelPasswordFrom ?? options.sentinelCertFrom ?? options.sentinelPeers;
+  if (options.sentinel === undefined && forSentinel !== undefined)
+    throw new UnderstudyError('BadUsage', 'The options --sentinel-… do nothing without --sentinel.');
+}
+
+/** Loads only what the options ask for. */
+export async function openPorts(options: PortOptions, terms: PortTerms): Promise<Ports> {
+  const held = await HeldPorts.inherit([options.http ?? [], options.sentinel ?? []].flat(), terms.log);
+  const http = await httpFor(options, terms, held);
+  const sentinel = await sentinelFor(options, terms, held, http?.side.feed);
+  const opening: Promise<void>[] = [];
+  for (const { side, address, what } of [http ?? [], sentinel ?? []].flat()) {
+    const open = (): Promise<number> =>
+      side.open().catch(async (cause: unknown) => {
+        await held.releaseUnused(address);
+        throw cause;
+      });
+    // The connections that have waited go on waiting until there is an answer for them.
+    if (held.isWaiting(address))
+      opening.push(terms.directory.whenRead().then(() => openPort({ open }, what, terms)));
+    else await openPort({ open }, what, terms);
+  }
+  void Promise.all([terms.directory.whenRead(), ...opening]).then(() => held.markServed());
+  return {
+    note: (event) => (http?.side ?? sentinel?.feed)?.note(event),
+    show: (key, look) => (http?.side.feed ?? sentinel?.feed)?.show(key, look),
+    setLeading: (isLeading) => {
+      if (http !== undefined) http.metrics.leading = isLeading;
+    },
+    findings: () => sentinel?.side.findings() ?? [],
+    close: async () => {
+      await Promise.all(opening);
+      await Promise.all([http?.side.close(), sentinel?.side.close()]);
+    },
+  };
+}
+
+async function httpFor(
+  { http, httpTokenFrom, httpCertFrom, httpHost }: PortOptions,
+  terms: PortTerms,
+  held: HeldPorts,
+) {
+  if (http === undefined) return undefined;
+  const [{ httpSide }, { Metrics }, { pageRequests }] = await Promise.all([
+    import('./http-side.ts'),
+    import('../../serve/telemetry/metrics.ts'),
+    import('./page-requests.ts'),
+  ]);
+  const metrics = new Metrics();
+  const side = await httpSide(
+    { http, httpTokenFrom, httpCertFrom, httpHost },
+    {
+      ...terms,
+      metrics,
+      masker: terms.log.masker,
+      warn: certificateLog(terms.log),
+      listen: held.listener(http),
+      requests: (feed) => pageRequests(feed, terms.choiceOf),
+    },
+  );
+  return { side, metrics, address: http, what: 'page and metrics' };
+}
+
+/** `shared`: the web UI keeps the last probe of each group already. */
+async function sentinelFor(
+  options: PortOptions,
+  terms: PortTerms,
+  held: HeldPorts,
+  shared: GroupFeed | undefined,
+) {
+  const { sentinel } = options;
+  if (sentinel === undefined) return undefined;
+  const [{ sentinelSide }, { pageRequests }, { GroupFeed }] = await Promise.all([
+    import('./sentinel-side.ts'),
+    import('./page-requests.ts'),
+    import('../../serve/page/group-feed.ts'),
+  ]);
+  const feed = shared ?? new GroupFeed(terms.find);
+  const requests = pageRequests(feed, terms.choiceOf);
+  const failover = async ({ key, primary = '' }: ListedGroup): Promise<void> => {
+    const look = feed.look(key);
+    const group = look && derive(look.situation);
+    const to = group && preferredStandby(group, nodeOf(group, primary));
+    if (to === undefined) throw new UnderstudyError('EditFailed', 'No replica is in sync.');
+    await requests.switchover(key, to.name);
+  };
+  const warn = certificateLog(terms.log);
+  return {
+    feed,
+    address: sentinel,
+    what: 'sentinel',
+    side: sentinelSide(
+      { ...options, sentinel },
+      { directory: terms.directory, failover, warn, listen: held.listener(sentinel) },
+    ),
+  };
+}
+
+const openAgainMs = 10_000;
+
+/** Opens a port. Whatever is in its way does not keep the controller from its work: it is logged, and tried again. */
+export async function openPort(
+  { open }: { readonly open: () => Promise<number> },
+  what: string,
+  { log, ending }: { readonly log: Log; readonly ending: AbortSignal },
+): Promise<void> {
+  const attempt = (): Promise<string | undefined> => open().then(() => undefined, describeFault);
+  let problem = await attempt();
+  if (problem === undefined) return;
+  log.write('error', `${what} not served as asked`, { detail: problem });
+  const goOn = async (): Promise<void> => {
+    while (problem !== undefined) {
+      await delay(openAgainMs, undefined, { signal: ending });
+      problem = await attempt();
+    }
+    log.write('info', `${what} served`);
+  };
+  goOn().catch(() => undefined);
+}

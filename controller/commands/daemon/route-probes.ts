@@ -1,0 +1,37 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { RedisProbe } from '../../../reconcilers/routing/node-roles.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+import type { Directory } from '../../serve/clients/directory.ts';
+import { withNodes } from '../operations/connect-nodes.ts';
+
+const pauseMs = 1_000;
+
+/**
+ * Probes Redis, read-only, for the groups whose status alone cannot route clients. It takes one group at a time, since an
+ * outage of the store concerns all of them at once.
+ */
+export async function keepProbingRoutes(
+  directory: Directory,
+  secrets: SecretsPort,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    for (const stored of directory.needingProbe()) {
+      if (signal.aborted) return;
+      // A secret that cannot be read is reported elsewhere, and the last answer stands.
+      const probe = await probeRedis(stored, secrets).catch(() => undefined);
+      if (probe !== undefined) directory.probed(stored, probe);
+    }
+    await delay(pauseMs, undefined, { signal, ref: false }).catch(() => undefined);
+  }
+}
+
+function probeRedis({ group, status }: StoredGroup, secrets: SecretsPort): Promise<RedisProbe> {
+  const nodes = group.spec.nodes.map(({ ssh: _ssh, local: _local, fence: _fence, ...node }) => node);
+  return withNodes(
+    { group: { ...group, spec: { ...group.spec, nodes } }, secrets },
+    (all) => Promise.all(all.map(async ({ name, redis }) => ({ name, redis: await redis.observe() }))),
+    { status },
+  );
+}

@@ -1,0 +1,93 @@
+import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import type { Finding } from '../../../reconcilers/reasons.ts';
+import { passwordTextIn, withoutNewline } from '../../adapters/secrets/resolve-secret.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { Directory, ListedGroup } from '../../serve/clients/directory.ts';
+import { type Listen, splitAddress } from '../../serve/clients/listening.ts';
+import type { SentinelDesk } from '../../serve/sentinel/commands.ts';
+import { Peers } from '../../serve/sentinel/peers.ts';
+import { SentinelServer } from '../../serve/sentinel/server.ts';
+import { certificateIn } from './certificate-file.ts';
+
+export interface SentinelOptions {
+  /** host:port that answers as a Redis Sentinel. */
+  readonly sentinel: string;
+  /** A file with the password that clients give a Sentinel. */
+  readonly sentinelPasswordFrom?: string | undefined;
+  /** A file with a certificate and its key. */
+  readonly sentinelCertFrom?: string | undefined;
+  /** host:port of the other controllers that do so. */
+  readonly sentinelPeers?: readonly string[] | undefined;
+}
+
+interface SentinelTerms {
+  readonly directory: Directory;
+  readonly failover: (group: ListedGroup) => Promise<void>;
+  /** Hears of a certificate that clients will refuse. */
+  readonly warn: (detail: string) => void;
+  readonly listen?: Listen;
+}
+
+export interface SentinelSide {
+  /** Begins to listen, and gives the port. Throws UnderstudyError; it may be called again then. */
+  open(): Promise<number>;
+  /** For doctor. */
+  findings(): readonly Finding[];
+  close(): Promise<void>;
+}
+
+/** Clients judge by it what a server can do. */
+const version = '7.0.15';
+
+async function passwordIn(file: string): Promise<string> {
+  const password = withoutNewline(await passwordTextIn(file, '--sentinel-password-from'));
+  if (password !== '') return password;
+  const message = `--sentinel-password-from: ${file} is empty. To make a password, run: openssl rand -hex 32 >${shellWord(file)}`;
+  throw new UnderstudyError('BadUsage', message);
+}
+
+function singleSentinel({ sentinelPeers = [] }: SentinelOptions): Finding {
+  const [why, remedy] =
+    sentinelPeers.length === 0
+      ? [
+          'no other is named in --sentinel-peers',
+          'Run a second controller with a database as store, and list both in --sentinel-peers and in the clients.',
+        ]
+      : [`no peer answers (${sentinelPeers.join(', ')})`, 'Start the controller there, with --sentinel.'];
+  return {
+    reason: 'single-sentinel',
+    subject: '--sentinel',
+    message: `Sentinel clients depend on this controller alone, because ${why}. While it is stopped or its machine is down, they cannot open new connections to Redis. ${remedy}`,
+  };
+}
+
+/** Everything that speaks the protocol of Sentinels. */
+export function sentinelSide(
+  options: SentinelOptions,
+  { directory, failover, warn, listen }: SentinelTerms,
+): SentinelSide {
+  const { sentinel, sentinelPasswordFrom: passwordFile, sentinelCertFrom: certificateFile } = options;
+  const peers = new Peers((options.sentinelPeers ?? []).map(splitAddress));
+  let server: SentinelServer | undefined;
+  return {
+    open: async () => {
+      const certificate =
+        certificateFile === undefined
+          ? undefined
+          : await certificateIn(certificateFile, { option: '--sentinel-cert-from', warn });
+      const password = async () => (passwordFile === undefined ? undefined : passwordIn(passwordFile));
+      await password();
+      const desk: SentinelDesk = { directory, version, peers: () => peers.answering, password, failover };
+      const next = new SentinelServer(desk, certificate);
+      const { host, port } = splitAddress(sentinel);
+      const opened = await next.listen(host, port, listen);
+      server = next;
+      return opened;
+    },
+    findings: () => (peers.answering.length === 0 ? [singleSentinel(options)] : []),
+    close: async () => {
+      peers.close();
+      await server?.close();
+    },
+  };
+}

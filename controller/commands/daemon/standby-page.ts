@@ -1,0 +1,76 @@
+import { refuseLocalHosts } from '../../loop/connect/no-local-hosts.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import type { StorePort } from '../../ports/store.ts';
+import type { FindDocument, GroupFeed } from '../../serve/page/group-feed.ts';
+import { FollowerProbe } from './follower-probe.ts';
+
+interface StandbyOptions {
+  readonly feed: GroupFeed;
+  readonly store: Pick<StorePort, 'keys' | 'get'>;
+  readonly secrets: Pick<SecretsPort, 'read' | 'version'>;
+  readonly find: FindDocument;
+  /** While the store is reachable, a standby implies a leader. */
+  readonly isStoreReachable: () => boolean;
+}
+
+const everyMs = 1_000;
+
+/** Feeds the web UI of a standby replica. Like `status --watch` it probes read-only, and only while a page is open. */
+export class StandbyPage {
+  readonly #options: StandbyOptions;
+  readonly #probes = new Map<string, FollowerProbe>();
+  readonly #busy = new Set<FollowerProbe>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(options: StandbyOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    this.#timer ??= setInterval(() => this.#tick(), everyMs);
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+    for (const key of this.#probes.keys()) this.#drop(key);
+    this.#options.feed.clear();
+  }
+
+  #tick(): void {
+    const { feed, store } = this.#options;
+    const groups = store.keys().flatMap((key) => store.get(key) ?? []);
+    const viewed = feed.mirror(new Map(groups.map(({ key, status }) => [key, status])));
+    for (const key of this.#probes.keys()) if (!viewed.includes(key)) this.#drop(key);
+    for (const key of viewed) void this.#show(key);
+  }
+
+  async #show(key: string): Promise<void> {
+    const { feed, find, store, secrets, isStoreReachable } = this.#options;
+    const [stored, document] = [store.get(key), find(key)];
+    if (stored === undefined || document === undefined) return;
+    if (this.#probes.get(key)?.fits(stored.group) === false) this.#drop(key);
+    const probe = this.#probes.get(key) ?? new FollowerProbe({ secrets });
+    this.#probes.set(key, probe);
+    if (this.#busy.has(probe)) return;
+    this.#busy.add(probe);
+    try {
+      refuseLocalHosts(document.group);
+      const look = await probe.look(document, stored, isStoreReachable());
+      if (this.#probes.get(key) === probe) feed.show(key, look);
+    } catch (cause) {
+      if (this.#probes.get(key) !== probe) return;
+      this.#drop(key);
+      feed.note({ kind: 'fault', key, cause });
+    } finally {
+      this.#busy.delete(probe);
+      // It may have been dropped while it was still connecting.
+      if (this.#probes.get(key) !== probe) probe.close();
+    }
+  }
+
+  #drop(key: string): void {
+    this.#probes.get(key)?.close();
+    this.#probes.delete(key);
+  }
+}

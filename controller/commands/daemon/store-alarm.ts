@@ -1,0 +1,212 @@
+import { accessSync, constants } from 'node:fs';
+import { sinkNames } from '../../../crd/spec/notify-spec.ts';
+import { secretSourcesIn } from '../../../crd/spec/secret-source.ts';
+import { writeRemedy } from '../../../reconcilers/facts/causes/file-errors.ts';
+import { isUnitDown } from '../../../reconcilers/facts/observation.ts';
+import { heldUnits, unitsToRun } from '../../../reconcilers/facts/programs/held-units.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { recipientsOf } from '../../../reconcilers/notices/recipients.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import type { ElectionEvent } from '../../adapters/leadership/election.ts';
+import { sinkSecrets } from '../../adapters/notify/sink.ts';
+import { type Outage, type Programs, StoreNotices } from '../../adapters/notify/store-notices.ts';
+import { onBeat } from '../../adapters/time/shared-beat.ts';
+import type { ControllerEvent } from '../../loop/pass/controller.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import type { SecretsPort, SecretValue } from '../../ports/secrets.ts';
+import type { StoredGroup, StorePort } from '../../ports/store.ts';
+
+interface StoreAlarmOptions {
+  readonly store: Pick<StorePort, 'keys' | 'get'>;
+  readonly secrets: Pick<SecretsPort, 'read'>;
+  readonly clock: Clock;
+  /** Why the store is unreachable. A steady group writes nothing, so failed writes alone would show that too late. */
+  readonly probe: () => string | undefined;
+}
+
+const checkMs = 1_000;
+const refreshSecretsMs = 60_000;
+
+interface Watched {
+  failedWrite?: string | undefined;
+  outage?: Outage | undefined;
+  programs?: Programs | undefined;
+  sinks?: readonly StoreNotices[] | undefined;
+  secretsRead?: { readonly at: number; readonly generation: number | undefined };
+  /** The sinks' secrets, which may be in the store too. */
+  readonly secrets: Map<string, SecretValue>;
+}
+
+/** Notifies a group's sinks while status cannot be saved. It has its own timer: a leader without a store runs no passes. */
+export class StoreAlarm {
+  readonly #options: StoreAlarmOptions;
+  readonly #groups = new Map<string, Watched>();
+  readonly #stopChecks = onBeat(checkMs, () => this.check());
+
+  constructor(options: StoreAlarmOptions) {
+    this.#options = options;
+  }
+
+  note(event: ControllerEvent): void {
+    const watched = this.#groups.get(event.key);
+    if (watched === undefined) return;
+    if (event.kind === 'decided' && !event.decision.actions.some(({ kind }) => kind === 'record'))
+      watched.failedWrite = undefined;
+    if (event.kind !== 'acted' || event.action.kind !== 'record') return;
+    const { outcome } = event;
+    if (outcome.kind === 'done') watched.failedWrite = undefined;
+    else if (outcome.kind === 'unknown' || outcome.reason === Reason.StoreUnavailable)
+      watched.failedWrite = outcome.message;
+  }
+
+  /** A probe that this controller made without leading. */
+  noteProbe(key: string, situation: Situation): void {
+    const watched = this.#groups.get(key);
+    if (watched !== undefined) watched.programs = programsAfter(watched.programs, situation);
+  }
+
+  /** This replica no longer leads, so it will not retry its failed writes. */
+  forgetWrites(): void {
+    for (const watched of this.#groups.values()) watched.failedWrite = undefined;
+  }
+
+  check(): void {
+    const { store, probe, clock } = this.#options;
+    const keys = new Set(store.keys());
+    for (const key of this.#groups.keys()) if (!keys.has(key)) this.#groups.delete(key);
+    const unreachable = probe();
+    for (const key of keys) {
+      const stored = store.get(key);
+      if (stored?.group.spec.notify === undefined) continue;
+      const watched: Watched = this.#groups.get(key) ?? { secrets: new Map() };
+      this.#groups.set(key, watched);
+      const message = unreachable ?? watched.failedWrite;
+      if (message === undefined) watched.programs = undefined;
+      const { programs, outage: { since = clock.now() } = {} } = watched;
+      watched.outage = message === undefined ? undefined : { since, message, programs };
+      if (message === undefined) this.#refreshSecrets(stored, watched);
+      else watched.sinks ??= this.#sinksOf(stored, watched);
+      for (const sink of watched.sinks ?? []) sink.update(stored, watched.outage);
+      if (watched.sinks?.every(({ isIdle }) => isIdle)) watched.sinks = undefined;
+    }
+  }
+
+  stop(): void {
+    this.#stopChecks();
+  }
+
+  #secretsOf({ group }: StoredGroup, { secrets }: Watched) {
+    const read: SecretsPort['read'] = async (source, place) => {
+      const key = JSON.stringify(source);
+      const value = await this.#options.secrets
+        .read(source, place)
+        .catch((cause: unknown) => secrets.get(key) ?? Promise.reject(cause));
+      secrets.set(key, value);
+      return value;
+    };
+    return sinkSecrets({ read }, { place: 'spec.notify', namespace: group.metadata.namespace });
+  }
+
+  #refreshSecrets(stored: StoredGroup, watched: Watched): void {
+    const [at, { generation }, last] = [
+      this.#options.clock.now(),
+      stored.group.metadata,
+      watched.secretsRead,
+    ];
+    if (last !== undefined && last.generation === generation && at - last.at < refreshSecretsMs) return;
+    watched.secretsRead = { at, generation };
+    const secrets = this.#secretsOf(stored, watched);
+    for (const [, source] of secretSourcesIn(stored.group.spec.notify))
+      secrets.text(source, 'secret').catch(() => undefined);
+  }
+
+  #sinksOf(stored: StoredGroup, watched: Watched): StoreNotices[] {
+    const { notify = [] } = stored.group.spec;
+    const shared = { secrets: this.#secretsOf(stored, watched), clock: this.#options.clock };
+    return recipientsOf(notify).flatMap((recipient) => {
+      const { name } = recipient;
+      const spec = notify[sinkNames(notify).indexOf(name)];
+      return spec === undefined ? [] : [new StoreNotices(recipient, { name, spec, ...shared })];
+    });
+  }
+}
+
+/** An unreachable primary changes nothing of what is known. */
+function programsAfter(known: Programs | undefined, situation: Situation): Programs | undefined {
+  const { spec, status, observation } = situation;
+  const primary = observation.nodes.find(({ name }) => name === status.currentPrimary);
+  if (primary?.host.state !== 'answers') return known;
+  const { name: node, host } = primary;
+  const lease = host.lease?.state;
+  // A leader has renewed the lease, or an operator has taken over.
+  if (lease !== 'expired' && lease !== 'carryingOn') return undefined;
+  const wanted = unitsToRun({ spec, held: heldUnits(situation) });
+  const units = host.units.filter(({ name }) => wanted.includes(name));
+  if (units.length === 0 || host.stoppedByWatchSeconds === undefined) return known;
+  if (units.every(isUnitDown)) return { node, state: 'stopped' };
+  const isBack = lease === 'carryingOn' && units.every(({ state }) => state === 'running');
+  return known !== undefined && isBack ? { node, state: 'startedAgain' } : known;
+}
+
+/** Notices a disk that the kernel has remounted read-only, and lost permissions. */
+export function whyNotWritable(stateDir: string): string | undefined {
+  try {
+    accessSync(stateDir, constants.W_OK);
+    return undefined;
+  } catch (cause) {
+    return `The state directory ${stateDir} is not writable (${codeOf(cause)}), so the controller cannot fail over. ${writeRemedy(codeOf(cause), 'Fix its permissions.')}`;
+  }
+}
+
+/** A failing election tries again within 6 s. */
+const quietMs = 8_000;
+
+/** Terms that end in faults this close together (ms) are one outage, although the lease is won again in between. */
+const flapMs = 30_000;
+
+/** Uses the leader election, which needs the store all the time, as its probe. */
+export class LeaseProbe<Fault> {
+  readonly #describe: (fault: Fault) => string;
+  #failedAt = Number.NEGATIVE_INFINITY;
+  #problem: string | undefined;
+  #lastFault = '';
+  #lostAt = Number.NEGATIVE_INFINITY;
+  #flapping: string | undefined;
+
+  constructor(describe: (fault: Fault) => string) {
+    this.#describe = describe;
+  }
+
+  note(event: ElectionEvent<Fault>): void {
+    if (event.kind === 'leading' || event.kind === 'following') this.#problem = undefined;
+    if (event.kind === 'lost' && this.#isRecent) {
+      this.#flapping = this.#hasJustLost
+        ? `The leader keeps losing its lease. ${this.#lastFault}`
+        : undefined;
+      this.#lostAt = performance.now();
+    }
+    if (event.kind !== 'fault') return;
+    this.#lastFault = this.#describe(event.fault);
+    // A single failed request is not an outage.
+    this.#problem = this.#isRecent ? this.#lastFault : undefined;
+    this.#failedAt = performance.now();
+  }
+
+  get problem(): string | undefined {
+    return this.flapping ?? (this.#isRecent ? this.#problem : undefined);
+  }
+
+  /** The problem, if it is that terms keep ending. */
+  get flapping(): string | undefined {
+    return this.#hasJustLost ? this.#flapping : undefined;
+  }
+
+  get #hasJustLost(): boolean {
+    return performance.now() - this.#lostAt < flapMs;
+  }
+
+  get #isRecent(): boolean {
+    return performance.now() - this.#failedAt < quietMs;
+  }
+}

@@ -1,0 +1,44 @@
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { withTemporaryServer } from '../../adapters/backup/temporary-server.ts';
+import { closeAdmin, connectAdmin, type RedisAddress } from './admin-connection.ts';
+import { type AckedKeys, keysOf } from './traffic/acked-keys.ts';
+
+const batchSize = 1_000;
+
+/** Those of the keys that this Redis does not have. Throws if it cannot be asked. */
+export async function missingKeys(keys: Iterable<string>, address: RedisAddress): Promise<string[]> {
+  const connection = await connectAdmin(address);
+  const missing: string[] = [];
+  const ask = async (batch: readonly string[]) => {
+    if (batch.length === 0) return;
+    const values = await connection.mget([...batch]);
+    missing.push(...batch.filter((_, index) => (values[index] ?? null) === null));
+  };
+  try {
+    let batch: string[] = [];
+    for (const key of keys) {
+      batch.push(key);
+      if (batch.length < batchSize) continue;
+      await ask(batch);
+      batch = [];
+    }
+    await ask(batch);
+    return missing;
+  } finally {
+    closeAdmin(connection);
+  }
+}
+
+/** The acknowledged writes that the primary does not have. */
+export function lostKeys(acked: readonly AckedKeys[], primary: RedisAddress): Promise<string[]> {
+  return missingKeys(keysOf(acked), primary);
+}
+
+/** How many of the keys are in a copy of a data file (RDB), as a redis-server that starts on it says. */
+export async function countKept(keys: readonly string[], dataFile: string): Promise<number> {
+  const { size } = await stat(dataFile);
+  return withTemporaryServer({ memoryBytes: size, open: () => createReadStream(dataFile) }, async (redis) =>
+    keys.length === 0 ? 0 : Number(await redis.exists([...keys])),
+  );
+}

@@ -1,0 +1,54 @@
+import { lstat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { originAnnotation } from '../../../crd/git-source.ts';
+import { writeDurably } from '../../adapters/files/durable-write.ts';
+import type { FileStore } from '../../adapters/stores/file/file-store.ts';
+import { readGroupFile, readGroupText } from '../../adapters/stores/file/group-text.ts';
+import { changeSpec, validGroup, withDocument } from '../../adapters/stores/postgres/stored-groups.ts';
+import type { Table } from '../../adapters/stores/postgres/table.ts';
+import type { StorePort } from '../../ports/store.ts';
+import { checkPortable } from '../access/database/document-checks.ts';
+import { editGroupFile, withEditLock } from '../access/file/edit-group-file.ts';
+
+/** The store that the groups of a good commit go into. The loop and the commands read it as they do without Git. */
+export interface Destination {
+  readonly store: Pick<StorePort, 'keys' | 'get'>;
+  /** Throws UnderstudyError (GroupInvalid) for a group that this store cannot hold. */
+  check?(group: FailoverGroup, file: string): void;
+  /** Replaces a document atomically, without losing a command's concurrent edit. `change` gets '' for a new group. */
+  update(name: string, change: (document: string) => string): Promise<void>;
+}
+
+export const folderDestination = (store: FileStore, folder: string): Destination => ({
+  store,
+  update: async (name, change) => {
+    const file = store.fileOf(name) ?? (await freeFile(join(folder, name.slice(0, 200)), name));
+    const stats = await lstat(file).catch(() => undefined);
+    if (stats === undefined) return writeDurably(file, change(''));
+    const [before, mode] = [await readGroupText(file), stats.mode & 0o644];
+    if (!before.includes(originAnnotation)) await writeDurably(`${file}.before-git`, before, mode);
+    // An edit keeps the owner and follows links. The service may replace root's file, but not create one.
+    if (stats.isFile() && stats.uid === process.getuid?.()) await editGroupFile(file, change);
+    else await withEditLock(file, async () => writeDurably(file, change(await readGroupText(file)), mode));
+  },
+});
+
+/** A file that holds no other group. */
+async function freeFile(stem: string, name: string): Promise<string> {
+  const parsed = await readGroupFile(`${stem}.yaml`);
+  return parsed.ok && parsed.group.metadata.name !== name ? freeFile(`${stem}_`, name) : `${stem}.yaml`;
+}
+
+export const databaseDestination = (store: Destination['store'], shared: Table): Destination => ({
+  store,
+  check: checkPortable,
+  update: async (name, change) => {
+    // Its own connection, so that no status write waits for it.
+    const table = shared.another();
+    await changeSpec(table, name, ({ applied: _byApply, ...value }) => {
+      const document = change(value.document ?? '');
+      return withDocument(value, document, validGroup(document, name));
+    }).finally(() => table.database.close());
+  },
+});

@@ -1,0 +1,144 @@
+import {
+  type Commit,
+  commandEdits,
+  commitText,
+  gitOriginOf,
+  type Origin,
+  type SourceStatus,
+  shortId,
+} from '../../../crd/git-source.ts';
+import { say } from '../../../reconcilers/facts/advice.ts';
+import { type Target, understudy } from '../../../reconcilers/facts/operator-command.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+import type { GitSource } from './git-options.ts';
+
+/** What became of the head of the branch. */
+export type Verdict =
+  | {
+      readonly kind: 'applied';
+      readonly head: Commit;
+      readonly groups: readonly string[];
+      readonly warnings?: readonly string[];
+    }
+  | { readonly kind: 'invalid'; readonly head: Commit; readonly detail: string }
+  | { readonly kind: 'rewritten'; readonly head: Commit; readonly lost: string };
+
+interface Failure {
+  readonly kind: 'failed';
+  readonly detail: string;
+}
+
+export type SyncResult = Verdict | Failure;
+
+/** Why the head is not in force. */
+export function syncFinding(result: Exclude<SyncResult, { kind: 'applied' }>, target: Target): Finding {
+  const subject = 'git';
+  switch (result.kind) {
+    case 'invalid':
+      return {
+        reason: Reason.SourceInvalid,
+        subject,
+        ...say`Commit ${commitText(result.head)} was rejected, so nothing has changed. ${result.detail}\nFix that, then run: ${understudy(target, 'sync')}`,
+      };
+    case 'rewritten':
+      return {
+        reason: Reason.SourceRewritten,
+        subject,
+        ...say`Commit ${commitText(result.head)} was rejected, because a force-push has removed the commit in force (${shortId(result.lost)}) from the branch. Nothing has changed. To accept it, run: ${understudy(target, 'sync', '--force', '--commit', shortId(result.head.commit))}`,
+      };
+    case 'failed':
+      return {
+        reason: Reason.SourceStale,
+        subject,
+        ...say`New commits cannot be taken from Git, so the spec stays as it is. ${result.detail}\nTo try again now, run: ${understudy(target, 'sync')}`,
+      };
+  }
+}
+
+/** What this process knows about the repository. */
+export interface SourceState {
+  readonly verdict?: Verdict | undefined;
+  /** The last sync failed, and `count` in a row have. */
+  readonly failure?: Failure & { readonly count: number };
+}
+
+const staleAfter = 3;
+const verdictReasons: readonly Reason[] = [
+  Reason.SourceInvalid,
+  Reason.SourceRewritten,
+  Reason.SourceMissing,
+];
+
+/** What a group's status says about the repository. */
+export function sourceReport(
+  state: SourceState,
+  stored: StoredGroup,
+  source: GitSource,
+): { source: SourceStatus; findings: Finding[] } {
+  const findings = sourceFindings(state, stored, source);
+  const origin = gitOriginOf(stored.group);
+  if (origin === undefined) return { source: source.place, findings };
+  return {
+    source: sourceStatusOf(stored, origin, source),
+    findings: [...findings, ...differences(stored, origin)],
+  };
+}
+
+/** Until a fetch says otherwise, the recorded findings stand: a restart resolves none. */
+function sourceFindings(
+  { verdict, failure }: SourceState,
+  stored: StoredGroup,
+  source: GitSource,
+): Finding[] {
+  const isStale = failure !== undefined && failure.count >= staleAfter;
+  const kept = verdict !== undefined ? [] : [...verdictReasons, ...(isStale ? [] : [Reason.SourceStale])];
+  const recorded = kept.flatMap((reason): Finding[] => {
+    const found = stored.status.findings?.find((one) => one.reason === reason);
+    return found === undefined ? [] : [{ reason, subject: found.subject, ...say`${found}` }];
+  });
+  return [
+    ...(verdict === undefined ? [] : verdictFindings(verdict, stored, source)),
+    ...recorded,
+    ...(isStale ? [syncFinding(failure, stored)] : []),
+  ];
+}
+
+function verdictFindings(verdict: Verdict, stored: StoredGroup, { place }: GitSource): Finding[] {
+  if (verdict.kind !== 'applied') return [syncFinding(verdict, stored)];
+  return verdict.groups.includes(stored.key) ? [] : [missingGroup(stored.key, place.path)];
+}
+
+export const missingGroup = (name: string, path = 'the top level'): Finding => ({
+  reason: Reason.SourceMissing,
+  subject: 'git',
+  message: `The repository has no group ${name} at ${path}, so the group keeps its last spec. Commit its file there, or correct --git-path. To remove the group, use teardown or, without a service, delete its stored copy.`,
+});
+
+function differences(stored: StoredGroup, origin: Origin): Finding[] {
+  const { committed } = origin;
+  const undo = {
+    primary: ['switchover', committed.primary],
+    paused: [committed.paused ? 'pause' : 'resume'],
+  };
+  return (Object.keys(commandEdits(stored.group, origin)) as (keyof typeof undo)[]).map((field) => ({
+    reason: Reason.DiffersFromGit,
+    subject: `git/${field}`,
+    ...say`spec.${field} is ${String(stored.group.spec[field])} by a command, but ${String(committed[field])} in Git. That holds until a commit changes the field. To return to Git's value, run: ${understudy(stored, ...undo[field])}`,
+  }));
+}
+
+function sourceStatusOf({ group }: StoredGroup, origin: Origin, { place }: GitSource): SourceStatus {
+  const { commit, subject, author, file, blob, fixedBranch } = origin;
+  const overrides = commandEdits(group, origin);
+  return {
+    ...(fixedBranch !== undefined && origin.url === place.url && { branch: fixedBranch }),
+    ...place,
+    commit,
+    subject,
+    author,
+    file,
+    blob,
+    ...(Object.keys(overrides).length > 0 && { overrides }),
+  };
+}

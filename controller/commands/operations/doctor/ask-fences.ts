@@ -1,0 +1,28 @@
+import { unknown } from '../../../../reconcilers/action.ts';
+import type { FenceExam } from '../../../../reconcilers/doctor/patient.ts';
+import type { GroupFacts } from '../../../../reconcilers/facts/group-facts.ts';
+import { showsLife } from '../../../../reconcilers/facts/power-fence.ts';
+import { Deadline } from '../../../adapters/redis/transport/deadline.ts';
+import type { GroupNode } from '../../../ports/group-nodes.ts';
+
+/** `fence.timeoutSeconds` may be longer than the time limit of the whole task. */
+const limitSeconds = 30;
+
+/** Asks every fence for the power state. A node may go off or boot meanwhile, so an "off" is followed by another probe. */
+export async function askFences(
+  nodes: readonly Pick<GroupNode, 'name' | 'fence'>[],
+  before: GroupFacts,
+  observe: () => Promise<GroupFacts>,
+): Promise<ReadonlyMap<string, FenceExam>> {
+  const deadline = new Deadline(limitSeconds * 1_000);
+  const late = unknown(`It gave no answer within ${limitSeconds} s.`);
+  const answers = await Promise.all(
+    nodes.flatMap(({ name, fence }) =>
+      fence === undefined ? [] : deadline.race(fence.isOff(), late).then((answer) => ({ name, answer })),
+    ),
+  );
+  const after = answers.some(({ answer }) => answer.kind === 'done') ? await observe() : before;
+  const ranThroughout = (name: string): boolean =>
+    [before, after].every((seen) => seen.nodes.some((node) => node.name === name && showsLife(node)));
+  return new Map(answers.map(({ name, answer }) => [name, { answer, ranThroughout: ranThroughout(name) }]));
+}

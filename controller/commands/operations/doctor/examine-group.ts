@@ -1,0 +1,201 @@
+import { stat } from 'node:fs/promises';
+import type { FailoverGroup, SecretSource } from '../../../../crd/failover-group.ts';
+import { type Examination, examination, examine } from '../../../../reconcilers/doctor/examine.ts';
+import type { ConfigState, ExaminedNode, Patient } from '../../../../reconcilers/doctor/patient.ts';
+import { examinedSettings } from '../../../../reconcilers/doctor/redis-checks.ts';
+import { derive, nodeOf } from '../../../../reconcilers/facts/derive.ts';
+import type { GroupFacts, NodeFacts } from '../../../../reconcilers/facts/group-facts.ts';
+import { unitsOn } from '../../../../reconcilers/facts/observation.ts';
+import { isHeld } from '../../../../reconcilers/facts/programs/held-units.ts';
+import { recordedFindings } from '../../../../reconcilers/findings/current.ts';
+import { inOrder, reported } from '../../../../reconcilers/findings/reported.ts';
+import { type Finding, Reason } from '../../../../reconcilers/reasons.ts';
+import { inStore } from '../../../adapters/backup/in-store.ts';
+import { NodeScript } from '../../../adapters/hosts/ssh/node-script.ts';
+import { checkSecrets } from '../../../adapters/notify/secret-checks.ts';
+import { anonymousAccess } from '../../../adapters/redis/probe/anonymous-access.ts';
+import { startupConfig } from '../../../loop/execute/persist.ts';
+import type { ControllerAdvice } from '../../../ports/group-access.ts';
+import type { GroupNode } from '../../../ports/group-nodes.ts';
+import type { TaskContext } from '../../../ports/task.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { accountOf } from '../../../serve/render/conditions.ts';
+import { fileAdvice } from '../../../serve/render/controller-advice.ts';
+import { Looker } from '../look.ts';
+import { refusedClients } from '../redis-clients.ts';
+import { askFences } from './ask-fences.ts';
+import { machineExam } from './machine-exam.ts';
+
+type Context = Omit<TaskContext, 'say' | 'signal'>;
+
+/** Probes a group and runs the checks that are too costly for every pass. Changes nothing. */
+export async function examineGroup(
+  context: Context,
+  isControllerRunning: boolean = context.runBy === 'controller',
+  controllerAdvice: ControllerAdvice = fileAdvice(context.group.metadata.name),
+  portFindings: readonly Finding[] = [],
+): Promise<Examination> {
+  const { group: document, status } = context;
+  let all: readonly GroupNode[];
+  try {
+    all = await context.connect();
+  } catch (error) {
+    // A command's own lack of access says nothing about the group.
+    if (!(error instanceof UnderstudyError) || context.runBy === 'command') throw error;
+    return withoutNodes(context, error);
+  }
+  const source = {
+    group: document,
+    secrets: context.secrets,
+    controllerAdvice,
+    location: document.metadata.name,
+    commandOptions: context.commandOptions,
+    record: async () => ({ status, generation: status.observedGeneration ?? 0 }),
+    isControllerRunning: async () => isControllerRunning,
+  };
+  const looker = new Looker(source, all);
+  const look = await looker.lookBeforeChange();
+  const group = derive({ ...look.situation, status: look.decision.status });
+  const primary = look.decision.verdict.current;
+  const script = (await NodeScript.read()).version;
+  const askable = all.map((node) => withoutSilentRedis(node, group));
+  const [nodes, fences] = await Promise.all([
+    Promise.all(askable.map((node) => examined(node, group, { primary, script, all }))),
+    askFences(all, group, async () => derive((await looker.look()).situation)),
+  ]);
+  const patient: Patient = {
+    group,
+    nodes: nodes.map((node) => ({ ...node, fence: fences.get(node.facts.name) })),
+    isOwnView: context.runBy === 'controller' || !isControllerRunning,
+    // During a rotation, the controller itself may try a password that a node does not accept yet.
+    refusedLogins: status.passwordRotation === undefined ? await refusedLogins(askable) : [],
+    openSecrets: await openSecrets(document),
+  };
+  const [secretFindings, storeFindings] = await Promise.all([
+    checkSecrets(document, context.secrets),
+    context.runBy === 'controller' ? backupStoreFindings(document, context.secrets) : [],
+  ]);
+  // The controller has probed again in the meantime.
+  const { findings } = accountOf({ ...look, recorded: context.latestStatus?.() ?? status });
+  return examine(patient, findings, [...secretFindings, ...storeFindings, ...portFindings]);
+}
+
+/** A frozen Redis accepts connections, and each question to it would wait for its whole timeout. */
+function withoutSilentRedis(node: GroupNode, group: GroupFacts): GroupNode {
+  const { direct: _, ...rest } = node;
+  return nodeOf(group, node.name).redis.state === 'silent' ? rest : node;
+}
+
+function withoutNodes({ status }: Context, { message }: UnderstudyError): Examination {
+  const unconnected = reported({}, { reason: Reason.Unconnected, severity: 'critical', message });
+  return examination(inOrder([...recordedFindings(status, Date.now()), unconnected]));
+}
+
+/** Lists the backup store, which tries its address, host key and credentials before a backup needs them. */
+async function backupStoreFindings(
+  group: FailoverGroup,
+  secrets: Context['secrets'],
+): Promise<readonly Finding[]> {
+  if (group.spec.backup === undefined) return [];
+  try {
+    await inStore({ group, secrets, isProbe: true }, (store) => store.names());
+    return [];
+  } catch (error) {
+    if (!(error instanceof UnderstudyError)) throw error;
+    const message = `The next backup will fail: ${error.message}`;
+    return [{ reason: 'backup-store', subject: 'spec.backup.to', message }];
+  }
+}
+
+/** How long (s) a refused login is news. */
+const newsSeconds = 600;
+
+async function refusedLogins(nodes: readonly GroupNode[]): Promise<Patient['refusedLogins']> {
+  return (await refusedClients(nodes))
+    .filter(({ age }) => age < newsSeconds)
+    .map(({ node, address, program }) => ({
+      node,
+      who: `${address.replace(/:\d+$/, '')}${program === undefined ? '' : ` (${program})`}`,
+    }));
+}
+
+interface Surroundings {
+  readonly primary: string | undefined;
+  readonly script: string;
+  readonly all: readonly GroupNode[];
+}
+
+async function examined(
+  node: GroupNode,
+  group: GroupFacts,
+  { primary, script, all }: Surroundings,
+): Promise<ExaminedNode> {
+  const facts = group.nodes.find(({ name }) => name === node.name) as NodeFacts;
+  const others = all.filter(({ name }) => name !== node.name);
+  const peers = new Map(others.map(({ name, endpoint }) => [`${endpoint.host}:${endpoint.port}`, name]));
+  const nowSeconds = Date.now() / 1000;
+  const [told, settings, config, configState] = await Promise.all([
+    node.host?.examine?.(others.map(({ endpoint }) => endpoint)),
+    settingsOf(node),
+    startupConfig(node),
+    configStateOf(node, facts),
+  ]);
+  return {
+    facts,
+    machine: told?.kind === 'done' ? machineExam(told.value, { nowSeconds, script, peers }) : undefined,
+    ...(told === undefined || told.kind === 'done' ? {} : { examFailure: told }),
+    settings,
+    ...configState,
+    ...(config?.kind === 'done' ? { config: config.value } : {}),
+    logs: node.name === primary ? await logsOf(node, facts, group) : {},
+  };
+}
+
+async function configStateOf(node: GroupNode, { redis }: NodeFacts): Promise<ConfigState> {
+  const { configFile, ignoresRequirepass } = await anonymousAccess(node);
+  const file = redis.state === 'answers' ? redis.configFile : configFile;
+  const lacksStartHook = node.host?.startHook?.() === undefined;
+  return { ignoresRequirepass, lacksStartHook, leftovers: await node.host?.configLeftovers?.(file) };
+}
+
+async function settingsOf(node: GroupNode): Promise<Readonly<Record<string, string>>> {
+  const client = node.direct?.();
+  try {
+    const answers = await Promise.all(
+      examinedSettings.map((name) => client?.callBuffer('CONFIG', 'GET', name) as Promise<Buffer[]>),
+    );
+    return Object.fromEntries(answers.map(([name, value]) => [String(name), String(value)]));
+  } catch {
+    return {};
+  } finally {
+    client?.disconnect();
+  }
+}
+
+/** Of the programs that should run there and do not. */
+async function logsOf(
+  node: GroupNode,
+  { host }: NodeFacts,
+  group: GroupFacts,
+): Promise<ExaminedNode['logs']> {
+  const down = unitsOn(host).filter(
+    ({ name, state }) => !['running', 'starting'].includes(state) && !isHeld(group, name),
+  );
+  const logs = down.map(async ({ name }) => {
+    const told = await node.host?.logOf?.(name);
+    return [name, told?.kind === 'done' ? told.value : []] as const;
+  });
+  return Object.fromEntries(await Promise.all(logs));
+}
+
+/** Files of secrets that everybody on this machine may read. */
+async function openSecrets({ spec }: FailoverGroup): Promise<readonly string[]> {
+  const sources: readonly (SecretSource | undefined)[] = [
+    spec.redis.auth?.passwordFrom,
+    spec.ssh?.privateKeyFrom,
+    ...spec.nodes.flatMap(({ fence }) => Object.values(fence?.agent?.parametersFrom ?? {})),
+  ];
+  const files = [...new Set(sources.flatMap((source) => source?.file ?? []))];
+  const modes = await Promise.all(files.map((file) => stat(file).catch(() => undefined)));
+  return files.filter((_file, at) => ((modes[at]?.mode ?? 0) & 0o004) !== 0);
+}

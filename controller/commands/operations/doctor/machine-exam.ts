@@ -1,0 +1,40 @@
+import type { MachineExam } from '../../../../reconcilers/doctor/patient.ts';
+
+/** The nodes, by their address, whose Redis the host cannot connect to: `reaches ADDRESS no`. */
+export const cutOffFrom = (lines: readonly string[], peers: ReadonlyMap<string, string>): readonly string[] =>
+  lines.flatMap((line) => {
+    const [, address = '', reached] = /^reaches (\S+) (\w+)$/.exec(line) ?? [];
+    return reached === 'no' ? (peers.get(address) ?? []) : [];
+  });
+
+/** Reads what a host says of itself (deploy/understudy-node, examine). */
+export function machineExam(
+  lines: readonly string[],
+  {
+    nowSeconds,
+    script,
+    peers,
+  }: { readonly nowSeconds: number; readonly script: string; readonly peers: ReadonlyMap<string, string> },
+): MachineExam {
+  const said = new Map(
+    lines.map((line) => [line.split(' ', 1)[0] ?? '', line.slice(line.indexOf(' ') + 1).trim()]),
+  );
+  const [free, blocks] = (said.get('data-disk') ?? '').split(' ').map(Number);
+  const [installed, candidate] = (said.get('package') ?? '').split(' ');
+  const [loaded, active] = (said.get('handover') ?? '').split(' ');
+  const optional = <T>(name: string, value: T | undefined) => (value === undefined ? {} : { [name]: value });
+  const at = said.get('now');
+  const memory = said.get('memory');
+  const own = said.get('script');
+  return {
+    cutOffFrom: cutOffFrom(lines, peers),
+    ...optional('clockAheadSeconds', at === undefined ? undefined : Number(at) - nowSeconds),
+    ...optional('overcommitMemory', said.get('overcommit')),
+    ...optional('hugePages', said.get('huge-pages')),
+    ...optional('memoryBytes', memory === undefined ? undefined : Number(memory) * 1024),
+    ...optional('freeDisk', free === undefined || !blocks ? undefined : free / blocks),
+    ...optional('handover', loaded === 'not-found' ? 'missing' : active === 'active' ? 'active' : 'inactive'),
+    ...optional('isScriptCurrent', own === undefined ? undefined : own === script),
+    ...optional('package', installed && candidate ? { installed, candidate } : undefined),
+  };
+}

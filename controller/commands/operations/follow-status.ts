@@ -1,0 +1,107 @@
+import type { Status } from '../../../crd/status.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+
+/** Why a wait ended without a result: it timed out, or the operator pressed Ctrl-C. */
+export type Unfinished = 'timeout' | 'interrupted';
+
+/** States of a unit whose program does not run. */
+export const endedStates: readonly (string | undefined)[] = ['stopped', 'failed', 'unknownUnit'];
+
+type Followed = Pick<
+  GroupAccess,
+  'record' | 'watch' | 'isControllerRunning' | 'controllerAdvice' | 'isUnresponsive'
+>;
+
+/** Status is checked this often (ms) even without a change, since `check` may depend on time. */
+const recheckMs = 1_000;
+/** How long (ms) a wait outlasts an unreachable store. */
+const outageMs = 30_000;
+/** How often (ms) a wait checks whether the controller is frozen. */
+const freezeCheckMs = 5_000;
+/** How long (ms) it then leaves a standby controller for the takeover. */
+const electionMs = 20_000;
+
+/**
+ * Calls `check` with the current status and after every change, until it returns a result. `seconds` may be 0 or
+ * Infinity. Ctrl-C ends the wait, not the process. Throws UnderstudyError if the controller is frozen.
+ */
+export async function followStatus<T>(
+  access: Followed,
+  seconds: number,
+  check: (status: Status) => T | undefined,
+): Promise<T | Unfinished> {
+  const { promise, resolve } = Promise.withResolvers<'interrupted'>();
+  const stopping = new AbortController();
+  const interrupt = (): void => resolve('interrupted');
+  process.once('SIGINT', interrupt);
+  try {
+    return await Promise.race([promise, firstResult(access, seconds, check, stopping.signal)]);
+  } finally {
+    stopping.abort();
+    process.off('SIGINT', interrupt);
+  }
+}
+
+/** Whether status meets the condition within this time. Ctrl-C is left to the caller. */
+export async function untilTrue(
+  access: Followed,
+  seconds: number,
+  isMet: (status: Status) => boolean,
+): Promise<boolean> {
+  return (await firstResult(access, seconds, (status) => isMet(status) || undefined)) === true;
+}
+
+async function firstResult<T>(
+  access: Followed,
+  seconds: number,
+  check: (status: Status) => T | undefined,
+  signal?: AbortSignal,
+): Promise<T | 'timeout'> {
+  const deadline = performance.now() + seconds * 1000;
+  let readAt = performance.now();
+  const failIfFrozen = freezeCheck(access);
+  let changed = Promise.withResolvers<void>();
+  const wake = (): void => changed.resolve();
+  const stop = access.watch(wake);
+  signal?.addEventListener('abort', wake);
+  const tolerate = (error: unknown): undefined => {
+    if (!(error instanceof UnderstudyError) || performance.now() - readAt > outageMs) throw error;
+  };
+  try {
+    for (;;) {
+      changed = Promise.withResolvers<void>();
+      const record = await access.record().catch(tolerate);
+      if (signal?.aborted === true) return 'timeout';
+      if (record !== undefined) readAt = performance.now();
+      const result = record === undefined ? undefined : check(record.status);
+      if (result !== undefined) return result;
+      const leftMs = deadline - performance.now();
+      if (leftMs <= 0) return 'timeout';
+      const timer = setTimeout(wake, Math.min(leftMs, recheckMs));
+      await changed.promise;
+      clearTimeout(timer);
+      if (performance.now() < deadline) await failIfFrozen();
+    }
+  } finally {
+    stop();
+  }
+}
+
+function freezeCheck(access: Followed): () => Promise<void> {
+  let checkedAt = performance.now();
+  let workedAt = checkedAt;
+  return async () => {
+    if (performance.now() - checkedAt < freezeCheckMs) return;
+    // An unreachable store has its own time limit.
+    const isRunning = await access.isControllerRunning().catch(() => true);
+    const { absent, start, isStuck } = access.controllerAdvice;
+    checkedAt = performance.now();
+    if (isRunning || !isStuck) workedAt = checkedAt;
+    else if (access.isUnresponsive !== undefined || checkedAt - workedAt > electionMs)
+      throw new UnderstudyError(
+        'ControllerStuck',
+        `${absent}, so this command stops waiting. It may still act on the request when it continues. ${start.message}`,
+      );
+  };
+}

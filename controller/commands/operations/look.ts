@@ -1,0 +1,275 @@
+import type { Status } from '../../../crd/status.ts';
+import { isStandbyReady, isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { groupInForce } from '../../../reconcilers/facts/members.ts';
+import { emptyMemory, type Memory, withNodeMemory } from '../../../reconcilers/facts/memory.ts';
+import { addressOf, type NodeObservation, type Observation } from '../../../reconcilers/facts/observation.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { recordedRival } from '../../../reconcilers/report/unconnected.ts';
+import { monotonicClock } from '../../adapters/time/monotonic-clock.ts';
+import { withClientNeeds } from '../../loop/pass/client-needs.ts';
+import { Observer } from '../../loop/pass/observe.ts';
+import { overridesOf } from '../../loop/pass/overrides.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import { type ControllerConnection, isLive } from '../../ports/presence.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { Look } from '../../serve/render/look.ts';
+import { adviceIfStuck } from '../access/frozen-controller.ts';
+import { closeNodes, connectNodes } from './connect-nodes.ts';
+
+type LookSource = Pick<
+  GroupAccess,
+  | 'group'
+  | 'specProblem'
+  | 'hasPeers'
+  | 'isRemote'
+  | 'stateDir'
+  | 'databaseFolder'
+  | 'location'
+  | 'commandOptions'
+  | 'controllerAdvice'
+  | 'secrets'
+  | 'record'
+  | 'isControllerRunning'
+>;
+
+const commandTimeoutMs = 500;
+const patienceMs = 8_000;
+const pauseMs = 200;
+
+const silentHosts = ({ situation }: Look): readonly NodeObservation[] =>
+  situation.observation.nodes.filter(({ host }) => host.state === 'silent');
+
+/** A Redis timed out although status has it as reachable. On a busy machine, this process may be the slow one. */
+const hasUnconfirmedTimeout = ({ situation, recorded }: Look): boolean =>
+  situation.observation.nodes.some(
+    ({ name, redis }) =>
+      redis.state === 'silent' && recorded.nodes?.some((node) => node.name === name && node.reachable),
+  );
+
+const isProbablySlow = (look: Look): boolean =>
+  silentHosts(look).some(({ redis }) => redis.state === 'answers') ||
+  (look.controllerRunning && hasUnconfirmedTimeout(look));
+
+/** The hosts that timed out although their machine is up and status has them as connected: this login is probably slow. */
+const hostsStillLoggingIn = (look: Look): readonly string[] =>
+  silentHosts(look)
+    .filter(({ redis }) => redis.state === 'answers')
+    .map(({ name }) => name)
+    .filter((name) => look.recorded.nodes?.some((node) => node.name === name && node.units !== undefined));
+
+/** The running controller reaches a host, or every node, and this process does not. */
+const contradictsController = (look: Look): boolean =>
+  look.controllerRunning &&
+  (hostsStillLoggingIn(look).length > 0 ||
+    (isTrue(look.recorded, 'Ready') &&
+      isStandbyReady(look.situation.spec, look.recorded) &&
+      isProbablySlow(look)));
+
+/** Looks at a group's nodes and changes nothing there: no call is made that asks for a claim. */
+export class Looker {
+  readonly #access: LookSource;
+  readonly #nodes: readonly GroupNode[];
+  readonly #clock = monotonicClock();
+  readonly #observer = new Observer(this.#clock);
+
+  constructor(access: LookSource, nodes: readonly GroupNode[]) {
+    this.#access = access;
+    this.#nodes = nodes;
+  }
+
+  /** Throws UnderstudyError when a secret is missing or a host cannot be reached by this version. */
+  static async connect(access: LookSource): Promise<Looker> {
+    const { status } = await access.record();
+    return new Looker(access, await connectNodes(access, { status, commandTimeoutMs }));
+  }
+
+  /** Probes a second time after a timeout: the first connection may be slow. */
+  async patientLook(): Promise<Look> {
+    const look = await this.look();
+    return silentHosts(look).length === 0 && !hasUnconfirmedTimeout(look) ? look : this.#lookAgain();
+  }
+
+  /**
+   * Before a change: a busy machine may need seconds for a login, and refusing the change would be wrong. So a host is
+   * asked again for a while when its Redis answers, since then the machine is up. So is a Redis that the controller reaches.
+   */
+  async lookBeforeChange(isSlow = isProbablySlow): Promise<Look> {
+    const end = this.#clock.now() + patienceMs;
+    let look = await this.patientLook();
+    while (isSlow(look) && this.#clock.now() < end) {
+      await this.#clock.sleep(pauseMs);
+      look = await this.#lookAgain();
+    }
+    const observation = await withClientNeeds(this.#nodes, look.situation.observation);
+    const situation = { ...look.situation, observation };
+    return { ...look, situation, decision: reconcile(situation) };
+  }
+
+  /** A host that was silent gets its whole time to answer again. */
+  #lookAgain(): Promise<Look> {
+    return this.look(new Observer(this.#clock));
+  }
+
+  async look(observer = this.#observer): Promise<Look> {
+    const { location, commandOptions, specProblem } = this.#access;
+    const [record, isRunning, observation] = await Promise.all([
+      this.#access.record(),
+      this.#access.isControllerRunning(),
+      observer.observe(this.#nodes),
+    ]);
+    const { group, status } = groupInForce({ group: this.#access.group, status: record.status });
+    for (const node of this.#nodes) node.noteRecord?.(status);
+    const connections = await this.#connections(observation);
+    const known = this.#access.controllerAdvice;
+    const signs = { isRunning, connections: connections.flat() };
+    const controllerAdvice = known.isStuck ? known : (adviceIfStuck(known, signs) ?? known);
+    const controllerRunning = isRunning && !controllerAdvice.isStuck;
+    const controllers = controllerAdvice.isStuck ? [] : addressesOf(connections, observation);
+    const now = this.#clock.now();
+    const invalid =
+      specProblem === undefined ? undefined : { reason: Reason.SpecInvalid, message: specProblem };
+    const problem = (controllerRunning ? recordedRival(status) : undefined) ?? invalid;
+    const situation: Situation = {
+      spec: group.spec,
+      generation: record.generation,
+      overrides: overridesOf(group.metadata.annotations ?? {}),
+      status,
+      observation,
+      memory: recalled(status, { observation, now }),
+      now,
+      ...(problem === undefined ? {} : { problem }),
+      isUnattended: !controllerRunning && controllers.length === 0,
+      ...(commandOptions === undefined ? {} : { commandOptions }),
+    };
+    return {
+      document: { location, group, commandOptions, controllerAdvice },
+      controllerRunning,
+      controllers,
+      recorded: status,
+      leader: record.leader,
+      leaderProblem: record.leaderProblem,
+      ...(record.problem === undefined ? {} : { recordProblem: record.problem }),
+      situation,
+      decision: reconcile(situation),
+    };
+  }
+
+  /** The connections of this group's controllers, for each node that answers. */
+  #connections({ nodes }: Observation): Promise<ControllerConnection[][]> {
+    const { name } = this.#access.group.metadata;
+    const answering = nodes.filter(({ redis }) => redis.state === 'answers').map((node) => node.name);
+    const asked = this.#nodes.filter((node) => answering.includes(node.name));
+    return Promise.all(
+      asked.map(async ({ presence }) =>
+        ((await presence?.list()) ?? []).filter(({ group }) => group === name),
+      ),
+    );
+  }
+
+  close(): void {
+    closeNodes(this.#nodes);
+  }
+}
+
+/** The live controllers' addresses, from the node that most are connected to: each keeps a connection to every node. */
+export function addressesOf(
+  byNode: readonly ControllerConnection[][],
+  { nodes }: Observation,
+): readonly string[] {
+  const lists = byNode.map((connections) => connections.filter(isLive).map(({ address }) => address));
+  const longest = lists.reduce((most, list) => (list.length > most.length ? list : most), []);
+  // One controller has a connection for each node, and two nodes may have led it to one server.
+  const isDoubled = nodes.some(({ redis }) => redis.state === 'unusable' && redis.sameServerAs !== undefined);
+  return isDoubled ? longest.slice(0, 1) : longest;
+}
+
+/**
+ * The part of the controller's memory that its record and this look show: since when the primary has been unavailable, and
+ * until when each replica that was in sync heard it.
+ */
+export function recalled(
+  status: Status,
+  { observation, now }: Pick<Situation, 'observation' | 'now'>,
+): Memory {
+  let memory = sinceDown(status);
+  for (const { name, redis } of observation.nodes) {
+    const wasInSync = status.nodes?.find((node) => node.name === name)?.inSync === true;
+    if (!wasInSync || redis.state !== 'answers' || redis.role !== 'replica') continue;
+    if (redis.linkDownSeconds === undefined) continue;
+    const heard = { of: addressOf(redis), at: now - redis.linkDownSeconds * 1000 };
+    memory = withNodeMemory(memory, name, { heard });
+  }
+  return memory;
+}
+
+function sinceDown({ currentPrimary, conditions }: Status): Memory {
+  const available = conditions?.find((condition) => condition.type === 'PrimaryAvailable');
+  if (currentPrimary === undefined || available === undefined || available.status === 'True')
+    return emptyMemory;
+  const since = Date.parse(available.lastTransitionTime);
+  return withNodeMemory(emptyMemory, currentPrimary, { redisDownSince: since, hostSilentSince: since });
+}
+
+/** One look with connections of its own. */
+export const lookOnce = (access: GroupAccess): Promise<Look> =>
+  lookBeforeChange(access, contradictsController);
+
+/** The same for a command that changes something if all is well. */
+export async function lookBeforeChange(access: GroupAccess, isSlow = isProbablySlow): Promise<Look> {
+  const looker = await Looker.connect(access);
+  try {
+    return await looker.lookBeforeChange(isSlow);
+  } finally {
+    looker.close();
+  }
+}
+
+/** The running controller reaches a node that this process does not, so its record is the better view. */
+export class HiddenNodesError extends UnderstudyError {
+  constructor(message: string) {
+    super('NotSupported', message);
+  }
+}
+
+/**
+ * Probes the nodes. Throws HiddenNodesError if the controller reaches a node that the caller does not: a firewall or a slow
+ * login must not look like an outage.
+ */
+export async function reliableLook(access: GroupAccess, probe: typeof lookOnce = lookOnce): Promise<Look> {
+  const look = await probe(access);
+  if (!isRecordCurrent(look)) return look;
+  const hidden = (access.isRemote === true ? hiddenNodes(look) : hostsStillLoggingIn(look)).join(', ');
+  if (hidden === '') return look;
+  throw new HiddenNodesError(
+    access.isRemote === true
+      ? `This machine cannot reach ${hidden}, although the controller can. Probing needs access to the Redis and SSH ports of the nodes.`
+      : `This command's SSH login to ${hidden} timed out, although the controller is connected there.`,
+  );
+}
+
+/** Whether a refusal could come from this process's own connections. A closed port is closed for the controller too. */
+export function knowsLessThanController(look: Look): boolean {
+  const { problem, observation } = look.situation;
+  if (!isRecordCurrent(look) || problem?.reason === Reason.OtherController) return false;
+  const hidden = hiddenNodes(look);
+  return observation.nodes.some(
+    ({ name, redis }) => hidden.includes(name) && (redis.state === 'answers' || redis.state === 'silent'),
+  );
+}
+
+/** A controller that works on the group has a connection to every Redis. */
+const isRecordCurrent = ({ controllerRunning, controllers, situation }: Look): boolean =>
+  controllerRunning &&
+  (controllers.length > 0 || situation.observation.nodes.every(({ redis }) => redis.state !== 'answers'));
+
+function hiddenNodes({ situation, recorded }: Look): string[] {
+  return situation.observation.nodes.flatMap(({ name, redis, host }) => {
+    const known = recorded.nodes?.find((node) => node.name === name);
+    const isRedisHidden = known?.reachable === true && redis.state !== 'answers';
+    const isHostHidden = known?.units !== undefined && host.state !== 'answers' && host.state !== 'none';
+    return isRedisHidden || isHostHidden ? [name] : [];
+  });
+}

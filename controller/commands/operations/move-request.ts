@@ -1,0 +1,103 @@
+import { failbackAnnotation } from '../../../crd/annotations.ts';
+import type { Status } from '../../../crd/status.ts';
+import { joined, say } from '../../../reconcilers/facts/advice.ts';
+import { understudy } from '../../../reconcilers/facts/operator-command.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
+import { switchoverWaits } from '../../../reconcilers/primary/guards.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
+import { reconcile } from '../../../reconcilers/reconcile.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+import { controllerFindings } from '../../serve/render/conditions.ts';
+import type { GroupDocument, Look } from '../../serve/render/look.ts';
+
+/** The reason why a request would not be carried out now. */
+export interface RequestRefusal {
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** A change of primary that an operator requests. */
+export interface MoveRequest {
+  readonly to: string;
+  /** Set when the record says that the request was already met: only a failback in this epoch moves the primary there. */
+  readonly failbackEpoch?: number;
+}
+
+/** `current`: the primary as just probed, if the caller could. */
+export function moveRequest(recorded: Status, to: string, current: string | undefined): MoveRequest {
+  const isMet = recorded.lastRequestedPrimary === to && current !== to;
+  return isMet ? { to, failbackEpoch: recorded.epoch ?? 0 } : { to };
+}
+
+/** Resolves with whether the request is new. The spec comes first, or the failback could go to another node. */
+export async function submitMove(access: GroupAccess, { to, failbackEpoch }: MoveRequest): Promise<boolean> {
+  let isNew = await access.editSpec({ primary: to });
+  if (failbackEpoch !== undefined)
+    await access.request(failbackAnnotation, (value) => {
+      isNew ||= value !== String(failbackEpoch);
+      return String(failbackEpoch);
+    });
+  return isNew;
+}
+
+/** The refusals that need no probe. */
+export function whyInactive(document: GroupDocument, controllerRunning: boolean): RequestRefusal | undefined {
+  const { absent, start } = document.controllerAdvice;
+  if (!controllerRunning)
+    return { reason: 'NoController', ...say`${absent}, so nothing would happen. ${start}` };
+  if (!document.group.spec.paused) return undefined;
+  return {
+    reason: Reason.Paused,
+    ...say`The group is paused. To resume it, run: ${understudy(document, 'resume')}`,
+  };
+}
+
+/** Whether the node is primary, alive, and no change of primary is in progress. */
+export function isPrimaryAlready({ recorded, decision }: Look, node: string): boolean {
+  const { current, analysis } = decision.verdict;
+  return current === node && analysis?.verdict === 'alive' && recorded.transition === undefined;
+}
+
+/** The reason why the request would not be carried out now, by the same planner that would carry it out; or nothing. */
+export function whyRefused(look: Look, request: MoveRequest): RequestRefusal | undefined {
+  if (!look.controllerRunning && look.controllers.length > 0)
+    return { reason: 'NoController', message: joined(controllerFindings(look)).message };
+  if (look.situation.problem?.reason === Reason.OtherController) return look.situation.problem;
+  const inactive = whyInactive(look.document, look.controllerRunning);
+  if (inactive !== undefined) return inactive;
+  // Which node may take over from a failing primary depends on what the controller remembers of that primary.
+  if (look.decision.verdict.analysis !== undefined && look.decision.verdict.analysis.verdict !== 'alive')
+    return unreachable(look.situation, request.to);
+  return plannersRefusal(withRequest(look.situation, request), request.to);
+}
+
+function unreachable(situation: Situation, to: string): RequestRefusal | undefined {
+  const redis = situation.observation.nodes.find(({ name }) => name === to)?.redis ?? { state: 'silent' };
+  if (redis.state === 'answers') return undefined;
+  return { reason: Reason.CandidateUnreachable, message: `${to} ${redisTrouble(redis)}.` };
+}
+
+/** The situation after the request was written down. */
+export function withRequest(situation: Situation, { to, failbackEpoch }: MoveRequest): Situation {
+  const failback = failbackEpoch === undefined ? {} : { failbackEpoch };
+  return {
+    ...situation,
+    spec: { ...situation.spec, primary: to },
+    overrides: { ...situation.overrides, ...failback },
+  };
+}
+
+function plannersRefusal(situation: Situation, to: string): Finding | undefined {
+  const { verdict, plan } = reconcile(situation);
+  if (verdict.change?.to === to) return plan.blocked;
+  if (switchoverWaits.includes(verdict.blocked?.reason)) return undefined;
+  if (verdict.current === to && verdict.analysis?.verdict === 'alive') return undefined;
+  return (
+    verdict.blocked ??
+    plan.blocked ?? {
+      reason: 'NoEligibleCandidate',
+      message: `The controller would make ${verdict.change?.to ?? verdict.current} the primary instead.`,
+    }
+  );
+}

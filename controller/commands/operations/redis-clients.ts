@@ -1,0 +1,106 @@
+import { serviceOf } from '../../../reconcilers/adopt/programs.ts';
+import { remoteText } from '../../adapters/hosts/ssh/remote-text.ts';
+import { isGuardUser } from '../../adapters/redis/guard/guard-users.ts';
+import type { DirectClient } from '../../ports/direct-client.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+
+/** A program that is connected to the Redis of a node, or was refused there. */
+export interface RedisClient {
+  readonly node: string;
+  /** Of its connection. */
+  readonly id: string;
+  readonly address: string;
+  /** Its service, or the name that it gave itself. Absent: nobody knows. */
+  readonly program?: string;
+  /** Since when (s) it is connected, or was refused. */
+  readonly age: number;
+  readonly user: string;
+}
+
+type Fields = Readonly<Record<string, string>>;
+
+/** CLIENT LIST and ACL LOG describe a client alike: `id=7 addr=10.0.0.1:4242 name= age=12 … user=default`. */
+const fieldsOf = (line: string): Fields =>
+  Object.fromEntries(
+    line.split(' ').map((word) => [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)]),
+  );
+
+/** Replicas and controllers, this command too, are no programs. */
+const isProgram = ({ flags = '', name = '', user }: Fields): boolean =>
+  !/[SM]/.test(flags) && !name.startsWith('understudy') && !isGuardUser(user);
+
+interface Seen {
+  readonly fields: Fields;
+  readonly age: number;
+}
+
+/** Programs that are connected to any node, with their service where a node's host knows it. */
+export async function connectedClients(nodes: readonly GroupNode[]): Promise<readonly RedisClient[]> {
+  const programs = await programsByAddress(nodes);
+  const found = await clientsOf(nodes, async (client) => {
+    const lines = String(await client.callBuffer('CLIENT', 'LIST'))
+      .trim()
+      .split('\n');
+    return lines.map(fieldsOf).map((fields) => ({ fields, age: Number(fields.age) }));
+  });
+  return found.map((client) => {
+    const program = programs.get(client.address);
+    return program === undefined ? client : { ...client, program };
+  });
+}
+
+/** Programs whose password a node has refused lately. */
+export const refusedClients = (nodes: readonly GroupNode[]): Promise<readonly RedisClient[]> =>
+  clientsOf(nodes, async (client) => {
+    const entries = (await client.callBuffer('ACL', 'LOG')) as readonly (readonly unknown[])[];
+    return entries.flatMap((entry): Seen[] => {
+      const told = new Map(entry.map((name, at) => [String(name), String(entry[at + 1])]));
+      const fields = fieldsOf(told.get('client-info') ?? '');
+      if (told.get('reason') !== 'auth') return [];
+      return [
+        { fields: { ...fields, user: told.get('username') ?? '' }, age: Number(told.get('age-seconds')) },
+      ];
+    });
+  });
+
+/** Asks the Redis of every node. One that does not answer, or whose user may not ask, has nothing to say. */
+async function clientsOf(
+  nodes: readonly GroupNode[],
+  ask: (client: DirectClient) => Promise<readonly Seen[]>,
+): Promise<readonly RedisClient[]> {
+  const answers = await Promise.all(
+    nodes.map(async ({ name, direct }) => {
+      const client = direct?.();
+      try {
+        const seen = client === undefined ? [] : await ask(client);
+        return seen.filter(({ fields }) => isProgram(fields)).map((one) => describe(name, one));
+      } catch {
+        return [];
+      } finally {
+        client?.disconnect();
+      }
+    }),
+  );
+  return answers.flat();
+}
+
+const describe = (node: string, { fields, age }: Seen): RedisClient => ({
+  node,
+  id: fields.id ?? '',
+  address: fields.addr ?? '?',
+  age,
+  user: fields.user ?? 'default',
+  ...(fields.name ? { program: remoteText(fields.name) } : {}),
+});
+
+async function programsByAddress(nodes: readonly GroupNode[]): Promise<ReadonlyMap<string, string>> {
+  const ports = [...new Set(nodes.map(({ endpoint }) => endpoint.port))];
+  const replies = await Promise.all(nodes.map(({ host }) => host?.clients?.(ports)));
+  const programs = replies.flatMap((reply) => (reply?.kind === 'done' ? reply.value : []));
+  return new Map(
+    programs.flatMap((program) => {
+      const service = serviceOf(program);
+      return service === undefined ? [] : [[program.own, service]];
+    }),
+  );
+}

@@ -1,0 +1,243 @@
+import { randomBytes } from 'node:crypto';
+import { isIPv6 } from 'node:net';
+import { dnsLabel } from '../../../../crd/field-formats.ts';
+import { foundPrograms } from '../../../../reconcilers/adopt/programs.ts';
+import type {
+  SurveyedHost,
+  SurveyedRedis,
+  SurveyedUnit,
+} from '../../../../reconcilers/adopt/surveyed-host.ts';
+import type { Link } from '../../../../reconcilers/adopt/timings.ts';
+import { leftoversIn } from '../../../adapters/hosts/ssh/config-report.ts';
+import { NodeScript, type ScriptCall } from '../../../adapters/hosts/ssh/node-script.ts';
+import { connectedPrograms } from '../../../adapters/hosts/ssh/script-reply.ts';
+import { surveyInfo } from '../../../adapters/redis/survey-info.ts';
+import { fastestPingMs } from '../../../adapters/redis/transport/port-checks.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { cutOffFrom } from '../doctor/machine-exam.ts';
+import { identityOptions, runOverSsh, sshConfigOf } from './ssh-program.ts';
+
+export interface SurveyTerms {
+  /** How ssh is told of each machine: a name, an address, LOGIN@HOST. */
+  readonly places: readonly string[];
+  readonly as: string;
+  readonly identity?: string | undefined;
+  /** More options for ssh, by place. */
+  readonly sshOptions?: Readonly<Record<string, readonly string[]>>;
+  readonly port?: number | undefined;
+  /** Absent: the one in the configuration of Redis there. */
+  readonly password?: string | undefined;
+}
+
+const limitSeconds = 30;
+
+/** What a host said: the rest of every line that begins with a word. */
+class Told {
+  readonly lines: readonly string[];
+
+  constructor(answer: string) {
+    this.lines = answer.split('\n');
+  }
+
+  all(word: string): readonly string[] {
+    return this.lines.flatMap((line) => (line.startsWith(`${word} `) ? line.slice(word.length + 1) : []));
+  }
+
+  one(word: string): string | undefined {
+    return this.all(word)[0];
+  }
+
+  /** Of lines that name something first. */
+  named(word: string): Readonly<Record<string, string>> {
+    return Object.fromEntries(
+      this.all(word).map((line) => {
+        const at = line.indexOf(' ');
+        return [line.slice(0, at), line.slice(at + 1)];
+      }),
+    );
+  }
+}
+
+type Call = Pick<ScriptCall, 'verb' | 'words' | 'input'>;
+
+async function ask(
+  { as, identity, sshOptions }: SurveyTerms,
+  place: string,
+  script: NodeScript,
+  call: Call,
+): Promise<Told> {
+  const login = place.includes('@') ? place : `${as}@${place}`;
+  const [user = 'root'] = login.split('@');
+  const { command, stdin } = script.command('piped', user, { ...call, limitSeconds });
+  // Said before sudo forgets it: where this connection ended, the others can reach the machine, too.
+  const address = "echo address $(echo $SSH_CONNECTION | cut -d' ' -f3)";
+  const options = [...identityOptions(identity), ...(sshOptions?.[place] ?? [])];
+  return new Told(await runOverSsh(login, options, { command: `${address}; ${command}`, stdin }));
+}
+
+const surveyScript = (): Promise<NodeScript> => NodeScript.read('understudy-survey');
+
+/** The password of Redis on one of the machines, from its own settings. */
+export async function passwordAt(terms: SurveyTerms, index: number): Promise<string> {
+  const place = terms.places[index] ?? '';
+  const told = await ask(terms, place, await surveyScript(), { verb: 'secret', words: [portWord(terms)] });
+  return told.one('secret') ?? '';
+}
+
+const portWord = ({ port }: SurveyTerms): string => (port === undefined ? '-' : String(port));
+
+/** The current values of Redis settings on one of the machines. Those that it does not reveal are absent. */
+export async function settingsAt(
+  terms: SurveyTerms,
+  index: number,
+  names: readonly string[],
+): Promise<Readonly<Record<string, string>>> {
+  const call = redisCall(terms, newSalt(), names);
+  return (await ask(terms, terms.places[index] ?? '', await surveyScript(), call)).named('config');
+}
+
+const redisCall = (terms: SurveyTerms, salt: string, settings: readonly string[] = []): Call => ({
+  verb: 'redis',
+  words: [portWord(terms), salt, ...settings],
+  input: `${terms.password ?? ''}\n`,
+});
+
+const newSalt = (): string => randomBytes(16).toString('hex');
+
+/** Asks machines that no group knows yet about their Redis and its programs. Changes nothing there. */
+export async function survey(terms: SurveyTerms): Promise<readonly SurveyedHost[]> {
+  const [surveyor, node] = await Promise.all([surveyScript(), NodeScript.read()]);
+  // The answers can be compared, and tell no password.
+  const call = redisCall(terms, newSalt());
+  const first = await Promise.all(
+    terms.places.map(async (place) =>
+      withSshAddress(hostOf(place, await ask(terms, place, surveyor, call)), place),
+    ),
+  );
+  const names = first.map(({ name }) => name);
+  const twice = names.find((name, index) => names.indexOf(name) !== index);
+  if (twice !== undefined)
+    throw new UnderstudyError('BadUsage', `${twice} is named twice: each node needs a name of its own.`);
+  const ports = [...new Set(first.flatMap(({ redis }) => redis?.port ?? []))].map(String);
+  const extended = (
+    hosts: readonly SurveyedHost[],
+    more: (place: string, host: SurveyedHost) => Promise<Partial<SurveyedHost>>,
+  ) =>
+    Promise.all(hosts.map(async (host, at) => ({ ...host, ...(await more(terms.places[at] ?? '', host)) })));
+  const second = await extended(first, async (place, host) => {
+    const peers = new Map(
+      first.flatMap((other) =>
+        other === host || other.redis === undefined
+          ? []
+          : [[`${other.address}:${other.redis.port}`, other.name]],
+      ),
+    );
+    const unit = host.redis?.unit || 'redis-server.service';
+    const [programs, exam] = await Promise.all([
+      ask(terms, place, node, { verb: 'clients', words: ['adopt', ...ports] }),
+      ask(terms, place, node, { verb: 'examine', words: ['adopt', unit, ...peers.keys()] }),
+    ]);
+    return { cutOffFrom: cutOffFrom(exam.lines, peers), programs: connectedPrograms(programs.lines) };
+  });
+  const services = programsOf(second);
+  if (services.length === 0) return second;
+  const third = await extended(second, async (place) => ({
+    timers: (await ask(terms, place, surveyor, { verb: 'timers', words: services })).named('timer'),
+  }));
+  const units = programsOf(third);
+  if (units.length === 0) return third;
+  return extended(third, async (place) => ({
+    units: unitsOf(await ask(terms, place, surveyor, { verb: 'units', words: units })),
+  }));
+}
+
+/** The round trips from each of the surveyed machines to the Redis of every other. */
+export async function linksBetween(
+  terms: SurveyTerms,
+  hosts: readonly SurveyedHost[],
+): Promise<readonly Link[]> {
+  const surveyor = await surveyScript();
+  const peerOf = ({ address, redis }: SurveyedHost): string => `${address}:${redis?.port}`;
+  const byHost = hosts.map(async (host, at) => {
+    const others = hosts.filter((other) => other !== host);
+    const call = { verb: 'round_trips', words: others.map(peerOf) };
+    const told = await ask(terms, terms.places[at] ?? '', surveyor, call);
+    return others.map((other): Link => {
+      const times = told.all(`round-trip ${peerOf(other)}`).map((micros) => Number(micros) / 1_000);
+      return { from: host.name, to: other.name, ms: times.length === 0 ? undefined : Math.min(...times) };
+    });
+  });
+  return (await Promise.all(byHost)).flat();
+}
+
+/** The round trips from this machine to the Redis of each. */
+export function linksFromHere(hosts: readonly SurveyedHost[]): Promise<readonly Link[]> {
+  return Promise.all(
+    hosts.map(async ({ name, address, redis }) => ({
+      from: 'this machine',
+      to: name,
+      ms: redis && (await fastestPingMs({ host: address, port: redis.port })),
+    })),
+  );
+}
+
+const programsOf = (hosts: readonly SurveyedHost[]): string[] => foundPrograms(hosts).map(({ unit }) => unit);
+
+/** The controller does not read ssh_config. It gets the host's own address, unless the connection is forwarded to that. */
+async function withSshAddress(host: SurveyedHost, place: string): Promise<SurveyedHost> {
+  const config = await sshConfigOf(place);
+  const isOwn = config.proxy !== undefined || config.addresses.includes(host.address);
+  return { ...host, ssh: { host: isOwn ? host.address : config.host, port: config.port } };
+}
+
+function hostOf(place: string, told: Told): SurveyedHost {
+  const [given = ''] = place.split('@').slice(-1);
+  const own = (told.one('name') ?? '').split('.')[0]?.toLowerCase() ?? '';
+  const name = [given, own].find((text) => dnsLabel.safeParse(text).success && !/^\d+$/.test(text));
+  if (name === undefined)
+    throw new UnderstudyError('BadUsage', `${place} has no name that can be a node's: ${own || 'none'}.`);
+  const ports = [...new Set(told.all('port').map(Number))];
+  return {
+    name,
+    address: told.one('address') || given,
+    ports,
+    redis: told.one('answer') === undefined ? undefined : redisOf(told, ports[0] ?? 0),
+    agents: told.all('agent'),
+    programs: [],
+    units: {},
+    cutOffFrom: [],
+  };
+}
+
+const redisOf = (told: Told, port: number): SurveyedRedis => ({
+  port,
+  unit: told.one('unit') ?? '',
+  listens: told.all('listens'),
+  restart: told.one('restart') ?? 'no',
+  answer: told.one('answer') ?? '',
+  password: told.one('password'),
+  info: told.one('info') === undefined ? undefined : surveyInfo(told.all('info')),
+  settings: told.named('config'),
+  clients: told.all('client').map((line) => addressOf(line.split(' ')[0] ?? '')),
+  after: told.all('after'),
+  leftovers: leftoversIn(told.lines),
+  ignoresRequirepass: told.one('requirepass') === 'ignored',
+  lacksStartHook: told.one('start-hook') === 'impossible',
+});
+
+/** Without the port; IPv6 without its brackets. */
+function addressOf(endpoint: string): string {
+  const address = endpoint.slice(0, endpoint.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
+  return isIPv6(address) ? address.replace(/^::ffff:/, '') : address;
+}
+
+const unitsOf = (told: Told): Readonly<Record<string, SurveyedUnit>> =>
+  Object.fromEntries(
+    Object.entries(told.named('unit')).map(([unit, states]) => {
+      const [load, active, atBoot] = states.split(' ');
+      return [
+        unit,
+        { isThere: load === 'loaded', isActive: active === 'active', startsAtBoot: atBoot === 'enabled' },
+      ];
+    }),
+  );

@@ -1,0 +1,96 @@
+import { randomBytes } from 'node:crypto';
+import {
+  isExpired,
+  type Task,
+  type TaskStatus,
+  taskAnnotationPrefix,
+  taskRequestsIn,
+} from '../../../../crd/requests/task-request.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { replyKeys, unseal } from '../../../loop/tasks/sealed-reply.ts';
+import { timeLimitMs } from '../../../loop/tasks/task-runner.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import type { TaskContext } from '../../../ports/task.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { untilTrue } from '../follow-status.ts';
+
+/** An earlier release ignores the request, and nothing else reliably identifies one. */
+const acceptMs = 10_000;
+/** How often (s) a waiting command checks that the controller still runs. */
+const aliveSeconds = 5;
+
+type Control = Pick<TaskContext, 'say' | 'signal'>;
+
+/** The controller's result, or why it did not take the task (a clause). Throws the task's UnderstudyError. */
+export async function askController(
+  access: GroupAccess,
+  task: Task,
+  control: Control,
+): Promise<{ readonly value: unknown } | { readonly notTaken: string }> {
+  const id = randomBytes(8).toString('hex');
+  const { replyKey, privateKey } = replyKeys();
+  const request = JSON.stringify({ ...task, time: new Date().toISOString(), replyKey });
+  try {
+    await access.request(taskAnnotationPrefix + id, () => request);
+  } catch (cause) {
+    if (!(cause instanceof UnderstudyError)) throw cause;
+    await withdraw(access, id);
+    return { notTaken: `The controller cannot be asked (${cause.message.replace(/\.$/, '')})` };
+  }
+  try {
+    await withdrawAbandoned(access);
+    const entry = await finished(access, { id, limitMs: timeLimitMs(task) }, control);
+    if (entry === undefined)
+      return {
+        notTaken: `No controller accepted the request within ${acceptMs / 1000} s (it may be an earlier release)`,
+      };
+    const reply = unseal(entry.result ?? '', privateKey);
+    if ('code' in reply) throw new UnderstudyError(reply.code, reply.message);
+    return reply;
+  } finally {
+    await withdraw(access, id);
+  }
+}
+
+/** undefined: no controller accepted it. */
+async function finished(
+  access: GroupAccess,
+  { id, limitMs }: { id: string; limitMs: number },
+  { say, signal }: Control,
+): Promise<TaskStatus | undefined> {
+  const deadline = performance.now() + limitMs + 2 * acceptMs;
+  const seen: { entry?: TaskStatus | undefined; lastSign: number } = { lastSign: performance.now() };
+  const hasEnded = ({ tasks = [] }: Status): boolean => {
+    signal.throwIfAborted();
+    const entry = tasks.find((one) => one.id === id);
+    if (entry?.progress !== undefined) say(entry.progress);
+    // While other tasks run, this one may be waiting for a free place.
+    if (tasks.some(({ endTime }) => endTime === undefined)) seen.lastSign = performance.now();
+    seen.entry = entry ?? seen.entry;
+    return entry?.endTime !== undefined;
+  };
+  while (!(await untilTrue(access, aliveSeconds, hasEnded))) {
+    const now = performance.now();
+    if (now - seen.lastSign < acceptMs && now < deadline && (await access.isControllerRunning())) continue;
+    if (seen.entry === undefined) return undefined;
+    throw new UnderstudyError(
+      'TaskFailed',
+      'The controller accepted the request, but stopped or timed out before it reported a result. Check its log, then run the command again.',
+    );
+  }
+  return seen.entry;
+}
+
+/** A request that cannot be withdrawn expires. */
+const withdraw = (access: GroupAccess, id: string): Promise<void> =>
+  access.request(taskAnnotationPrefix + id, () => '').catch(() => undefined);
+
+/** Removes the requests of killed commands: the controller never writes annotations. */
+async function withdrawAbandoned(access: GroupAccess): Promise<void> {
+  const expired = [...taskRequestsIn(access.group.metadata.annotations)].filter(([, one]) =>
+    isExpired(one, Date.now()),
+  );
+  if (expired.length === 0) return;
+  const { tasks = [] } = (await access.record()).status;
+  for (const [id] of expired) if (!tasks.some((one) => one.id === id)) await withdraw(access, id);
+}

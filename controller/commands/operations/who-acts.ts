@@ -1,0 +1,30 @@
+import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+
+/** Whether a controller is running, or likely to be back soon. */
+export const expectsController = async (access: GroupAccess): Promise<boolean> =>
+  (await access.isControllerRunning()) || (access.isRemote === true && !access.controllerAdvice.isStuck);
+
+const absence = ({ controllerAdvice: { absent, start, isStuck } }: GroupAccess): string =>
+  `${absent}. The next one that starts acts on it.${isStuck ? ` ${start.message}\n` : ''}`;
+
+/** After a wait that timed out: the controller that was expected back is still away. */
+export const stillAbsent = async (access: GroupAccess): Promise<string | undefined> =>
+  (await access.isControllerRunning()) ? undefined : absence(access);
+
+/** Why a submitted request has to wait, as the end of a message. */
+export async function nobodyActs(access: GroupAccess): Promise<string | undefined> {
+  if (!(await expectsController(access))) return absence(access);
+  if (!access.group.spec.paused) return undefined;
+  return `The group is paused, so the controller acts on it when you run: ${operatorCommand(access, 'resume')}`;
+}
+
+/** Why a command that needs an active controller throughout cannot start. */
+export async function whyNotNow(access: GroupAccess): Promise<string | undefined> {
+  const isRunning = await access.isControllerRunning();
+  const { absent, start, isStuck } = access.controllerAdvice;
+  if (!isRunning)
+    return `${absent}, and this needs ${isStuck ? `it. ${start.message}` : 'one. Start it, then run this again.'}`;
+  if (!access.group.spec.paused) return undefined;
+  return `The group is paused. Run this again after: ${operatorCommand(access, 'resume')}`;
+}

@@ -1,0 +1,197 @@
+import type { FailoverGroup, NodeSpec } from '../../../crd/failover-group.ts';
+import type { Status } from '../../../crd/status.ts';
+import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
+import { failureAt } from '../../adapters/backup/failures.ts';
+import { agentFenceOf } from '../../adapters/hosts/agent/agent-fence.ts';
+import { LocalHost } from '../../adapters/hosts/local/local-host.ts';
+import { haveSameAppends } from '../../adapters/hosts/local/redis/append-only-proof.ts';
+import type { SshReach } from '../../adapters/hosts/ssh/transport/connect-ssh.ts';
+import { acceptedSpelling, directClient } from '../../adapters/redis/direct-client.ts';
+import { Membership } from '../../adapters/redis/membership/membership.ts';
+import type { RedisNodeOptions } from '../../adapters/redis/options.ts';
+import { OrdinaryClient } from '../../adapters/redis/ordinary-client.ts';
+import { presenceAt } from '../../adapters/redis/presence.ts';
+import { loadedConfig } from '../../adapters/redis/probe/loaded-config.ts';
+import { openRdbStream } from '../../adapters/redis/rdb-stream.ts';
+import { RedisNode } from '../../adapters/redis/redis-node.ts';
+import { startRecordOf } from '../../adapters/redis/start-record.ts';
+import { BulkConnection } from '../../adapters/redis/transport/bulk-connection.ts';
+import { readRedisSecrets } from '../../adapters/secrets/redis-secrets.ts';
+import { spellingsOf } from '../../adapters/secrets/secret-text.ts';
+import type { OpenFolder } from '../../ports/files/file-store.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import type { ConnectGroup } from '../pass/connected-groups.ts';
+import { isOwnNode } from '../pass/own-machine.ts';
+import { pulledSnapshots } from './connect-snapshots.ts';
+
+/** The options that all connections of a group share. */
+type Common = Omit<RedisNodeOptions, 'host' | 'port'>;
+
+/** The prefix of a controller's connection names; a colon and the group's name follow. */
+export const controllerPrefix = 'understudy';
+/** A controller's `ConnectOptions.commandTimeoutMs`. */
+export const commandTimeoutMs = 500;
+
+export interface ConnectOptions {
+  readonly secrets: Pick<SecretsPort, 'read'>;
+  /** After this long (ms), plus a few round trips, the outcome of a Redis command counts as unknown. */
+  readonly commandTimeoutMs: number;
+  /** The prefix of connection names; a colon and the group's name follow. */
+  readonly connectionPrefix: string;
+  /** Another controller can take over, so it does not matter on which node's machine this one runs. */
+  readonly hasPeers?: boolean | undefined;
+  /** Where snapshots of nodes without a host are preserved. Absent: where the spec says, or else in the database. */
+  readonly stateDir?: string | undefined;
+  readonly databaseFolder?: OpenFolder | undefined;
+}
+
+/**
+ * Connects groups without a cluster: Redis over its port, hosts by SSH or on this machine. Throws UnderstudyError
+ * when something that the spec names cannot be had; a host that cannot be reached is told of by its own view.
+ */
+export function connectGroups(options: ConnectOptions): ConnectGroup {
+  return async (group, status) => {
+    const common = {
+      ...(await commonOptions(group, status, options)),
+      membership: new Membership(group.spec.nodes, status),
+      isRotating: status.passwordRotation !== undefined,
+      addedHash: status.newPassword?.step === 'Added' ? status.newPassword.hash : undefined,
+    };
+    const bySsh = await sshReach(group, common, options);
+    const nodes = await Promise.all(
+      group.spec.nodes.map((node) => connectNode(group, node, { status, options, common, bySsh })),
+    );
+    return options.hasPeers === true ? nodes.map(({ hasController: _, ...node }) => node) : nodes;
+  };
+}
+
+/** SSH is loaded only by who needs it: it takes time and memory. */
+async function sshReach(
+  group: FailoverGroup,
+  { username, password, tls, membership }: Common,
+  options: ConnectOptions,
+): Promise<SshReach | undefined> {
+  if (group.spec.nodes.every(({ ssh, fence }) => ssh === undefined && fence?.ssh === undefined))
+    return undefined;
+  const { reachBySsh } = await import('../../adapters/hosts/ssh/transport/connect-ssh.ts');
+  const login = {
+    ...(username === undefined ? {} : { username }),
+    ...(password === undefined ? {} : { password }),
+    ...(tls === undefined ? {} : { ca: tls.ca ?? '' }),
+  };
+  return reachBySsh(group, login, options.secrets, membership?.names);
+}
+
+async function commonOptions(group: FailoverGroup, status: Status, options: ConnectOptions): Promise<Common> {
+  const { metadata, spec } = group;
+  const { auth, tls } = spec.redis;
+  const { authority, source, ...passwords } = await readRedisSecrets(group, options.secrets);
+  const common: Common = {
+    connectionName: `${options.connectionPrefix}:${metadata.name}`,
+    triesWrites: options.connectionPrefix === controllerPrefix,
+    managedSettings: managedSettings(spec, status),
+    commandTimeoutMs: options.commandTimeoutMs,
+    ...passwords,
+    ...(auth?.username === undefined ? {} : { username: auth.username }),
+    ...(tls === undefined
+      ? {}
+      : {
+          tls: {
+            ...(authority === undefined ? {} : { ca: authority.reveal() }),
+            ...(tls.serverName === undefined ? {} : { serverName: tls.serverName }),
+          },
+        }),
+  };
+  const spellings = source === undefined ? [] : spellingsOf(source);
+  if (spellings.length < 2) return common;
+  const password = await acceptedSpelling(
+    spellings,
+    spec.nodes.map(({ redis }) => redis),
+    common,
+  );
+  if (password === undefined) return common;
+  source?.respell?.(password);
+  const formerPasswords = passwords.formerPasswords.filter((one) => one.reveal() !== password.reveal());
+  return { ...common, password, formerPasswords };
+}
+
+interface Surroundings {
+  readonly status: Status;
+  readonly options: ConnectOptions;
+  readonly common: Common;
+  readonly bySsh: SshReach | undefined;
+}
+
+async function connectNode(
+  group: FailoverGroup,
+  node: NodeSpec,
+  { status, options, common, bySsh }: Surroundings,
+): Promise<GroupNode> {
+  const { spec } = group;
+  const { name, local } = node;
+  const { membership } = common;
+  const { host, port } = node.redis;
+  const units = spec.units.map((unit) => unit.name);
+  const machine =
+    local === undefined
+      ? bySsh?.host(node)
+      : new LocalHost({
+          directory: local.directory,
+          units,
+          redisUnit: spec.redis.unit,
+          redis: { ...common, host, port },
+        });
+  const fence = agentFenceOf(group, node, options.secrets) ?? bySsh?.fence(node);
+  const hasController = await isOwnNode(node);
+  const peers = spec.nodes.map((peer) => peer.name).filter((peer) => peer !== name);
+  const redis = new RedisNode({ ...common, member: { node: name, peers }, host, port });
+  const isVouchedFor = spec.redis.configRewrite === 'Always';
+  const keys: Pick<GroupNode, 'direct' | 'bulk'> = {
+    direct: (login) => directClient({ ...common, host, port }, login),
+    bulk: async (login) => BulkConnection.open(await redis.checkedOptions(), login),
+  };
+  const pulled = pulledSnapshots(keys, {
+    ...options,
+    group,
+    status,
+    node: name,
+    checkedOptions: () => redis.checkedOptions(),
+    isController: options.connectionPrefix === controllerPrefix,
+  });
+  return {
+    name,
+    endpoint: { host, port },
+    redis,
+    noteRecord: (status) => membership?.noteRecord(status),
+    isDnsSilent: () => membership?.names.isSilent(host) === true,
+    access: redis.access,
+    presence: presenceAt(redis, { ...common, host, port }),
+    loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
+    startRecord: (view) => startRecordOf(spec, { name, redis, membership }, view),
+    // Its name is none that a controller has: those are ended when another one takes over.
+    client: () => new OrdinaryClient({ ...common, host, port, connectionName: 'drill' }),
+    ...keys,
+    compareWith: async (primary, order) => {
+      const { compareContent } = await import('../../adapters/backup/keys/compare-content.ts');
+      return compareContent(keys, primary, order);
+    },
+    ...(local && {
+      hasSameAppends: async (primary, since) =>
+        primary.hasSameAppends !== undefined && haveSameAppends(keys, primary, since),
+    }),
+    compareSnapshot: async (order) => {
+      const { compareSnapshot } = await import('../../adapters/backup/keys/compare-snapshot.ts');
+      return compareSnapshot({ name, ...keys }, order);
+    },
+    snapshot: (range) =>
+      redis.checkedOptions().then(
+        (checked) => openRdbStream(checked, range),
+        (cause) => Promise.reject(failureAt(`${name} gives no copy of its data`, cause)),
+      ),
+    ...(machine === undefined ? {} : { host: machine }),
+    ...(pulled === undefined ? {} : { pulled }),
+    ...(fence === undefined ? {} : { fence }),
+    ...(hasController ? { hasController } : {}),
+  };
+}

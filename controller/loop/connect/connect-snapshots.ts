@@ -1,0 +1,39 @@
+import type { Status } from '../../../crd/status.ts';
+import { type PlaceTerms, snapshotPlaces } from '../../adapters/backup/preserved/snapshot-places.ts';
+import { StoredSnapshots } from '../../adapters/backup/preserved/stored-snapshots.ts';
+import { PulledSnapshots } from '../../adapters/hosts/local/pulled-snapshots.ts';
+import { openRdbStream } from '../../adapters/redis/rdb-stream.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { PulledSnapshotsPort, PullOrder } from '../../ports/host.ts';
+import type { RdbStream } from '../../ports/rdb-stream.ts';
+
+interface PullTerms extends PlaceTerms {
+  readonly status: Status;
+  readonly stateDir?: string | undefined;
+  readonly isController: boolean;
+}
+
+/** Where the controller keeps the snapshots that it takes through a node's Redis port. undefined: nowhere. */
+export function pulledSnapshots(
+  keys: Pick<GroupNode, 'direct' | 'bulk'>,
+  terms: PullTerms,
+): PulledSnapshotsPort | undefined {
+  const { group, node, status, stateDir, checkedOptions, isController } = terms;
+  const recorded = (status.preserved ?? []).filter((one) => one.node === node && one.onController === true);
+  const open = async ({ isDisconnected, runId }: PullOrder, signal: AbortSignal): Promise<RdbStream> => {
+    // PSYNC needs no permission to read keys, and also brings the data that modules keep outside them.
+    if (!isDisconnected) return openRdbStream(await checkedOptions());
+    const { dumpReplica } = await import('../../adapters/backup/keys/dump-replica.ts');
+    return dumpReplica(keys, { runId, signal });
+  };
+  if (stateDir !== undefined)
+    return new PulledSnapshots({
+      stateDir,
+      group: group.metadata.name,
+      node,
+      recorded: recorded.map(({ path }) => path),
+      open,
+    });
+  const [best, ...others] = snapshotPlaces(terms);
+  return best && new StoredSnapshots({ places: [best, ...others], recorded, open, isWatching: isController });
+}

@@ -1,0 +1,112 @@
+import { type Effect, type Outcome, refused } from '../../../reconcilers/action.ts';
+import type { RedisView } from '../../../reconcilers/facts/observation.ts';
+import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
+import { handOver } from './hand-over.ts';
+import { disconnectClients, rotatePassword, setPasswordHash } from './passwords.ts';
+import { preserve } from './preserve.ts';
+import { readdress } from './readdress.ts';
+import { reconnectReplica, resumeWrites, resyncReplica, saveSnapshot } from './repairs.ts';
+import { loadBackup, promoteRestored } from './restore.ts';
+import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } from './roles.ts';
+import { fence, moveAddress, noFence, noHost, startUnits, stopUnits } from './units.ts';
+
+/** The plan that an action is part of. */
+export interface Course {
+  readonly epoch: number;
+  /** The earlier actions of the same plan. */
+  readonly done?: readonly Effect[];
+  /** From `recheckAhead`. */
+  readonly recheck?: Promise<RedisView> | undefined;
+}
+
+/** Carries out one action on the world. Never rejects: a fault is an outcome. */
+export async function executeAction(
+  reach: Reach,
+  action: Effect,
+  { epoch, done = [], recheck }: Course,
+): Promise<Outcome> {
+  const named = action.kind === 'handOver' ? action.from : action.node;
+  const node = reach.nodes.get(named);
+  if (node === undefined) return unknownNode(named);
+  switch (action.kind) {
+    case 'handOver':
+      return withNode(reach, action.to, (to) => handOver(reach, node, to, { ...action, epoch }));
+    case 'promote':
+      return promote(node, action, epoch, recheck);
+    case 'repoint':
+      return withNode(reach, action.to, (to) => repoint(node, to, { ...action, epoch }));
+    case 'reconnectReplica':
+      return withNode(reach, action.to, (to) => reconnectReplica(node, to, { ...action, epoch }));
+    case 'resyncReplica':
+      return withNode(reach, action.to, (to) => resyncReplica(node, to, { ...action, epoch }));
+    case 'readdress':
+      return withNode(reach, action.to, (to) => readdress(reach, node, to, { ...action, epoch }));
+    case 'startUnits':
+      return startUnits(reach, node, { start: action, epoch, done });
+    case 'stopUnits':
+      return stopUnits(node, action.units, epoch);
+    case 'moveAddress':
+      return withNode(reach, action.from, (from) => moveAddress(from, node, { ...action, epoch }));
+    case 'beginStop':
+      return node.host?.beginStop(action.units, epoch) ?? noHost(node);
+    case 'warmUp':
+      return node.host?.warmUp(action.units, epoch) ?? noHost(node);
+    case 'shutOut':
+      return node.host?.shutOut(action.units, epoch) ?? noHost(node);
+    case 'rehearse':
+      return node.host?.runChecks(action.units, epoch) ?? noHost(node);
+    case 'fence':
+      return fence(node, action.method, epoch);
+    case 'kill':
+      return node.host?.kill(action.units, epoch) ?? noHost(node);
+    case 'cutPower':
+      return node.fence?.powerOff() ?? noFence(node);
+    case 'askWhetherOff':
+      return node.fence?.isOff() ?? noFence(node);
+    case 'switchOn':
+      return node.fence?.powerOn() ?? noFence(node);
+    case 'persistRole':
+      return persistRole(reach, node, epoch);
+    case 'preserve':
+      return preserve(node, action, epoch);
+    case 'applyConfig':
+      return applyConfig(node, action, epoch);
+    case 'admitReplicas':
+      return admitReplicas(node, action, epoch);
+    case 'setGuard':
+      return setGuard(node, action, epoch);
+    case 'rotatePassword':
+      return rotatePassword(node, action.stage, epoch);
+    case 'setPasswordHash':
+      return setPasswordHash(node, action, epoch);
+    case 'loadBackup':
+      return loadBackup(node, action, epoch);
+    case 'promoteRestored':
+      return promoteRestored(node, action, epoch);
+    case 'disconnectClients':
+      return disconnectClients(node, epoch);
+    case 'resumeWrites':
+      return resumeWrites(node, action, epoch);
+    case 'saveSnapshot':
+      return saveSnapshot(node, epoch);
+    case 'endScript':
+      return node.redis.endScript();
+    case 'assignStandby':
+    case 'startRedis':
+    case 'allowStop':
+    case 'expectAddress':
+      return node.host?.order(action.kind, epoch) ?? noHost(node);
+  }
+}
+
+async function withNode(
+  reach: Reach,
+  name: string,
+  act: (node: GroupNode) => Promise<Outcome>,
+): Promise<Outcome> {
+  const node = reach.nodes.get(name);
+  return node === undefined ? unknownNode(name) : act(node);
+}
+
+const unknownNode = (name: string): Outcome =>
+  refused('NoSuchNode', `There is no node ${name} in the group.`);

@@ -1,0 +1,160 @@
+import { type EffectOf, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
+import type { History } from '../../../reconcilers/lineage/history.ts';
+import type { HandOverCommand, HandOverReply } from '../../../reconcilers/plan/hand-over.ts';
+import { advanceHandOver, beginHandOver, isEnd } from '../../../reconcilers/plan/hand-over.ts';
+import { backlogSize } from '../../../reconcilers/plan/settings/raised-backlog.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
+import type { ReplicationPosition, Reply } from '../../ports/redis-node.ts';
+import { inOrder } from './outcomes.ts';
+import { openToWrites } from './roles.ts';
+
+/** After this many polls the replica is more than a round trip behind, so it is polled only once a millisecond. */
+const busyPolls = 50;
+/** The longest time (ms) that the new primary's writes wait for the old one to connect. */
+const holdMs = 3_000;
+
+type Terms = Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { readonly epoch: number };
+
+/**
+ * Swaps the roles of two healthy nodes without losing a write. Both connections claim the epoch first: if one node
+ * refuses, no writes have been paused yet.
+ */
+export async function handOver(reach: Reach, from: GroupNode, to: GroupNode, terms: Terms): Promise<Outcome> {
+  const claimed = await inOrder([
+    () => from.redis.claim(terms.epoch),
+    () => to.redis.claim(terms.epoch),
+    () => prepare(to, terms),
+    // A replaced controller may have paused the new primary's writes earlier: they are resumed first.
+    () => to.redis.resumeWrites() /* safeguard: resume-new-primary */,
+  ]);
+  if (claimed.kind !== 'done') return claimed;
+  await from.redis.surveyClients?.();
+  const outcome = await swapRoles(reach, from, to, terms);
+  if (terms.holdsWrites !== true) return outcome;
+  if (outcome.kind === 'done') await untilContinued(reach, from, outcome.promoted);
+  // If this fails, the pause expires.
+  await to.redis.resumeWrites();
+  return outcome;
+}
+
+async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Terms): Promise<Outcome> {
+  // The pause is longer by the round trips of the handover's own commands, so the replica keeps its whole budget.
+  const linkMs = Math.floor(allowanceOf(from) + Math.max(allowanceOf(from), allowanceOf(to)));
+  // The demotion takes effect at most one command timeout after the last look at the clock. That timeout may grow meanwhile.
+  const reserveMs = (): number => reach.commandTimeoutMs + allowanceOf(from) - linkMs;
+  let step = beginHandOver(reach.clock.now(), terms.budgetMs, reserveMs(), terms.history);
+  const { knownErrorReplies, knownEvictedKeys } = terms;
+  step = { ...step, state: { ...step.state, knownErrorReplies, knownEvictedKeys } };
+  let promoted: History | undefined;
+  let detail: Details | undefined;
+  while (!isEnd(step.next)) {
+    const { stage, polls } = step.state;
+    if (stage === 'drain' || (stage === 'poll' && polls > busyPolls)) await reach.clock.sleep(1);
+    if (stage === 'poll' && polls === 0) to.redis.expectRoleChange?.();
+    if (step.next.run === 'follow') reach.demoting?.(from.name);
+    if (step.next.run === 'dropClients') reach.promoted?.(to.name);
+    const reply = await run(step.next, from, to, {
+      linkMs,
+      keep: terms.keepSubscribers,
+      pauseMs: terms.holdsWrites === true ? holdMs : undefined,
+    });
+    promoted ??= reply.promoted;
+    if (step.next.run === 'dropClients' && reply.kind === 'done') detail = reply.detail;
+    step = advanceHandOver({ ...step.state, reserveMs: reserveMs() }, reply, reach.clock.now());
+  }
+  if (step.next.kind !== 'done') return step.next;
+  return {
+    kind: 'done',
+    detail: { ...detail, writeGapMs: step.next.writeGapMs, polls: step.next.polls },
+    ...(promoted && { promoted }),
+  };
+}
+
+/** A replica takes its primary's replication ID when it continues the stream. */
+async function untilContinued(
+  { clock }: Reach,
+  { redis }: GroupNode,
+  promoted: History | undefined,
+): Promise<void> {
+  for (const end = clock.now() + holdMs; clock.now() < end; await clock.sleep(1)) {
+    const position = await redis.position();
+    if (position.kind !== 'done' || position.value.replicationId === promoted?.replicationId) return;
+  }
+}
+
+/** The programs may have taken minutes to stop since the probe, and a new primary evicts down to its limit at once. */
+async function prepare(to: GroupNode, terms: Terms): Promise<Outcome> {
+  const { backlogBytes, knownMaxMemoryBytes: knownLimit = Number.POSITIVE_INFINITY } = terms;
+  // A refusal costs at most a full resync.
+  const raise = backlogBytes && to.redis.setConfig({ [backlogSize]: String(backlogBytes) });
+  const [view] = await Promise.all([to.redis.observe(), raise]);
+  if (view.state === 'answers' && (view.maxMemoryBytes ?? knownLimit) < knownLimit)
+    return refused(Reason.CandidateTooSmall, `maxmemory was lowered on ${to.name} during the switchover.`);
+  return openToWrites(to, view);
+}
+
+const allowanceOf = ({ redis }: GroupNode): number => redis.allowanceMs?.() ?? 0;
+
+type Details = NonNullable<Extract<Outcome, { kind: 'done' }>['detail']>;
+
+interface RunTerms {
+  readonly linkMs: number;
+  readonly pauseMs: number | undefined;
+  readonly keep: Terms['keepSubscribers'];
+}
+
+async function run(
+  command: HandOverCommand,
+  from: GroupNode,
+  to: GroupNode,
+  { linkMs, pauseMs, keep }: RunTerms,
+): Promise<HandOverReply & { readonly promoted?: History; readonly detail?: Details }> {
+  const node = command.node === 'from' ? from : to;
+  switch (command.run) {
+    case 'pauseWrites':
+      return located(await node.redis.pauseWrites(command.milliseconds + linkMs));
+    case 'position':
+      return located(await node.redis.position());
+    case 'positions':
+      return positions(from, to);
+    case 'follow':
+      return demote(node, to);
+    case 'promote':
+      return promote(node, pauseMs);
+    case 'resumeWrites':
+      return node.redis.resumeWrites();
+    case 'dropClients':
+      return node.redis.dropClients(keep);
+  }
+}
+
+async function positions(from: GroupNode, to: GroupNode): Promise<HandOverReply> {
+  const [replica, primary] = await Promise.all([to.redis.position(), from.redis.position()]);
+  if (replica.kind !== 'done') return replica;
+  return primary.kind === 'done' ? { kind: 'done', position: replica.value, source: primary.value } : primary;
+}
+
+async function demote(from: GroupNode, to: GroupNode): Promise<HandOverReply> {
+  const [replica, demoted] = await Promise.all([to.redis.position(), from.redis.follow(to.endpoint)]);
+  if (demoted.kind !== 'done') return demoted;
+  const finalOffset = demoted.detail?.offset;
+  return {
+    kind: 'done',
+    ...(replica.kind === 'done' && { position: replica.value }),
+    ...(typeof finalOffset === 'number' && { finalOffset }),
+  };
+}
+
+/** Redis may have refused only the pause. Taking that for a refused promotion would make a second primary. */
+async function promote({ redis }: GroupNode, pauseMs: number | undefined): Promise<Outcome> {
+  const outcome = await redis.promote(pauseMs);
+  if (pauseMs === undefined || outcome.kind !== 'refused') return outcome;
+  const position = await redis.position();
+  const isReplica = position.kind === 'done' && position.value.role === 'replica';
+  return isReplica ? outcome : unknown(outcome.message);
+}
+
+function located(reply: Reply<ReplicationPosition>): HandOverReply {
+  return reply.kind === 'done' ? { kind: 'done', position: reply.value } : reply;
+}

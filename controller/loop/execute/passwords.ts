@@ -1,0 +1,40 @@
+import { type EffectOf, type Outcome, refused } from '../../../reconcilers/action.ts';
+import { skippedDetail, unsavedDetail } from '../../../reconcilers/plan/settings/config-files.ts';
+import { RedisReason } from '../../adapters/redis/refusals.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import { inOrder } from './outcomes.ts';
+import { persist } from './persist.ts';
+
+/** One stage of a rotation at one node, saved for its next start. */
+export function rotatePassword(node: GroupNode, stage: 'accept' | 'retire', epoch: number): Promise<Outcome> {
+  const { redis } = node;
+  return inOrder([
+    () => redis.claim(epoch),
+    () => (stage === 'accept' ? redis.acceptPassword() : redis.retirePassword()),
+    () => persist(node, epoch),
+  ]);
+}
+
+export async function setPasswordHash(
+  node: GroupNode,
+  { hash, isAccepted }: EffectOf<'setPasswordHash'>,
+  epoch: number,
+): Promise<Outcome> {
+  const { redis } = node;
+  const changed = await inOrder([
+    () => redis.claim(epoch),
+    async () =>
+      redis.setPasswordHash?.(hash, isAccepted) ??
+      refused(RedisReason.CommandRefused, 'it has no passwords.'),
+  ]);
+  if (changed.kind !== 'done') return changed;
+  const saved = await persist(node, epoch);
+  const isSkipped = saved.kind === 'done' && saved.detail?.[skippedDetail] !== undefined;
+  // A restart would bring back the old password and lock the controller out.
+  return isSkipped && isAccepted && !changed.detail?.aclFile
+    ? refused(RedisReason.CommandRefused, `it cannot be saved. ${saved.detail?.[unsavedDetail]}`)
+    : saved;
+}
+
+export const disconnectClients = ({ redis }: GroupNode, epoch: number): Promise<Outcome> =>
+  inOrder([() => redis.claim(epoch), () => redis.dropClients()]);

@@ -1,0 +1,117 @@
+/** Makes a server's role, settings and passwords outlive a restart (docs/design/settings.md). */
+import { type Failure, type Outcome, unknown } from '../../../reconcilers/action.ts';
+import { awakeFence, isDormant } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { isItsRole } from '../../../reconcilers/facts/observation.ts';
+import {
+  errnoDetail,
+  includedDetail,
+  skippedDetail,
+  unsavedDetail,
+} from '../../../reconcilers/plan/settings/config-files.ts';
+import {
+  type Declaration,
+  rewriteHazard,
+  type StartupConfig,
+} from '../../../reconcilers/plan/settings/config-rewrite.ts';
+import { RedisReason } from '../../adapters/redis/refusals.ts';
+import { errnoOfErrorReply } from '../../adapters/redis/transport/classify-fault.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { StartRecord } from '../../ports/host.ts';
+import type { Reply } from '../../ports/redis-node.ts';
+import { done } from './outcomes.ts';
+
+/**
+ * Saves to the host's start record, and only without a start hook to the config file. If that fails, the server still has
+ * its new role: the change of primary goes on, and the outcome's detail says why nothing was saved.
+ */
+export async function persist(node: GroupNode, epoch: number): Promise<Outcome> {
+  const hook = node.host?.startHook?.();
+  if (hook === undefined) return rewriteConfig(node);
+  const record = await currentRecord(node);
+  if (record === undefined) return unknown(`${node.name} does not answer.`);
+  const saved = await hook.save(record, epoch);
+  if (saved === 'no hook') return rewriteConfig(node);
+  if (saved.kind === 'done') return done;
+  const why = `Its start record, which takes the file's place, was not stored: ${saved.message.replace(/\.?$/, '.')}`;
+  return { kind: 'done', detail: { [unsavedDetail]: why, [skippedDetail]: 1 } };
+}
+
+async function currentRecord({ redis, startRecord }: GroupNode): Promise<StartRecord | undefined> {
+  if (startRecord === undefined) return undefined;
+  const view = await redis.observe();
+  return view.state === 'answers' ? startRecord(view) : undefined;
+}
+
+/** After the guard is turned off, no pass may follow that would tell the host. */
+export async function recordAfterRelease(node: GroupNode, epoch: number): Promise<Outcome> {
+  const record = node.host?.recordStart && (await currentRecord(node));
+  if (record !== undefined) await node.host?.recordStart?.(record, epoch);
+  return done;
+}
+
+/** A server without a config file keeps its role in memory only. The rewrite is skipped if Redis might not start from it. */
+async function rewriteConfig(node: GroupNode): Promise<Outcome> {
+  const config = await startupConfig(node);
+  if (config !== undefined && config.kind !== 'done') return notPersisted(config);
+  const hazard = config && rewriteHazard(config.value);
+  if (hazard !== undefined) return { kind: 'done', detail: { [unsavedDetail]: hazard, [skippedDetail]: 1 } };
+  const awake = await wakeFence(node);
+  const outcome = awake.kind === 'done' ? await node.redis.persistConfig() : awake;
+  if (outcome.kind !== 'done') return notPersisted(outcome);
+  return config?.value.mayInclude === false ? done : roleIsKept(node);
+}
+
+/** The file gets the running values, and Redis must not start with a dormant write fence. The next pass undoes this. */
+async function wakeFence({ redis, host }: GroupNode): Promise<Outcome> {
+  // safeguard: saved-fence
+  if (host === undefined) return done;
+  const view = await redis.observe();
+  if (view.state !== 'answers') return unknown('Redis does not answer.');
+  return isDormant(view) ? redis.setConfig(awakeFence) : done;
+}
+
+function notPersisted(outcome: Failure): Outcome {
+  if (outcome.kind !== 'refused') return outcome;
+  if (outcome.reason === RedisReason.NoConfigFile) return done;
+  const isServersWord =
+    outcome.reason === RedisReason.CommandRefused || outcome.reason === RedisReason.NotAuthorised;
+  const errno = errnoOfErrorReply(outcome.message);
+  const unsaved = { [unsavedDetail]: outcome.message, ...(errno && { [errnoDetail]: errno }) };
+  // safeguard: unsaved-role
+  return isServersWord ? { kind: 'done', detail: unsaved } : outcome;
+}
+
+/**
+ * Checks whether the node would start with its new role. CONFIG REWRITE does not change files that redis.conf includes:
+ * a replicaof in one of them gives the node its old role back at the next start. The outcome is `done` either way; its
+ * detail names the file.
+ */
+async function roleIsKept(node: GroupNode): Promise<Outcome> {
+  if (node.host?.roleAtStart === undefined) return done;
+  const view = await node.redis.observe();
+  if (view.state !== 'answers' || view.configFile === undefined) return done;
+  const start = await node.host.roleAtStart(view.configFile);
+  if (start === undefined || start.file === view.configFile) return done;
+  if (isItsRole(start.replicaOf, view)) return done;
+  const words = `replicaof ${start.replicaOf}`;
+  return { kind: 'done', detail: { [unsavedDetail]: words, [includedDetail]: start.file } };
+}
+
+/** Each host's last report. It stands in while the host is unreachable. */
+const lastDeclared = new WeakMap<GroupNode, readonly Declaration[]>();
+
+interface Inspected extends StartupConfig {
+  /** The host answered, and did not rule out included files. */
+  readonly mayInclude: boolean;
+}
+
+/** Asks Redis and its host what `rewriteHazard` needs. undefined: this kind of node has no config files. */
+export async function startupConfig(node: GroupNode): Promise<Reply<Inspected> | undefined> {
+  const reply = await node.loadedConfig?.();
+  if (reply?.kind !== 'done') return reply;
+  const loaded = reply.value;
+  const start = loaded.file === undefined ? undefined : await node.host?.roleAtStart?.(loaded.file);
+  if (start?.declared !== undefined) lastDeclared.set(node, start.declared);
+  const mayInclude = start !== undefined && (start.declared?.some(({ kind }) => kind === 'include') ?? true);
+  return { kind: 'done', value: { loaded, declared: lastDeclared.get(node), mayInclude } };
+}

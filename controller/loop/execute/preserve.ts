@@ -1,0 +1,82 @@
+import { type EffectOf, type Outcome, refused } from '../../../reconcilers/action.ts';
+import { closedToWrites, isClosedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
+import type { RedisView } from '../../../reconcilers/facts/observation.ts';
+import { holdMs } from '../../../reconcilers/facts/replication/preserving.ts';
+import { isMovedByPings } from '../../../reconcilers/lineage/history.ts';
+import { isStill } from '../../../reconcilers/plan/preserve.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import { type HostPort, keepAll } from '../../ports/host.ts';
+import type { ReplicationPosition, Reply } from '../../ports/redis-node.ts';
+
+type Preserve = EffectOf<'preserve'>;
+
+/** An action is carried out at most this long (ms) after the look that it is based on. */
+export const lookAgeMs = 5_000;
+
+/**
+ * One step towards a copy of a node's own data. No step waits for Redis or the disk: later looks show the progress. The
+ * node's writes stay paused from the first step until its demotion, so that it gets no data that the copy lacks.
+ */
+export async function preserve(node: GroupNode, action: Preserve, epoch: number): Promise<Outcome> {
+  const { host, redis } = node;
+  if (host === undefined && node.pulled === undefined) return nowhere(node);
+  const claimed = await redis.claim(epoch);
+  if (claimed.kind !== 'done') return claimed;
+  const view = await redis.observe();
+  const position = await closeToWrites(node, view);
+  if (position.kind !== 'done') return position;
+  const { offset } = position.value;
+  if (action.step === 'copy')
+    return host === undefined ? nowhere(node) : copy({ node, host, at: position.value }, action, epoch);
+  const begun = await begin(node, action, { epoch, view });
+  return begun.kind === 'done' ? { kind: 'done', detail: { offset } } : begun;
+}
+
+const nowhere = ({ name }: GroupNode): Outcome =>
+  refused(Reason.PreserveImpossible, `${name} has no host to keep a copy on.`);
+
+async function begin(
+  node: GroupNode,
+  { step, data: { runId }, prune }: Preserve,
+  { epoch, view }: { readonly epoch: number; readonly view: RedisView },
+): Promise<Outcome> {
+  if (step !== 'pull') return step === 'save' ? node.redis.startSave() : { kind: 'done' };
+  const isDisconnected = view.state === 'answers' && view.role === 'replica' && view.link !== 'up';
+  return node.pulled?.pull({ epoch, keep: prune?.keep ?? keepAll, runId, isDisconnected }) ?? nowhere(node);
+}
+
+/** Pauses the node's writes, and has it refuse any that get past the pause. Gives the node's position after that. */
+async function closeToWrites({ redis }: GroupNode, view: RedisView): Promise<Reply<ReplicationPosition>> {
+  // A replica without a link gets no data anyway. Paused, it would not accept any from its next primary (seen on Redis 7.0).
+  if (view.state === 'answers' && isStill(view)) return redis.position();
+  const position = await redis.pauseWrites(holdMs);
+  if (position.kind !== 'done' || position.value.role === 'replica') return position;
+  if (view.state === 'answers' && isClosedToWrites(view)) return position;
+  const closed = await redis.setConfig(closedToWrites);
+  return closed.kind === 'done' ? position : closed;
+}
+
+async function copy(
+  { node, host, at }: { node: GroupNode; host: HostPort; at: ReplicationPosition },
+  { data, prune }: Preserve,
+  epoch: number,
+): Promise<Outcome> {
+  const { replicationId, offset } = at;
+  if (replicationId !== data.replicationId || !isMovedByPings(data.offset, offset, lookAgeMs))
+    return refused(Reason.RoleChanged, `${node.name} took writes while its snapshot was written.`);
+  const file = await node.redis.savedFile();
+  if (file.kind !== 'done') return file;
+  const copied = await host.copyAside({
+    path: file.value,
+    epoch,
+    replicationId,
+    offset,
+    keep: prune?.keep ?? keepAll,
+  });
+  if (copied.kind !== 'done') return copied;
+  return {
+    kind: 'done',
+    detail: copied.value === 'underway' ? { offset } : { offset, ...copied.value },
+  };
+}

@@ -1,0 +1,28 @@
+import { type EffectOf, type Outcome, refused } from '../../../reconcilers/action.ts';
+import { closedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import { inOrder } from './outcomes.ts';
+
+/** The config file is left alone: the source exists only during this step. */
+export function loadBackup(
+  { redis }: GroupNode,
+  { source }: EffectOf<'loadBackup'>,
+  epoch: number,
+): Promise<Outcome> {
+  return inOrder([() => redis.claim(epoch), () => redis.follow(source)]);
+}
+
+export async function promoteRestored(
+  { name, redis }: GroupNode,
+  { replicationId }: EffectOf<'promoteRestored'>,
+  epoch: number,
+): Promise<Outcome> {
+  const claimed = await redis.claim(epoch);
+  if (claimed.kind !== 'done') return claimed;
+  const view = await redis.observe();
+  const isComplete = view.state === 'answers' && view.role === 'replica' && view.link !== 'syncing';
+  if (!isComplete || view.replicationId !== replicationId)
+    return refused(Reason.RoleChanged, `${name} has changed since it was checked.`);
+  return inOrder([() => redis.setConfig(closedToWrites), () => redis.promote()]);
+}

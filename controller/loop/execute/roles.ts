@@ -1,0 +1,245 @@
+import { type Action, type EffectOf, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
+import { isClosedSinceStart } from '../../../reconcilers/facts/closed-to-writes.ts';
+import type { RedisView } from '../../../reconcilers/facts/observation.ts';
+import { historyOf, isMovedByPings, noOffset } from '../../../reconcilers/lineage/history.ts';
+import { keepalive } from '../../../reconcilers/plan/settings/imposed-keepalive.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import { RedisReason } from '../../adapters/redis/refusals.ts';
+import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
+import type { ReplicationPosition } from '../../ports/redis-node.ts';
+import { done, inOrder } from './outcomes.ts';
+import { persist, recordAfterRelease } from './persist.ts';
+import { lookAgeMs } from './preserve.ts';
+
+/** How long writes stay paused on a node that is about to be demoted (ms). */
+const demotionPauseMs = 5_000;
+
+/** REPLICAOF NO ONE, unless the node is primary already. Refused while its data is incomplete, unless `evenWhileSyncing`. */
+export async function promote(
+  node: GroupNode,
+  terms: Omit<EffectOf<'promote'>, 'kind' | 'node'>,
+  epoch: number,
+  recheck?: Promise<RedisView>,
+): Promise<Outcome> {
+  const claimed = await node.redis.claim(epoch);
+  if (claimed.kind !== 'done') return claimed;
+  const view = await (recheck ?? node.redis.observe());
+  if (view.state !== 'answers') return unknown(`${node.name} does not answer: ${view.state}.`);
+  // safeguard: syncing-recheck
+  if (view.role === 'replica' && view.link === 'syncing' && !terms.evenWhileSyncing)
+    return refused(
+      Reason.CandidateSyncing,
+      `${node.name} is still copying the data set, so its data is incomplete.`,
+    );
+  // The decision may be based on an old look: this process may have been frozen since.
+  if (terms.onlyIfPrimaryUnreachable === true && hearsItsPrimary(view)) return refusedAsHeard(node);
+  if (terms.expectedData !== undefined && !stillHolds(view, terms.expectedData))
+    return refused(Reason.RoleChanged, `${node.name} has changed since it was checked.`);
+  if (view.role === 'replica' && (view.errorReplies ?? 0) > (terms.knownErrorReplies ?? Infinity))
+    return refused(Reason.CandidateDataIncomplete, `${node.name} has rejected a write since it was checked.`);
+  const open = await openToWrites(node, view);
+  if (open.kind !== 'done') return open;
+  // A controller may have paused the node's writes to copy its data, and not resumed them.
+  if (view.role === 'primary') {
+    const resumed = await node.redis.resumeWrites();
+    return resumed.kind === 'done' ? { kind: 'done', promoted: historyOf(view) } : resumed;
+  }
+  // safeguard: resume-before-promote
+  const promoted = await node.redis.promote(0);
+  if (promoted.kind !== 'done' || !terms.evenWhileSyncing) return promoted;
+  const rescued = await isRescued(node, terms.expectedData);
+  return rescued.kind === 'done' ? promoted : rescued;
+}
+
+/** Begins the probe that a promotion rechecks with, if it can share its round trip with the admission just before. */
+export function recheckAhead(
+  { nodes }: Reach,
+  [action, next]: readonly Action[],
+): Promise<RedisView> | undefined {
+  const isShared = action?.kind === 'admitReplicas' && next?.kind === 'promote' && action.node === next.node;
+  return isShared ? nodes.get(next.node)?.redis.observe() : undefined;
+}
+
+/** Checks that the new primary still has the data that it was chosen for: just before, it may have copied a worse data set. */
+async function isRescued(node: GroupNode, held: Held | undefined): Promise<Outcome> {
+  if (held === undefined) return done;
+  const view = await node.redis.observe();
+  if (view.state !== 'answers') return unknown(`${node.name} does not answer.`);
+  if (stillHolds(view, held)) return done;
+  return refused(Reason.RoleChanged, `${node.name} no longer has the data that it was chosen for.`);
+}
+
+type Held = NonNullable<EffectOf<'promote'>['expectedData']>;
+
+/** Whether the node still has the data. If it was promoted meanwhile, its new history continues the expected one. */
+function stillHolds(view: Extract<RedisView, { state: 'answers' }>, held: Held): boolean {
+  const { replicationId, previousReplicationId, offset } = view;
+  const isIts = replicationId === held.replicationId;
+  const goesOn = view.role === 'primary' && previousReplicationId === held.replicationId;
+  return (isIts || goesOn) && (offset >= held.offset || held.offset === noOffset);
+}
+
+/** Whether the replica heard from its primary in the last second or so: we make primaries ping every second. */
+function hearsItsPrimary(view: RedisView): boolean {
+  if (view.state !== 'answers' || view.role !== 'replica' || view.link !== 'up') return false;
+  return view.lastIoSeconds !== undefined && view.lastIoSeconds <= 1;
+}
+
+const refusedAsHeard = (node: GroupNode): Outcome =>
+  refused(Reason.PrimaryNotAnswering, `${node.name} is connected to its primary, so the primary is alive.`);
+
+/** A node has no replicas when it is promoted: with min-replicas-to-write at 1 it would refuse all writes. */
+export async function openToWrites(node: GroupNode, view: RedisView): Promise<Outcome> {
+  const shut = view.state === 'answers' && Number(view.config['min-replicas-to-write'] ?? 0) > 0;
+  return shut ? node.redis.setConfig({ 'min-replicas-to-write': '0' }) : done;
+}
+
+/** How long (ms) disconnected clients have to reconnect before the new primary is blocked by CONFIG REWRITE. */
+const reconnectMs = 60;
+
+/** During CONFIG REWRITE, the server answers nobody while it syncs the file to disk: 3–25 ms on an ordinary disk. */
+export async function persistRole(reach: Reach, node: GroupNode, epoch: number): Promise<Outcome> {
+  const claimed = await node.redis.claim(epoch);
+  if (claimed.kind !== 'done') return claimed;
+  const position = await node.redis.position();
+  if (position.kind !== 'done') return position;
+  if (position.value.role === 'primary') await reach.clock.sleep(reconnectMs);
+  return persist(node, epoch);
+}
+
+/** Makes a node a replica of `to`, which must be primary, or soon will be (`beforePromotion`). Disconnects the clients of an old primary. */
+export async function repoint(
+  node: GroupNode,
+  to: GroupNode,
+  terms: Omit<EffectOf<'repoint'>, 'kind' | 'node' | 'to'> & { readonly epoch: number },
+): Promise<Outcome> {
+  const claimed = await node.redis.claim(terms.epoch);
+  if (claimed.kind !== 'done') return claimed;
+  const leading = await to.redis.position();
+  if (terms.whileDown === true) {
+    if (leading.kind === 'done') return refused(Reason.RoleChanged, `${to.name} is back.`);
+  } else if (leading.kind !== 'done') return leading;
+  else if (terms.beforePromotion === true) {
+    if (hearsItsPrimary(await node.redis.observe())) return refusedAsHeard(node);
+  } else if (leading.value.role !== 'primary')
+    return refused(Reason.RoleChanged, `${to.name} is not a primary.`);
+  const unseen = await holdsUnseen(node, leading.kind === 'done' ? leading.value : undefined, terms);
+  if (unseen.kind !== 'done') return unseen;
+  const { keepSubscribers } = terms;
+  const [resume, drop] = [() => node.redis.resumeWrites(), () => node.redis.dropClients(keepSubscribers)];
+  // An interrupted handover may have left writers waiting in its pause, and they would get READONLY.
+  const release = keepSubscribers === undefined ? [resume, drop] : [drop, resume];
+  return inOrder([
+    ...(terms.unpauseFirst === true ? [() => node.redis.resumeWrites()] : []),
+    ...(terms.makeReadOnly === true ? [() => node.redis.setConfig({ 'replica-read-only': 'yes' })] : []),
+    () => node.redis.follow(to.endpoint),
+    // As a second primary, the node was made to refuse writes. That setting must not outlast its next promotion.
+    ...(terms.closed === true ? [() => node.redis.setConfig({ 'min-replicas-to-write': '0' })] : []),
+    ...(terms.wasPrimary ? release : []),
+    () => persist(node, terms.epoch),
+  ]);
+}
+
+/**
+ * Refuses when the node was promoted since the last look, or has new data that its new primary lacks: that data would be
+ * lost without a copy. A primary's writes stay paused from here until its demotion.
+ */
+async function holdsUnseen(
+  node: GroupNode,
+  leading: ReplicationPosition | undefined,
+  {
+    expectedOffset,
+    wasPrimary,
+    closed,
+  }: Pick<EffectOf<'repoint'>, 'expectedOffset' | 'wasPrimary' | 'closed'>,
+): Promise<Outcome> {
+  if (expectedOffset === undefined && wasPrimary) return done;
+  const seen = await node.redis.position();
+  if (seen.kind !== 'done') return seen;
+  const isPrimary = seen.value.role === 'primary';
+  if (isPrimary && !wasPrimary)
+    return refused(Reason.RoleChanged, `${node.name} was promoted after it was checked.`);
+  // safeguard: offset-recheck
+  if (expectedOffset === undefined) return done;
+  const position = isPrimary ? await node.redis.pauseWrites(demotionPauseMs) : seen;
+  if (position.kind !== 'done') return position;
+  const { replicationId, offset } = position.value;
+  if (replicationId === leading?.replicationId || offset <= expectedOffset) return done;
+  if (closed === true && isMovedByPings(expectedOffset, offset, lookAgeMs)) return done;
+  if (closed === true && (await hasAcceptedNoWrite(node))) return done;
+  // The data of a closed node was copied, so its writes stay paused: new ones would not be in the copy.
+  if (isPrimary && closed !== true) await node.redis.resumeWrites();
+  return refused(Reason.RoleChanged, `${node.name} has new data since it was checked.`);
+}
+
+/** Keys that expire move the offset of a closed primary too. */
+async function hasAcceptedNoWrite({ redis }: GroupNode): Promise<boolean> {
+  const view = await redis.observe();
+  return view.state === 'answers' && view.role === 'primary' && isClosedSinceStart(view);
+}
+
+export async function applyConfig(
+  node: GroupNode,
+  terms: Omit<EffectOf<'applyConfig'>, 'kind' | 'node'>,
+  epoch: number,
+): Promise<Outcome> {
+  const { redis } = node;
+  const own = terms.restoresKeepalive === true ? await ownKeepalive(node) : undefined;
+  const settings = own === undefined ? terms.settings : { ...terms.settings, [keepalive]: own };
+  return inOrder([
+    () => redis.claim(epoch),
+    ...(terms.replicationLogin ? [() => redis.setReplicationLogin()] : []),
+    () => setEach(node, settings),
+    ...(terms.mayPass === true || terms.isTransient === true ? [] : [() => persist(node, epoch)]),
+  ]);
+}
+
+async function ownKeepalive({ redis, host }: GroupNode): Promise<string | undefined> {
+  const view = await redis.observe();
+  const file = view.state === 'answers' ? view.configFile : undefined;
+  return file === undefined ? undefined : (await host?.roleAtStart?.(file))?.keepalive;
+}
+
+/** A server stops at the first value that it refuses. The settings are then sent one by one, so that the others apply. */
+async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, string>>): Promise<Outcome> {
+  const isInvalid = (outcome: Outcome): outcome is Extract<Outcome, { kind: 'refused' }> =>
+    outcome.kind === 'refused' && outcome.reason === RedisReason.InvalidSetting;
+  const all = await redis.setConfig(settings);
+  if (!isInvalid(all) || Object.keys(settings).length === 1) return all;
+  const refusals = new Map<string, string>();
+  for (const [name, value] of Object.entries(settings)) {
+    const outcome = await redis.setConfig({ [name]: value });
+    if (isInvalid(outcome)) refusals.set(name, outcome.message);
+    else if (outcome.kind !== 'done') return outcome;
+  }
+  if (refusals.size === 0) return done;
+  return { ...all, message: [...refusals.values()].join('; '), settings: [...refusals.keys()] };
+}
+
+export function admitReplicas(
+  { redis }: GroupNode,
+  { replicas, runId }: EffectOf<'admitReplicas'>,
+  epoch: number,
+): Promise<Outcome> {
+  return inOrder([() => redis.claim(epoch), () => redis.admitReplicas(replicas, runId)]);
+}
+
+export function setGuard(
+  node: GroupNode,
+  { on, isSavedLater }: Omit<EffectOf<'setGuard'>, 'kind' | 'node'>,
+  epoch: number,
+): Promise<Outcome> {
+  return inOrder([
+    () => node.redis.claim(epoch),
+    () => node.redis.setGuard(on),
+    ...(on ? [] : [() => unpin(node)]),
+    ...(isSavedLater === true ? [] : [() => persist(node, epoch)]),
+    ...(on ? [] : [() => recordAfterRelease(node, epoch)]),
+  ]);
+}
+
+/** Without a controller, only its name leads to a primary that has moved. */
+async function unpin({ redis }: GroupNode): Promise<Outcome> {
+  const view = await redis.observe();
+  return 'isPinned' in view ? redis.follow(view.of, 'verbatim') : done;
+}

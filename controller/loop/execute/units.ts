@@ -1,0 +1,80 @@
+import { type Effect, type EffectOf, type Outcome, refused } from '../../../reconcilers/action.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
+
+type Start = EffectOf<'startUnits'>;
+
+/**
+ * Starts units beside the primary. First it stops them on every node whose host reported them as stopped, under this
+ * epoch: those hosts then refuse an older controller that would start the units again.
+ */
+export async function startUnits(
+  reach: Reach,
+  node: GroupNode,
+  { start, epoch, done }: { start: Start; epoch: number; done: readonly Effect[] },
+): Promise<Outcome> {
+  const unproved: Promise<Outcome>[] = [];
+  for (const other of reach.nodes.values()) {
+    if (other.name === node.name) continue;
+    const proof = start.proofs.find((candidate) => candidate.node === other.name)?.proof;
+    // safeguard: stop-recheck
+    if (proof === 'Stopped' && !isJustStopped(other.name, start, done))
+      unproved.push(stopUnits(other, start.units, epoch));
+  }
+  const failure = (await Promise.all(unproved)).find((outcome) => outcome.kind !== 'done');
+  // safeguard: failed-stop
+  if (failure !== undefined) return failure;
+  if (node.host === undefined) return noHost(node);
+  return node.host.startUnits(start.units, epoch);
+}
+
+/** Whether this plan has already stopped all the units on that node, under the same epoch. */
+function isJustStopped(node: string, start: Start, done: readonly Effect[]): boolean {
+  return done.some(
+    (action) =>
+      action.kind === 'stopUnits' &&
+      action.node === node &&
+      start.units.every((unit) => action.units.includes(unit)),
+  );
+}
+
+/**
+ * Gives the new primary's host the address before the old one loses it, so that a client that connects in between does not
+ * wait. Clients that still reached the old primary are disconnected while that host can still close their connections.
+ */
+export async function moveAddress(
+  from: GroupNode,
+  to: GroupNode,
+  {
+    units,
+    keepSubscribers,
+    epoch,
+  }: Omit<EffectOf<'moveAddress'>, 'kind' | 'node' | 'from'> & { epoch: number },
+): Promise<Outcome> {
+  if (to.host === undefined) return noHost(to);
+  const started = await to.host.startUnits(units, epoch);
+  if (started.kind !== 'done') return started;
+  await from.redis.dropClients(keepSubscribers);
+  return stopUnits(from, units, epoch);
+}
+
+/** done only when the host has proved every one of them stopped. */
+export async function stopUnits(node: GroupNode, units: readonly string[], epoch: number): Promise<Outcome> {
+  return node.host === undefined ? noHost(node) : node.host.stopUnits(units, epoch);
+}
+
+/** Stops the node's Redis, or has its fence switch the whole node off: it can take no more writes. */
+export async function fence(
+  node: GroupNode,
+  method: 'stopRedis' | 'outOfBand',
+  epoch: number,
+): Promise<Outcome> {
+  if (method === 'outOfBand') return node.fence?.powerOff() ?? noFence(node);
+  return node.host?.order(method, epoch) ?? noHost(node);
+}
+
+export const noFence = (node: GroupNode): Outcome =>
+  refused(Reason.FencingMissing, `${node.name} has no fence in the spec.`);
+
+export const noHost = (node: GroupNode): Outcome =>
+  refused(Reason.CandidateHostSilent, `${node.name} has no host that could be asked.`);

@@ -1,0 +1,26 @@
+import type { Leadership } from '../../adapters/leadership/leadership.ts';
+import type { StorePort } from '../../ports/store.ts';
+import { barred } from './guarded-nodes.ts';
+
+/** A write takes effect within this time (ms), or never. */
+const writeMs = 5_000;
+
+/**
+ * The store as a leader may use it: it writes only while the leader's lease has time left. The version alone is not
+ * enough. Example: a controller is frozen just before it records a decision, and wakes up deposed. If nobody has changed
+ * the status since, its write would succeed, and the next leader would carry out the old decision.
+ */
+export function guardedStore(inner: StorePort, leadership: Leadership): StorePort {
+  return {
+    start: (onChange) => inner.start(onChange),
+    keys: () => inner.keys(),
+    get: (key) => inner.get(key),
+    rejected: (key) => inner.rejected(key),
+    /** Not guarded: the next leader would claim the group in the same way. */
+    claim: (key) => inner.claim(key),
+    letGo: async (key) => barred(leadership, writeMs) ?? inner.letGo(key),
+    writeStatus: async (key, status, version) =>
+      barred(leadership, writeMs) ?? inner.writeStatus(key, status, version),
+    stop: () => inner.stop(),
+  };
+}

@@ -1,0 +1,24 @@
+import type { Due, Schedule } from '../../../crd/spec/schedule-spec.ts';
+import { dueAt } from '../../../crd/spec/schedule-spec.ts';
+import type { LastDue } from '../../../reconcilers/facts/schedule-in-force.ts';
+import type { Clock } from '../../ports/clock.ts';
+
+/** When something is due. Computed once for each time: a look has no time for calendars. */
+export class Calendar {
+  readonly #clock: Clock;
+  #due: (Due & { readonly words: string }) | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  lastDue(schedule: Schedule): LastDue | undefined {
+    const now = this.#clock.now();
+    const words = `${schedule.schedule} ${schedule.timeZone}`;
+    if (this.#due?.words !== words || now >= this.#due.next || now < this.#due.at) {
+      const due = dueAt(schedule, now);
+      this.#due = due === undefined ? undefined : { ...due, words };
+    }
+    return this.#due && { at: this.#due.at, before: this.#due.before };
+  }
+}

@@ -1,0 +1,147 @@
+import type { Action, Effect, Outcome } from '../../../reconcilers/action.ts';
+import type { Memory } from '../../../reconcilers/facts/memory.ts';
+import { epochOf } from '../../../reconcilers/facts/situation.ts';
+import { noteOutcome, noteSent } from '../../../reconcilers/note-outcome.ts';
+import { hasTrait, withoutDependents } from '../../../reconcilers/plan/action-order.ts';
+import type { Decision } from '../../../reconcilers/reconcile.ts';
+import type { Reach } from '../../ports/group-nodes.ts';
+import type { StoredGroup, StorePort } from '../../ports/store.ts';
+import { type Course, executeAction } from '../execute/execute-action.ts';
+import { recheckAhead } from '../execute/roles.ts';
+import type { FailingActions } from './failing-actions.ts';
+import type { Begun, Finished, SlowActions } from './slow-actions.ts';
+
+/** The parts that the actions of a pass use. */
+export interface ActionDependencies extends Reach {
+  readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
+  /** Absent: the pass waits for every action, however long it takes. */
+  readonly slow?: SlowActions;
+  /** Absent: an action that failed is repeated in the next pass. */
+  readonly failing?: FailingActions;
+  readonly tell: (event: ActionEvent) => void;
+}
+
+interface Acting extends ActionDependencies {
+  /** The nodes whose Redis answered this pass's look. */
+  readonly answering: readonly string[];
+  /** When that look ended (ms). */
+  readonly lookedAt: number;
+}
+
+export type ActionEvent =
+  | {
+      readonly kind: 'acted';
+      readonly action: Action;
+      /** The epoch of the action. */
+      readonly epoch: number;
+      readonly outcome: Outcome;
+      readonly milliseconds: number;
+    }
+  /** A handover has made the node the primary. */
+  | { readonly kind: 'promoted'; readonly node: string; readonly epoch: number }
+  /** Planned actions that this pass skips because they depend on one that was not done. */
+  | {
+      readonly kind: 'leftOut';
+      readonly actions: readonly Action[];
+      readonly after: Action;
+      readonly outcome: Outcome;
+    };
+
+/** How old (ms) a look may be for another action: if this process was frozen, everything may have changed meanwhile. */
+const longestRestMs = 2_000;
+
+/**
+ * Carries out the actions in order. Skips those that depend on one that was not done. Once the look is too old, the rest
+ * waits for the next pass, and an action that is still waiting for an answer is suspended.
+ */
+export async function carryOut(
+  dependencies: Acting,
+  stored: StoredGroup,
+  decision: Decision,
+): Promise<{ remembered: Memory; failed: readonly Action[] }> {
+  const { clock, tell, lookedAt, slow } = dependencies;
+  const { epoch } = decision;
+  const reach = { ...dependencies, nodes: slow?.suspendable(dependencies.nodes) ?? dependencies.nodes };
+  let remembered = decision.memory;
+  const failed: Action[] = [];
+  const done: Effect[] = [];
+  let recheck: Course['recheck'];
+  for (let rest: readonly Action[] = decision.actions; rest.length > 0; ) {
+    const [action, ...later] = rest;
+    if (action === undefined) break;
+    const begun = { action, epoch, begunAt: clock.now() };
+    const leftMs = lookedAt + longestRestMs - begun.begunAt;
+    if (action !== decision.actions[0] && leftMs < 0) break;
+    const course = { epoch, done, recheck };
+    recheck = recheckAhead(reach, rest);
+    const work = (): Promise<Outcome> => act(reach, stored, action, course);
+    if (hasTrait(action, 'background')) {
+      remembered = await begin(dependencies, remembered, begun, work);
+      rest = later;
+      continue;
+    }
+    // The failover needs the old Redis stopped first, and a probe meanwhile could find it alive for a moment.
+    const isFailoverFence = action.kind === 'fence' && !decision.verdict.settled;
+    const outcome = await (slow === undefined || isFailoverFence ? work() : slow.run(begun, leftMs, work));
+    if (outcome === undefined) return { remembered: noteSent(remembered, action), failed };
+    remembered = concluded(dependencies, remembered, { ...begun, outcome });
+    // safeguard: unknown-is-failed
+    if (outcome.kind !== 'done') failed.push(action);
+    else if (action.kind !== 'record') done.push(action);
+    // safeguard: skip-dependents
+    rest = outcome.kind === 'done' ? later : withoutDependents(later, [action]);
+    const leftOut = later.filter((one) => !rest.includes(one));
+    if (leftOut.length > 0) tell({ kind: 'leftOut', actions: leftOut, after: action, outcome });
+  }
+  return { remembered, failed };
+}
+
+/** Begins an action that the pass does not wait for. Its failure is not that of the pass, which keeps its own deadlines. */
+async function begin(
+  dependencies: Acting,
+  memory: Memory,
+  begun: Begun,
+  work: () => Promise<Outcome>,
+): Promise<Memory> {
+  const outcome = await (dependencies.slow?.run(begun, 0, work) ?? work());
+  return outcome === undefined
+    ? noteSent(memory, begun.action)
+    : concluded(dependencies, memory, { ...begun, outcome });
+}
+
+/** Reports the outcome of an action, and takes it into memory. */
+export function concluded(
+  { clock, tell, failing }: ActionDependencies,
+  memory: Memory,
+  { action, epoch, begunAt, outcome }: Finished,
+): Memory {
+  const endedAt = clock.now();
+  failing?.note(action, outcome, endedAt);
+  tell({ kind: 'acted', action, epoch, outcome, milliseconds: endedAt - begunAt });
+  return noteOutcome(memory, action, outcome, { endedAt, epoch });
+}
+
+async function act(
+  dependencies: Acting,
+  stored: StoredGroup,
+  action: Action,
+  course: Course,
+): Promise<Outcome> {
+  const { epoch } = course;
+  if (action.kind !== 'record') {
+    const promoted = (node: string) => dependencies.tell({ kind: 'promoted', node, epoch });
+    return executeAction({ ...dependencies, promoted }, action, course);
+  }
+  const write = dependencies.store.writeStatus(stored.key, action.status, stored.version);
+  const outcome = await (dependencies.slow?.wait(write) ?? write);
+  if (outcome.kind === 'done' && epoch > epochOf(stored.status)) await announce(dependencies, epoch);
+  return outcome;
+}
+
+/**
+ * Claims a new epoch at every Redis that answered, even if there is nothing to do there. That ends the connections of an
+ * older controller that was frozen in the middle of its work. Failed claims are ignored.
+ */
+async function announce({ nodes, answering }: Acting, epoch: number): Promise<void> {
+  await Promise.all(answering.map((name) => nodes.get(name)?.redis.claim(epoch)));
+}

@@ -1,0 +1,40 @@
+import type { ClientView } from '../../../reconcilers/facts/clients/client-view.ts';
+import { needsCategories, userGaps } from '../../../reconcilers/facts/clients/locked-out.ts';
+import type { Observation, ServerView } from '../../../reconcilers/facts/observation.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { UserAccessPort } from '../../ports/redis-node.ts';
+
+interface Server {
+  readonly name: string;
+  readonly view: ServerView;
+  readonly access: UserAccessPort;
+}
+
+const amended = (servers: readonly Server[], read: (server: Server) => Promise<ClientView | undefined>) =>
+  Promise.all(servers.map(async (one) => ({ ...one, view: { ...one.view, ...(await read(one)) } })));
+
+/**
+ * The observation with what a planned move checks: the users as they are now, and which of them the primary's clients use.
+ * The clients are listed only if another node would lock a user out. Gives the same object if no server lists its users.
+ */
+export async function withClientNeeds(nodes: readonly GroupNode[], seen: Observation): Promise<Observation> {
+  let servers = seen.nodes.flatMap(({ name, redis: view }): Server[] => {
+    const access = nodes.find((node) => node.name === name)?.access;
+    return view.state === 'answers' && view.users !== undefined && access ? [{ name, view, access }] : [];
+  });
+  if (servers.length < 2) return seen;
+  servers = await amended(servers, ({ access }) => access.users().then((users) => users && { users }));
+  const primaries = servers.filter(({ view }) => view.role === 'primary');
+  if (primaries.some((from) => servers.some((to) => needsCategories(from.view, to.view))))
+    servers = await amended(servers, ({ access }) =>
+      access.categories().then((categories) => categories && { categories }),
+    );
+  const offered = servers.map(({ view }) => view);
+  servers = await amended(servers, async ({ view, access }) => {
+    const gaps = view.role === 'primary' ? offered.flatMap((to) => userGaps(view, to)) : [];
+    const users = [...new Set(gaps.map(({ user }) => user))];
+    return users.length === 0 ? undefined : { connectedUsers: await access.connectedAmong(users) };
+  });
+  const viewOf = (name: string) => servers.find((one) => one.name === name)?.view;
+  return { ...seen, nodes: seen.nodes.map((node) => ({ ...node, redis: viewOf(node.name) ?? node.redis })) };
+}

@@ -1,0 +1,124 @@
+import type { NodeObservation, RedisView, ServerView } from '../../../reconcilers/facts/observation.ts';
+import { type GuardView, guardUserPrefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { RoleAtStart } from '../../ports/host.ts';
+
+/** How often (ms) each host is asked. */
+const askAgainMs = 60_000;
+
+/**
+ * Asks the hosts which roles their Redis servers would have after a restart. A person may have changed roles while no
+ * controller ran, and tools such as Ansible put an older redis.conf back. No look waits for the answer: it goes with the
+ * next one. The same answer shows admissions on disk.
+ */
+export class ConfigFileRoles {
+  readonly #clock: Clock;
+  readonly #admissions: SavedAdmissions;
+  readonly #askedAt = new Map<string, number>();
+  readonly #answers = new Map<string, Pick<NodeObservation, 'startsAs'>>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#admissions = new SavedAdmissions(clock);
+  }
+
+  /** What the node's host has answered since the last look. Asks again when it is time. */
+  take(
+    node: GroupNode,
+    { redis }: Pick<NodeObservation, 'redis'>,
+  ): Partial<Pick<NodeObservation, 'startsAs' | 'redis'>> {
+    const { name, host } = node;
+    const now = this.#clock.now();
+    const isDue = now - (this.#askedAt.get(name) ?? Number.NEGATIVE_INFINITY) >= askAgainMs;
+    const answer = this.#answers.get(name) ?? {};
+    this.#answers.delete(name);
+    const file = isDue && redis.state === 'answers' ? redis.configFile : undefined;
+    if (file !== undefined) this.#askedAt.set(name, now);
+    const reading = file === undefined ? undefined : host?.roleAtStart?.(file);
+    void reading?.then((start) => start && this.#answers.set(name, { startsAs: start.replicaOf }));
+    const view = this.#admissions.take(node, redis, reading);
+    return view === redis ? answer : { ...answer, redis: view };
+  }
+}
+
+/** How often (ms) an ACL file is read where Redis counts saves, and so shows most changes itself. */
+const rarelyMs = 60_000;
+/** How often (ms) the files are read on Redis 6.2, and while one admits a replica. */
+const oftenMs = 5_000;
+
+type Reading = Promise<RoleAtStart | undefined> | undefined;
+
+type Found = NonNullable<GuardView['admittingFiles']>;
+
+interface Check {
+  readonly runId: string;
+  askedAt: number;
+  found: Found;
+  /** No probe has carried this answer yet. */
+  isNew: boolean;
+}
+
+/** Asks the hosts whether a file enables a user of the resync guard. No probe waits for the answer: it goes with later ones. */
+class SavedAdmissions {
+  readonly #clock: Clock;
+  readonly #checks = new Map<string, Check>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** The view with the host's last answer. Asks again when it is time. `reading`: the host is reading redis.conf anyway. */
+  take(node: GroupNode, view: RedisView, reading: Reading): RedisView {
+    if (view.state !== 'answers' || view.guard === undefined || node.host === undefined) return view;
+    const { guard, runId, configFile } = view;
+    // The files are about to be written, which outdates any answer.
+    if (!guard.isOn || guard.needsSave === true) {
+      this.#checks.delete(node.name);
+      return view;
+    }
+    const known = this.#checks.get(node.name);
+    const check: Check =
+      known?.runId === runId ? known : { runId, askedAt: 0, found: 'pending', isNew: false };
+    this.#checks.set(node.name, check);
+    const { found, isNew } = check;
+    check.isNew = false;
+    const admitting = typeof found === 'string' ? [] : found;
+    // Other files are not overwritten on this evidence: they may have edits that Redis has not loaded yet.
+    const needsSave = isNew && admitting.some((file) => file === configFile);
+    const isOften = guard.hidesSaves === true || admitting.length > 0;
+    const now = this.#clock.now();
+    const isRoutine = guard.aclFile === undefined ? reading !== undefined : now - check.askedAt >= rarelyMs;
+    if (check !== known || isRoutine || (isOften && now - check.askedAt >= oftenMs)) {
+      check.askedAt = now;
+      void admittingFiles(node, view, reading).then((answer) => noteAnswer(check, answer));
+    }
+    // Where Redis counts saves, unreadable files change no verdict.
+    if (found.length === 0 || (found === 'unreadable' && guard.hidesSaves !== true)) return view;
+    return { ...view, guard: { ...guard, admittingFiles: found, ...(needsSave && { needsSave }) } };
+  }
+}
+
+/** A host that is unreachable for a moment does not change the verdict. */
+function noteAnswer(check: Check, answer: Found | undefined): void {
+  if (answer !== undefined) Object.assign(check, { found: answer, isNew: true });
+  else if (check.found === 'pending') check.found = 'unreadable';
+}
+
+/** undefined: the host has not answered. */
+async function admittingFiles(
+  { host }: GroupNode,
+  { configFile, guard }: ServerView,
+  reading: Reading,
+): Promise<Found | undefined> {
+  // Redis keeps its users in only one of the two.
+  const file = guard?.aclFile ?? configFile;
+  if (file === undefined) return [];
+  if (!file.startsWith('/')) return 'unreadable';
+  const shared = file === configFile ? reading : undefined;
+  const declared = (await (shared ?? host?.roleAtStart?.(file)))?.declared;
+  if (declared === undefined) return undefined;
+  const users = declared.filter(({ name }) => name.startsWith(guardUserPrefix));
+  if (users.length > 0 && users.every(({ kind }) => kind === 'user')) return 'unreadable';
+  return [...new Set(users.filter(({ kind }) => kind === 'enabled').map(({ place }) => place))];
+}

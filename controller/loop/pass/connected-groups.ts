@@ -1,0 +1,311 @@
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import type { Status } from '../../../crd/status.ts';
+import { emptyMemory, type Memory } from '../../../reconcilers/facts/memory.ts';
+import { afterDeliveries, withNotices } from '../../../reconcilers/notices/with-notices.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
+import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
+import { unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
+import type { Rest } from '../../../reconcilers/rest/skip-pass.ts';
+import type { RestoreWork } from '../../adapters/restore/restore-work.ts';
+import { readRedisSecrets } from '../../adapters/secrets/redis-secrets.ts';
+import type { Clock, Timers } from '../../ports/clock.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import { closeNode } from '../../ports/group-nodes.ts';
+import type { ReadHeartbeat } from '../../ports/heartbeat.ts';
+import type { NotifierPort } from '../../ports/notifier.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import type { StoredGroup, StorePort } from '../../ports/store.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { ConfigFileRoles } from './config-file-roles.ts';
+import { FailingActions } from './failing-actions.ts';
+import { Observer } from './observe.ts';
+import { PathProbes } from './path-probes.ts';
+import { phaseOf } from './probe-phase.ts';
+import { dismissGuard, dismissWatch, nodesTakenOut } from './retire.ts';
+import { SlowActions } from './slow-actions.ts';
+import { BackupWatch } from './watches/backup-watch.ts';
+import { ContentWatch } from './watches/content-watch.ts';
+import { DrillWatch } from './watches/drill-watch.ts';
+import { FenceWatch } from './watches/fence-watch.ts';
+import { ProgramWatch } from './watches/program-watch.ts';
+import { RestoreWatch, storedBackups } from './watches/restore-watch.ts';
+import { type SnapshotNews, SnapshotWatch } from './watches/snapshot-watch.ts';
+
+/** Creates the connections to every node of a group. May reject, for example when a secret cannot be read. */
+export type ConnectGroup = (group: FailoverGroup, status: Status) => Promise<readonly GroupNode[]>;
+
+/** What it takes to connect to groups. */
+export interface Connecting {
+  readonly store: StorePort;
+  readonly connect: ConnectGroup;
+  /** Where the groups' secrets come from, if they can change while the controller runs. */
+  readonly secrets?: SecretsPort;
+  /** How the programs' signs of life are read. Absent: they are not. */
+  readonly readHeartbeat?: ReadHeartbeat;
+  /** Tells people what happens. Absent: nobody is told. */
+  readonly notifier?: NotifierPort;
+  /** Default: the group's backup store. */
+  readonly restoreWork?: RestoreWork;
+  /** What this process knows of a group before its first pass. Default: nothing. */
+  readonly firstMemory?: (now: number) => Memory;
+  readonly clock: Clock;
+  /** How often (ms) a group is checked when no event asks for it. */
+  readonly probeMs: number;
+}
+
+interface ConnectedGroupsOptions extends Connecting {
+  readonly timers: Timers;
+  /** Called when a node has something new to tell. */
+  readonly onNews: (key: string) => void;
+  /** Called before that when the connection to a node's Redis was lost. */
+  readonly onLost: (key: string, node: string) => void;
+  readonly onSnapshot?: (key: string, news: SnapshotNews) => void;
+}
+
+/** A group whose nodes are connected, and its state between passes. */
+export interface ConnectedGroup {
+  /** The document behind the connections, and the part of it that they depend on. */
+  group: FailoverGroup;
+  readonly wiring: string;
+  readonly secretsVersion: string;
+  readonly nodes: ReadonlyMap<string, GroupNode>;
+  readonly observer: Observer;
+  readonly slow: SlowActions;
+  readonly failing: FailingActions;
+  readonly programs: ProgramWatch;
+  readonly drills: DrillWatch;
+  readonly fences: FenceWatch;
+  readonly backups: BackupWatch;
+  readonly restores: RestoreWatch;
+  readonly contents: ContentWatch;
+  readonly snapshots: SnapshotWatch;
+  /** As of the last pass. Empty while another controller manages the servers. */
+  status: Status;
+  memory: Memory;
+  rest?: Rest | undefined;
+  failures: number;
+  /** How many passes in a row did something. */
+  busy: number;
+  passes: number;
+  /** When the secrets were last read (ms). */
+  secretsReadAt: number;
+  /** When within each period the group is probed: from 0 to 1. */
+  readonly phase: number;
+  /** A server refused our password, so the secret may have changed. */
+  passwordRefused: boolean;
+  problem?: string | undefined;
+}
+
+/** How often the secrets are read again while a server refuses the password (ms). */
+const rereadMs = 5_000;
+
+/** The groups that this controller is connected to. A change of what the connections depend on makes new ones. */
+export class ConnectedGroups {
+  readonly #options: ConnectedGroupsOptions;
+  readonly #held = new Map<string, ConnectedGroup>();
+  /** Groups whose connections are being made. Their hosts count as taken already. */
+  readonly #connecting = new Map<string, { readonly group: FailoverGroup }>();
+
+  constructor(options: ConnectedGroupsOptions) {
+    this.#options = options;
+  }
+
+  get count(): number {
+    return this.#held.size;
+  }
+
+  get(key: string): ConnectedGroup | undefined {
+    return this.#held.get(key);
+  }
+
+  /** The connections for the present document. If they cannot be made: the last good ones, and the problem. */
+  async reach(
+    key: string,
+    stored: StoredGroup,
+  ): Promise<{ held: ConnectedGroup; group: FailoverGroup; problem?: Finding }> {
+    try {
+      return { held: await this.#hold(key, stored), group: stored.group };
+    } catch (cause) {
+      const problem = unconnected(cause);
+      const known = this.#held.get(key);
+      if (known !== undefined) return { held: known, group: known.group, problem };
+      await recordUnconnected(this.#options, stored, problem);
+      throw cause;
+    } finally {
+      this.#connecting.delete(key);
+    }
+  }
+
+  releaseAll(): void {
+    for (const key of [...this.#held.keys()]) this.release(key);
+  }
+
+  /** Closes the connections, except those to the nodes `but`. */
+  release(key: string, but: readonly string[] = []): void {
+    for (const node of this.#held.get(key)?.nodes.values() ?? [])
+      if (!but.includes(node.name)) closeNode(node);
+    this.#held.get(key)?.restores.close();
+    this.#held.get(key)?.contents.close();
+    this.#held.get(key)?.snapshots.close();
+    this.#held.delete(key);
+  }
+
+  /** Groups of the same name that already have a primary. They take precedence over a new group, in whatever order they come. */
+  #seniors(key: string, { group, status }: StoredGroup): (readonly [string, StoredGroup])[] {
+    if (status.currentPrimary !== undefined) return [];
+    const { store } = this.#options;
+    return store.keys().flatMap((other) => {
+      const stored =
+        other !== key && other.endsWith(`/${group.metadata.name}`) ? store.get(other) : undefined;
+      return stored?.status.currentPrimary === undefined ? [] : [[other, stored] as const];
+    });
+  }
+
+  async #hold(key: string, stored: StoredGroup): Promise<ConnectedGroup> {
+    const { group } = stored;
+    const { secrets, clock, readHeartbeat, probeMs, timers } = this.#options;
+    const known = this.#held.get(key);
+    const wiring = known?.group.spec === group.spec ? known.wiring : wiringOf(group);
+    if (known?.wiring === wiring) await this.#readRefusedPassword(known);
+    // The version is taken before the secrets are read, so that a secret that changes meanwhile is read again.
+    const secretsVersion = secrets?.version(group) ?? '';
+    if (known?.wiring === wiring && known.secretsVersion === secretsVersion) {
+      known.group = group;
+      return known;
+    }
+    refuseSharedHosts(key, group, [...this.#held, ...this.#connecting, ...this.#seniors(key, stored)]);
+    this.#connecting.set(key, { group });
+    const nodes = await this.#options.connect(group, stored.status);
+    const leaving = known === undefined ? [] : nodesTakenOut(known.group, group);
+    this.release(key, leaving);
+    for (const name of leaving) this.#dismiss(known?.nodes.get(name), stored.status);
+    const held: ConnectedGroup = {
+      group,
+      wiring,
+      secretsVersion,
+      nodes: new Map(nodes.map((node) => [node.name, node])),
+      observer: new Observer(clock, new ConfigFileRoles(clock), new PathProbes(clock)),
+      slow: new SlowActions(timers, () => this.#options.onNews(key)),
+      failing: new FailingActions(probeMs),
+      programs: known?.programs ?? new ProgramWatch(clock, readHeartbeat),
+      drills: known?.drills ?? new DrillWatch(clock),
+      fences: new FenceWatch(clock),
+      backups: known?.backups ?? new BackupWatch(clock, secrets),
+      restores: new RestoreWatch(this.#options.restoreWork ?? storedBackups(secrets), () =>
+        this.#options.onNews(key),
+      ),
+      contents: new ContentWatch(() => this.#options.onNews(key)),
+      snapshots: new SnapshotWatch(clock, (news) => {
+        if (news !== undefined) this.#options.onSnapshot?.(key, news);
+        this.#options.onNews(key);
+      }),
+      status: known?.status ?? {},
+      memory: known?.memory ?? this.#options.firstMemory?.(clock.now()) ?? emptyMemory,
+      failures: 0,
+      busy: 0,
+      passes: known?.passes ?? 0,
+      secretsReadAt: clock.now(),
+      phase: phaseOf(key),
+      passwordRefused: false,
+    };
+    held.observer.onReturn = () => this.#options.onNews(key);
+    for (const node of nodes) {
+      node.redis.onLost(() => {
+        this.#options.onLost(key, node.name);
+        held.slow.interrupt();
+        // A brief probe that finds a link down would be repeated in full.
+        held.observer.forget();
+        for (const { redis } of nodes) redis.expectRoleChange?.();
+        this.#options.onNews(key);
+      });
+      node.host?.onChange(() => this.#options.onNews(key));
+    }
+    this.#held.set(key, held);
+    return held;
+  }
+
+  /**
+   * Reads the secrets again after a node refused the password, since a watch on a secret may miss a change. If the password
+   * is still the same, the other nodes keep their connections, and the refusing node is tried again with every look.
+   */
+  async #readRefusedPassword(held: ConnectedGroup): Promise<void> {
+    const { secrets, clock } = this.#options;
+    if (secrets === undefined || !held.passwordRefused || clock.now() - held.secretsReadAt < rereadMs) return;
+    await readRedisSecrets(held.group, secrets);
+    held.secretsReadAt = clock.now();
+  }
+
+  /** Runs in the background: a node is often taken out of a group because it is dead. */
+  #dismiss(node: GroupNode | undefined, { epoch = 0 }: Status): void {
+    if (node !== undefined)
+      void Promise.all([dismissWatch(node, epoch), dismissGuard(node, epoch)]).finally(() => closeNode(node));
+  }
+}
+
+function unconnected(cause: unknown): Finding {
+  if (cause instanceof UnderstudyError) return { reason: Reason.Unconnected, message: cause.message };
+  return {
+    reason: Reason.Unconnected,
+    message: 'The controller cannot connect to the nodes. See its log for the reason.',
+  };
+}
+
+/** The parts of the spec that the connections depend on. */
+function wiringOf({ spec }: FailoverGroup): string {
+  const { nodes, redis, ssh, units, failover, divergedData, backup } = spec;
+  const isHostless = nodes.some((node) => node.ssh === undefined && node.local === undefined);
+  const snapshotPlaces = isHostless ? [divergedData?.sidecarPort, backup?.to] : [];
+  // safeguard: rewire-units
+  const names = units.map(({ name }) => name);
+  return JSON.stringify([
+    nodes,
+    redis,
+    ssh,
+    names,
+    failover.leaseSeconds,
+    failover.killAfterSeconds,
+    snapshotPlaces,
+  ]);
+}
+
+/**
+ * Refuses a group that shares a host with another group of the same name. Hosts keep a group's epoch and lease under its
+ * name alone, so that a group can move between a file and a cluster. Two groups of one name, in two namespaces, would
+ * overwrite each other's. Throws UnderstudyError for the later one.
+ */
+export function refuseSharedHosts(
+  key: string,
+  group: FailoverGroup,
+  held: Iterable<readonly [string, { readonly group: FailoverGroup }]>,
+): void {
+  const own = hostsOf(group);
+  for (const [otherKey, other] of held) {
+    if (otherKey === key || other.group.metadata.name !== group.metadata.name) continue;
+    const shared = hostsOf(other.group).find((host) => own.includes(host));
+    if (shared === undefined) continue;
+    const message = `The group ${otherKey} has the same name and also uses the host ${shared}, which knows groups only by name. Rename one of them.`;
+    throw new UnderstudyError('GroupInvalid', message);
+  }
+}
+
+function hostsOf({ spec }: FailoverGroup): string[] {
+  return spec.nodes.flatMap(({ ssh }) => (ssh === undefined ? [] : [`${ssh.host}:${ssh.port}`]));
+}
+
+/** Writes into status why the controller makes no pass, since operators look there. Resolves with whether status says so. */
+export async function recordUnconnected(
+  { store, clock, notifier }: Pick<Connecting, 'store' | 'clock' | 'notifier'>,
+  stored: StoredGroup,
+  problem: Finding,
+): Promise<boolean> {
+  const { group, commandOptions } = stored;
+  const [generation, now] = [group.metadata.generation ?? 0, clock.now()];
+  const { spec } = group;
+  const known = afterDeliveries({ spec, status: stored.status, now }, notifier?.take(stored));
+  const status = withNotices(
+    { spec, status: stored.status, now, ...(commandOptions === undefined ? {} : { commandOptions }) },
+    unconnectedStatus(known, problem, { generation, now }),
+  );
+  if (!isWorthWriting(stored.status, status)) return true;
+  return (await store.writeStatus(stored.key, status, stored.version)).kind === 'done';
+}

@@ -1,0 +1,406 @@
+import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import { backoffMs } from '../../../reconcilers/backoff.ts';
+import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
+import { ledgerOf } from '../../../reconcilers/facts/group-facts.ts';
+import type { Observation } from '../../../reconcilers/facts/observation.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { renewals } from '../../../reconcilers/fencing/lease.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
+import type { Decision } from '../../../reconcilers/reconcile.ts';
+import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
+import type { GroupEvent } from '../../../reconcilers/report/timeline/timeline.ts';
+import { isFromPass, unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
+import { decideOrSkip } from '../../../reconcilers/rest/skip-pass.ts';
+import { processTimers } from '../../adapters/time/process-timers.ts';
+import type { Timers } from '../../ports/clock.ts';
+import type { FindingSource } from '../../ports/finding-source.ts';
+import type { Masker } from '../../ports/secret.ts';
+import type { SpecSource, StoredGroup, StorePort } from '../../ports/store.ts';
+import type { PerformTask } from '../../ports/task.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { TaskRunner } from '../tasks/task-runner.ts';
+import {
+  type ConnectedGroup,
+  ConnectedGroups,
+  type Connecting,
+  recordUnconnected,
+} from './connected-groups.ts';
+import { firstBackoffMs, longestBackoffMs } from './failing-actions.ts';
+import { impatient } from './impatient-store.ts';
+import { LeaseKeeper } from './lease-keeper.ts';
+import { GroupOwners } from './ownership.ts';
+import { PlannerWarmUp } from './planner-warm-up.ts';
+import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
+import { type KeepLeases, type PassEvent, type PassResult, reconcilePass } from './reconcile-pass.ts';
+import { Retirement } from './retirement.ts';
+import { taskRunnerFor } from './task-wiring.ts';
+import { TimelineRecorder, withTimeline } from './timeline-recorder.ts';
+import type { SnapshotNews } from './watches/snapshot-watch.ts';
+import { WorkQueue } from './work-queue.ts';
+
+export interface ControllerOptions extends Connecting {
+  /** Absent: those of this process. */
+  readonly timers?: Timers;
+  readonly masker?: Masker;
+  readonly isElected?: boolean;
+  /** Absent: task requests are ignored. */
+  readonly performTask?: PerformTask | undefined;
+  /** The name of this controller in an election. */
+  readonly identity?: string;
+  readonly commandTimeoutMs: number;
+  readonly findingSources?: readonly FindingSource[];
+  /** Where a group's pods run. Called on every pass, so it does no I/O. */
+  readonly podsOf?: (group: StoredGroup) => Observation['pods'];
+  readonly specSource?: SpecSource | undefined;
+  readonly tell: (event: ControllerEvent) => void;
+}
+
+export type ControllerEvent =
+  | (PassEvent & { readonly key: string; readonly pass: number })
+  /** A new entry of the group's timeline. */
+  | { readonly kind: 'event'; readonly key: string; readonly event: GroupEvent }
+  /** The connection to the node's Redis was lost. The next look says why. */
+  | { readonly kind: 'lost'; readonly key: string; readonly node: string }
+  /** A handover is about to disconnect the primary's clients. The next primary follows in a moment. */
+  | { readonly kind: 'demoting'; readonly key: string; readonly node: string }
+  | ({ readonly kind: 'snapshot'; readonly key: string } & SnapshotNews)
+  /** Another controller manages the group's servers. */
+  | { readonly kind: 'waiting'; readonly key: string }
+  /** The group's document is invalid. */
+  | { readonly kind: 'problem'; readonly key: string; readonly message: string }
+  /** The store did not take the group's finalizer, so no pass was made. It is tried again. */
+  | { readonly kind: 'notClaimed'; readonly key: string; readonly message: string }
+  /** No pass was made. `findings` are those on record. */
+  | {
+      readonly kind: 'fault';
+      readonly key: string;
+      readonly cause: unknown;
+      readonly findings?: readonly ReportedFinding[] | undefined;
+    }
+  /** The group was deleted, and its leases are removed, except on the `unreached` nodes. */
+  | { readonly kind: 'retired'; readonly key: string; readonly unreached: readonly string[] }
+  | { readonly kind: 'gone'; readonly key: string };
+
+const retireAgainMs = 500;
+/** No change needs more passes in a row than this. After that, something keeps undoing our actions, so the loop slows down. */
+const mostBusy = 20;
+
+/** The loop. Every event enqueues a group's key, and every pass looks once and acts on what it saw. */
+export class Controller {
+  readonly #options: ControllerOptions;
+  readonly #timers: Timers;
+  readonly #queue: WorkQueue;
+  readonly #groups: ConnectedGroups;
+  readonly #owners: GroupOwners;
+  readonly #retirement: Retirement;
+  readonly #leases: LeaseKeeper;
+  readonly #betweenPasses: Pick<StorePort, 'get' | 'writeStatus'>;
+  readonly #warmUp = new PlannerWarmUp();
+  readonly #tasks: TaskRunner | undefined;
+  /** The last reported reason why a group could not be claimed. */
+  readonly #unclaimed = new Map<string, string>();
+  readonly #recorders = new Map<string, TimelineRecorder>();
+
+  constructor(given: ControllerOptions) {
+    const options = {
+      ...given,
+      store: withTimeline(given.store, given.clock, (key) => this.#recorderOf(key)),
+    };
+    this.#options = options;
+    this.#timers = options.timers ?? processTimers;
+    this.#owners = new GroupOwners(this.#timers, options.probeMs);
+    this.#leases = new LeaseKeeper(options.probeMs, this.#timers);
+    this.#queue = new WorkQueue((key) => this.#work(key), this.#timers);
+    this.#groups = new ConnectedGroups({
+      ...options,
+      timers: this.#timers,
+      onNews: (key) => this.#queue.add(key),
+      onSnapshot: (key, news) => options.tell({ kind: 'snapshot', key, ...news }),
+      onLost: (key, node) => {
+        this.#queue.setFailing(key, true);
+        options.tell({ kind: 'lost', key, node });
+      },
+    });
+    this.#retirement = new Retirement(options, this.#groups, this.#owners);
+    this.#betweenPasses = impatient(options.store, {
+      timers: this.#timers,
+      patienceMs: options.probeMs,
+      isRecording: (key) => this.#groups.get(key)?.slow.isRecording === true,
+    });
+    this.#tasks = taskRunnerFor({ ...options, store: this.#betweenPasses }, this.#groups, (key) =>
+      this.#queue.add(key),
+    );
+  }
+
+  async start(): Promise<void> {
+    const { store, secrets } = this.#options;
+    secrets?.onChange(() => {
+      for (const key of store.keys()) this.#queue.add(key);
+    });
+    await store.start((key) => this.#queue.add(key));
+    for (const key of store.keys()) this.#queue.addAfter(key, 0);
+  }
+
+  /**
+   * Finishes the running passes, then closes every connection. Nothing changes on the nodes, except that an exit turns off
+   * the resync guard of paused groups. `termEnded`: the process goes on, and another leader keeps the guard.
+   */
+  async stop(why: 'exit' | 'termEnded' = 'exit'): Promise<void> {
+    await this.#queue.close();
+    this.#tasks?.stop();
+    if (why === 'exit') await this.#retirement.beforeExit(this.#timers);
+    await this.#options.store.stop();
+    this.#owners.stop();
+    this.#groups.releaseAll();
+  }
+
+  async #work(key: string): Promise<void> {
+    try {
+      await this.#pass(key);
+    } catch (cause) {
+      const { store, tell, probeMs } = this.#options;
+      tell({ kind: 'fault', key, cause, findings: store.get(key)?.status.findings });
+      // The probes of a connected group renew its leases.
+      this.#queue.addAfter(key, this.#groups.get(key) === undefined ? longestBackoffMs : probeMs);
+    }
+    // Also after a failed pass: that is when doctor is needed.
+    if (this.#tasks !== undefined)
+      await this.#tasks.sync(key).catch((cause) => this.#options.tell({ kind: 'fault', key, cause }));
+  }
+
+  async #pass(key: string): Promise<void> {
+    const stored = await this.#claimed(key);
+    if (stored === 'notClaimed') return;
+    if (stored === undefined) return this.#forget(key);
+    if (stored.retiring === true) return this.#retire(key, stored);
+    return this.#owners.of(stored).isWaiting ? this.#wait(key, stored) : this.#manage(key, stored);
+  }
+
+  /** Reports the other controller, and checks whether it has left. */
+  async #wait(key: string, stored: StoredGroup): Promise<void> {
+    const { held } = await this.#groups.reach(key, stored);
+    const ownership = this.#owners.of(stored);
+    await ownership.poll([...held.nodes.values()]);
+    if (!ownership.isWaiting) return this.#queue.add(key);
+    const finding = this.#owners.finding(stored);
+    this.#options.tell({ kind: 'waiting', key });
+    if (finding !== undefined) {
+      this.#options.tell({
+        kind: 'fault',
+        key,
+        cause: new UnderstudyError('AlreadyRunning', finding.message),
+        findings: stored.status.findings,
+      });
+      // If a pass has overwritten our report, the owner uses the same store. Each further report would refuse its requests.
+      const isShared = ownership.isWaitRecorded && isFromPass(stored.status);
+      if (!isShared && (await recordUnconnected(this.#options, stored, finding)))
+        ownership.noteWaitRecorded();
+    }
+    this.#queue.addAfter(key, this.#owners.retryMs(stored));
+  }
+
+  async #manage(key: string, stored: StoredGroup): Promise<void> {
+    const { store, clock, commandTimeoutMs, tell, notifier } = this.#options;
+    const { held, group, problem } = await this.#groups.reach(key, stored);
+    if (stored.problem !== held.problem && stored.problem !== undefined)
+      tell({ kind: 'problem', key, message: stored.problem });
+    // safeguard: manage-despite-problem
+    held.problem = stored.problem;
+    held.passes += 1;
+    const pass = held.passes;
+    const { nodes, observer, slow, failing, programs, drills, backups } = held;
+    const note = (event: PassEvent): void => {
+      if (event.kind === 'decided') {
+        held.passwordRefused = isRefused(event.situation.observation);
+        this.#queue.setFailing(key, isFailing(event.decision));
+        programs.rehearsals.noteStarts(group.spec, event.decision.memory);
+        this.#warmUp.after(event.decision, event.situation);
+      }
+      if (event.kind === 'acted' && event.action.kind === 'rehearse')
+        programs.rehearsals.begun(event.action.node);
+      if (event.kind === 'acted' && event.action.kind === 'record')
+        notifier?.recorded(key, event.outcome.kind === 'done');
+      tell({ ...event, key, pass });
+      this.#recorderOf(key).note(event, clock.now());
+    };
+    const keepLeases: KeepLeases = (all, leases, work) => this.#leases.during(all, leases, work);
+    const reach = { nodes, observer, slow, failing, store, clock, commandTimeoutMs };
+    const dependencies = {
+      ...reach,
+      comparisons: (seen: Observation) => ({
+        ...held.contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
+        ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes }, seen),
+      }),
+      fences: (seen: Observation) => held.fences.take(nodes, seen),
+      programs: () => ({
+        ...contributions(this.#options, stored),
+        ...programs.take(group, nodes, stored.status),
+        ...drills.take(group.spec, stored.status, nodes),
+        ...backups.take(group, stored.status, nodes),
+        ...held.restores.take(group, stored.status.restores?.open?.supplied ? {} : stored.status, nodes),
+        ...reported(notifier?.take({ ...stored, group })),
+      }),
+      problem: problem ?? invalid(stored),
+      keepLeases,
+      masker: this.#options.masker,
+      isElected: this.#options.isElected,
+      decide: (situation: Situation) => {
+        const { decision, rest } = decideOrSkip(situation, held.rest);
+        held.rest = rest;
+        return decision;
+      },
+      mayAct: (observation: Observation) => this.#owners.mayAct(stored, nodes, observation),
+      demoting: (node: string) => tell({ kind: 'demoting', key, node }),
+      tell: note,
+    };
+    const { memory, result, lookAgainInMs } = await reconcilePass(
+      dependencies,
+      { ...stored, group },
+      held.memory,
+    );
+    if (this.#owners.of(stored).isWaiting) {
+      this.#groups.release(key);
+      return this.#queue.addAfter(key, this.#owners.retryMs(stored));
+    }
+    held.status = stored.status;
+    held.memory = memory;
+    await this.#flushEvents(key, result);
+    held.busy = result === 'idle' ? 0 : held.busy + 1;
+    held.failures = result === 'failed' || held.busy > mostBusy ? held.failures + 1 : 0;
+    // The first probe renews no lease, and an election may have used up most of it.
+    const owesRenewal = pass === 1 && renewals(group.spec, stored.status, memory).size > 0;
+    if (held.failures > 0) this.#scheduleRetry(key, held, lookAgainInMs);
+    else if (result === 'acted' || owesRenewal) this.#queue.add(key);
+    else this.#scheduleProbe(key, held, lookAgainInMs);
+  }
+
+  #recorderOf(key: string): TimelineRecorder {
+    const { identity, tell } = this.#options;
+    const recorder =
+      this.#recorders.get(key) ??
+      new TimelineRecorder(identity, (event) => tell({ kind: 'event', key, event }));
+    this.#recorders.set(key, recorder);
+    return recorder;
+  }
+
+  /** Records the events that no write of status has followed, such as the last actions of a repair. */
+  async #flushEvents(key: string, result: PassResult['result']): Promise<void> {
+    const { store, clock } = this.#options;
+    const stored = store.get(key);
+    if (stored === undefined || !this.#recorderOf(key).takeFlush(stored, result, clock.now())) return;
+    await this.#betweenPasses.writeStatus(key, stored.status, stored.version);
+  }
+
+  /** Probes, and with them the leases, keep their pace whatever fails. */
+  #scheduleRetry(key: string, { failures }: ConnectedGroup, lookAgainInMs = Number.POSITIVE_INFINITY): void {
+    const periodMs = periodOf(this.#groups.count, this.#options.probeMs);
+    // safeguard: retry-at-probe-pace
+    this.#queue.addAfter(key, Math.min(backoffMs(failures, firstBackoffMs, periodMs), lookAgainInMs));
+  }
+
+  #scheduleProbe(key: string, { phase }: ConnectedGroup, lookAgainInMs?: number): void {
+    const [{ count }, { probeMs }] = [this.#groups, this.#options];
+    const periodMs = periodOf(count, probeMs);
+    const dueInMs = untilPhase(batchedPhase(phase, count), periodMs, this.#timers.now());
+    if (lookAgainInMs !== undefined) this.#queue.addAfter(key, Math.min(lookAgainInMs, dueInMs));
+    else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), yieldOf(count, probeMs));
+  }
+
+  /** The group, once it can no longer vanish unnoticed. That must come before we leave anything on its nodes. */
+  async #claimed(key: string): Promise<StoredGroup | 'notClaimed' | undefined> {
+    const { store, tell } = this.#options;
+    if (store.get(key) === undefined) return undefined;
+    const outcome = await store.claim(key);
+    if (outcome.kind === 'done') {
+      this.#unclaimed.delete(key);
+      return store.get(key);
+    }
+    if (this.#unclaimed.get(key) !== outcome.message)
+      tell({ kind: 'notClaimed', key, message: outcome.message });
+    this.#unclaimed.set(key, outcome.message);
+    this.#queue.addAfter(key, longestBackoffMs / 10);
+    return 'notClaimed';
+  }
+
+  /** The group is gone, or never had a valid document. In the second case its status gets the reason, if it has a status. */
+  async #forget(key: string): Promise<void> {
+    const { store, clock, tell } = this.#options;
+    const rejected = store.rejected(key);
+    if (rejected === undefined) {
+      this.#options.notifier?.forget(key);
+      this.#retirement.forget(key);
+      this.#owners.forget(key);
+      if (store.handOver === undefined) await this.#retirement.leave(key);
+      this.#groups.release(key);
+      this.#queue.forget(key);
+      this.#recorders.delete(key);
+      tell({ kind: 'gone', key });
+      store.handOver?.(key);
+      return;
+    }
+    const { status, version, generation, problem } = rejected;
+    // Without a valid document the nodes are unknown, so a watch from an earlier document stays there.
+    if (rejected.retiring === true) return this.#vanish(key, []);
+    const told = unconnectedStatus(
+      status,
+      { reason: Reason.SpecInvalid, message: problem },
+      { generation, now: clock.now() },
+    );
+    if (!isWorthWriting(status, told)) return;
+    tell({ kind: 'problem', key, message: problem });
+    const outcome = await store.writeStatus(key, told, version);
+    if (outcome.kind !== 'done') this.#queue.addAfter(key, longestBackoffMs / 10);
+  }
+
+  async #retire(key: string, stored: StoredGroup): Promise<void> {
+    const unreached = await this.#retirement.retire(key, stored);
+    return unreached === undefined ? this.#queue.addAfter(key, retireAgainMs) : this.#vanish(key, unreached);
+  }
+
+  async #vanish(key: string, unreached: readonly string[]): Promise<void> {
+    const outcome = await this.#options.store.letGo(key);
+    if (outcome.kind !== 'done') {
+      this.#queue.addAfter(key, retireAgainMs);
+      return;
+    }
+    this.#retirement.forget(key);
+    this.#owners.forget(key);
+    this.#queue.setFailing(key, false);
+    this.#recorders.delete(key);
+    this.#groups.release(key);
+    this.#options.notifier?.forget(key);
+    this.#options.tell({ kind: 'retired', key, unreached });
+  }
+}
+
+function contributions(
+  { findingSources = [], specSource, podsOf }: ControllerOptions,
+  stored: StoredGroup,
+): Pick<Observation, 'findings' | 'source' | 'pods'> {
+  const { source = 'none', findings = [] } = specSource?.report(stored) ?? {};
+  const pods = podsOf?.(stored);
+  return {
+    source,
+    findings: [...findingSources.flatMap((one) => one(stored)), ...findings],
+    ...(pods && { pods }),
+  };
+}
+
+function invalid({ problem, unknownToCrd }: StoredGroup): Finding | undefined {
+  if (problem !== undefined) return { reason: Reason.SpecInvalid, message: problem };
+  if (unknownToCrd === undefined) return undefined;
+  const advice = say`The CRD in this cluster is older than the controller and drops ${unknownToCrd}. To update it, run in a clone of this version of Understudy: ${runOn(theController, 'kubectl', 'apply', '-f', 'deploy/kubernetes/base/failovergroups.understudy.dev.yaml')}`;
+  return { reason: Reason.CrdTooOld, ...advice };
+}
+
+const reported = (sinks: Observation['sinks'] = {}): Pick<Observation, 'sinks'> =>
+  Object.keys(sinks).length === 0 ? {} : { sinks };
+
+function isRefused({ nodes }: Observation): boolean {
+  return nodes.some((node) => node.redis.state === 'unauthorised');
+}
+
+/** The primary is in doubt, or is being replaced. */
+function isFailing({ verdict: { analysis } }: Decision): boolean {
+  return analysis !== undefined && analysis.verdict !== 'alive';
+}

@@ -1,0 +1,36 @@
+import type { Action, Outcome } from '../../../reconcilers/action.ts';
+import { type Attempts, backoffMs } from '../../../reconcilers/backoff.ts';
+import { hasTrait } from '../../../reconcilers/plan/action-order.ts';
+import { identityOf } from '../../../reconcilers/plan/repeated-actions.ts';
+
+export const firstBackoffMs = 20;
+export const longestBackoffMs = 5_000;
+
+/** The backoff of each action that keeps failing. The loop itself never waits for longer than a probe interval. */
+export class FailingActions {
+  readonly #probeMs: number;
+  #failures = new Map<string, Attempts>();
+
+  constructor(probeMs: number) {
+    this.#probeMs = probeMs;
+  }
+
+  note(action: Action, outcome: Outcome, now: number): void {
+    const id = identityOf(action);
+    if (outcome.kind === 'done') this.#failures.delete(id);
+    else this.#failures.set(id, { count: (this.#failures.get(id)?.count ?? 0) + 1, at: now });
+  }
+
+  /** The planned actions that are not due yet. Forgets those that are no longer planned. */
+  backedOff(planned: readonly Action[], now: number): readonly Action[] {
+    if (this.#failures.size === 0) return [];
+    const ids = planned.map(identityOf);
+    this.#failures = new Map([...this.#failures].filter(([id]) => ids.includes(id)));
+    return planned.filter((action) => {
+      const last = this.#failures.get(identityOf(action));
+      if (last === undefined || hasTrait(action, 'urgent') || hasTrait(action, 'barrier')) return false;
+      const waitMs = backoffMs(last.count, firstBackoffMs, longestBackoffMs);
+      return waitMs > this.#probeMs && now < last.at + waitMs;
+    });
+  }
+}

@@ -1,0 +1,35 @@
+import { type Outcome, unknown } from '../../../reconcilers/action.ts';
+import type { Timers } from '../../ports/clock.ts';
+import type { StorePort } from '../../ports/store.ts';
+
+interface Terms {
+  readonly timers: Timers;
+  readonly patienceMs: number;
+  /** Whether a pass has left a write of the group's status in flight. */
+  readonly isRecording: (key: string) => boolean;
+}
+
+const stillWriting = unknown('The store has not answered yet.');
+
+/**
+ * The store for the writes between two passes, which must not delay the next one. A write that takes longer than
+ * `patienceMs` has an unknown outcome, and the group gets no other until it has ended.
+ */
+export function impatient(
+  store: StorePort,
+  { timers, patienceMs, isRecording }: Terms,
+): Pick<StorePort, 'get' | 'writeStatus'> {
+  const writing = new Set<string>();
+  return {
+    get: (key) => store.get(key),
+    writeStatus: async (key, status, version) => {
+      if (writing.has(key) || isRecording(key)) return stillWriting;
+      writing.add(key);
+      const write = store.writeStatus(key, status, version).finally(() => writing.delete(key));
+      return new Promise<Outcome>((resolve, reject) => {
+        const disarm = timers.after(patienceMs, () => resolve(stillWriting));
+        write.then(resolve, reject).finally(disarm);
+      });
+    },
+  };
+}

@@ -1,0 +1,44 @@
+import type { Timers } from '../../ports/clock.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { LeaseTerms } from '../../ports/host.ts';
+
+/** Renews leases while a pass does something that takes long, such as a copy or the start of a slow unit. */
+export class LeaseKeeper {
+  readonly #everyMs: number;
+  readonly #timing: Timers;
+
+  constructor(everyMs: number, timing: Timers) {
+    this.#everyMs = everyMs;
+    this.#timing = timing;
+  }
+
+  /**
+   * Renews every `everyMs` until the work is done. A host that fails to answer once gets no further renewal. When this
+   * resolves, no renewal is still in progress, so the next look's renewal is the newest.
+   */
+  async during<T>(
+    nodes: ReadonlyMap<string, GroupNode>,
+    leases: ReadonlyMap<string, LeaseTerms>,
+    work: () => Promise<T>,
+  ): Promise<T> {
+    const due = new Map(leases);
+    const renewals = new Map<string, Promise<void>>();
+    // Nothing probes Redis meanwhile, so these renewals put no hold on its write fence.
+    const renew = async (name: string, { seconds, epoch }: LeaseTerms): Promise<void> => {
+      const view = await nodes.get(name)?.host?.observe({ seconds, epoch });
+      if (view?.state !== 'answers') due.delete(name);
+      renewals.delete(name);
+    };
+    const again = (): void => {
+      disarm = this.#timing.after(this.#everyMs, again);
+      for (const [name, terms] of due) if (!renewals.has(name)) renewals.set(name, renew(name, terms));
+    };
+    let disarm = this.#timing.after(this.#everyMs, again);
+    try {
+      return await work();
+    } finally {
+      disarm();
+      await Promise.all(renewals.values());
+    }
+  }
+}

@@ -1,0 +1,157 @@
+import type {
+  HostView,
+  NodeObservation,
+  Observation,
+  RedisView,
+} from '../../../reconcilers/facts/observation.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { LeaseTerms } from '../../ports/host.ts';
+import type { ConfigFileRoles } from './config-file-roles.ts';
+import type { PathProbes } from './path-probes.ts';
+
+/** How long (ms) a look waits for a Redis or host that was silent last time, so that it does not delay the others. */
+const graceForSilentMs = 20;
+
+/** One look in this many asks each Redis for everything. All nodes at once: their settings are compared with each other. */
+const completeEvery = 5;
+
+/** Looks at every Redis and every host at the same time. One that was silent last time gets only a short time to answer. */
+export class Observer {
+  /** Called when one that was silent answers after its look has ended. */
+  onReturn: () => void = () => undefined;
+  readonly #clock: Clock;
+  readonly #files: ConfigFileRoles | undefined;
+  readonly #paths: PathProbes | undefined;
+  #count = 0;
+  readonly #looks = new Map<string, Look<{ readonly state: string }>>();
+
+  /** `files`, `paths`: left out where there is only one look. */
+  constructor(clock: Clock, files?: ConfigFileRoles, paths?: PathProbes) {
+    this.#clock = clock;
+    this.#files = files;
+    this.#paths = paths;
+  }
+
+  /**
+   * `leases`: the leases that this look renews, by node. A timeout during the controller's own absence says nothing about a
+   * node, so that look is repeated once. Its `askedAt` is that of the repetition, which sent the last renewals.
+   */
+  async observe(
+    nodes: Iterable<GroupNode>,
+    leases: ReadonlyMap<string, LeaseTerms> = new Map(),
+  ): Promise<Observation> {
+    const all = [...nodes];
+    const absentUntil = this.#absentUntil();
+    let seen = await this.#observeOnce(all, leases);
+    if (this.#absentUntil() > absentUntil && seen.nodes.some(hasTimedOut)) {
+      for (const look of this.#looks.values()) look.wasSilent = false;
+      seen = await this.#observeOnce(all, leases);
+    }
+    const absences = this.#clock.absences?.() ?? [];
+    return absences.length === 0 ? seen : { ...seen, absences };
+  }
+
+  /** Makes the next look a complete one. */
+  forget(): void {
+    this.#count = 0;
+  }
+
+  #absentUntil(): number {
+    return this.#clock.absences?.().at(-1)?.to ?? Number.NEGATIVE_INFINITY;
+  }
+
+  async #observeOnce(
+    all: readonly GroupNode[],
+    leases: ReadonlyMap<string, LeaseTerms>,
+  ): Promise<Observation> {
+    const begunAt = this.#clock.now();
+    const mayRecall = this.#count % completeEvery !== 0;
+    this.#count += 1;
+    const looks = all.map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) }));
+    const askedAt = this.#clock.now();
+    const seen = await Promise.all(looks);
+    return { begunAt, askedAt, nodes: eachServerOnce(this.#paths?.take(all, seen) ?? seen) };
+  }
+
+  async #node(
+    node: GroupNode,
+    { mayRecall, lease }: { readonly mayRecall: boolean; readonly lease: LeaseTerms | undefined },
+  ): Promise<NodeObservation> {
+    const { name, host, hasController } = node;
+    const none: HostView = { state: 'none' };
+    const timed = (redis: RedisView) => ({ redis, redisAt: this.#clock.now() });
+    const [{ redis, redisAt }, machine] = await Promise.all([
+      this.#look<RedisView>(`${name}/redis`, () => node.redis.observe(mayRecall)).then(timed),
+      host === undefined ? none : this.#look<HostView>(`${name}/host`, () => host.observe(lease)),
+    ]);
+    const place = hasController === true ? { hasController } : {};
+    const runId = redis.state === 'answers' ? redis.runId : undefined;
+    const pulled = node.pulled === undefined ? {} : { pulled: node.pulled.view(runId) };
+    return {
+      name,
+      redis,
+      redisAt,
+      host: machine,
+      ...place,
+      ...pulled,
+      ...(node.isDnsSilent?.() === true && { isDnsSilent: true }),
+      ...this.#files?.take(node, { redis }),
+    };
+  }
+
+  async #look<T extends { readonly state: string }>(
+    key: string,
+    begin: () => Promise<T>,
+  ): Promise<T | { state: 'silent' }> {
+    const known = this.#looks.get(key) as Look<T> | undefined;
+    const look = known ?? new Look<T>();
+    if (known === undefined) this.#looks.set(key, look);
+    const answer = look.ask(begin);
+    if (!look.wasSilent) return answer;
+    const grace = this.#clock.sleep(graceForSilentMs).then(() => look.silence);
+    const first = await Promise.race([answer, grace]);
+    if (first.state === 'silent') void answer.then(({ state }) => state !== 'silent' && this.onReturn());
+    return first;
+  }
+}
+
+const hasTimedOut = ({ redis, host }: NodeObservation): boolean =>
+  redis.state === 'silent' || host.state === 'silent';
+
+/**
+ * Two addresses of the spec may lead to one server, such as 127.0.0.1 and localhost, or a node's own address and one that
+ * moves. Only its first node has that server then: as the replica of the other it would replicate from itself, and take no
+ * more writes.
+ */
+function eachServerOnce(nodes: readonly NodeObservation[]): readonly NodeObservation[] {
+  const runs = new Map<string, string>();
+  return nodes.map((node) => {
+    const { name, redis } = node;
+    if (redis.state !== 'answers') return node;
+    const first = runs.get(redis.runId);
+    if (first === undefined) runs.set(redis.runId, name);
+    const detail = `it is the same server as ${first}`;
+    return first === undefined
+      ? node
+      : { ...node, redis: { state: 'unusable', detail, sameServerAs: first } };
+  });
+}
+
+/** Looks at one Redis or host. Only one question runs at a time, and a late answer goes to the next caller too. */
+class Look<T extends { readonly state: string }> {
+  wasSilent = false;
+  /** The last silent view, with its cause. */
+  silence: T | { state: 'silent' } = { state: 'silent' };
+  #pending: Promise<T> | undefined;
+
+  ask(begin: () => Promise<T>): Promise<T> {
+    this.#pending ??= begin().then((view) => {
+      this.#pending = undefined;
+      this.wasSilent = view.state === 'silent';
+      if (this.wasSilent) this.silence = view;
+      return view;
+    });
+    return this.#pending;
+  }
+}

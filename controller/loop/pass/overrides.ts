@@ -1,0 +1,49 @@
+import {
+  acceptDataOfAnnotation,
+  confirmFencedAnnotation,
+  drainAnnotation,
+  drillAnnotation,
+  endFormerAnnotation,
+  failbackAnnotation,
+  holdAnnotation,
+  newPasswordAnnotation,
+  parseFailbackEpoch,
+  parseNodeAtEpoch,
+  restoreAnnotation,
+  rolloutAnnotation,
+} from '../../../crd/annotations.ts';
+import type { Parsed } from '../../../crd/parsed.ts';
+import { parseDrillRequest } from '../../../crd/requests/drill-request.ts';
+import { parsePasswordRequest } from '../../../crd/requests/password-request.ts';
+import { parseRestoreRequest } from '../../../crd/requests/restore-request.ts';
+import { parseRolloutRequest } from '../../../crd/requests/rollout-request.ts';
+import { parseDrains, parseHolds } from '../../../crd/requests/timed-names.ts';
+import type { Overrides } from '../../../reconcilers/facts/situation.ts';
+
+/** The operator's annotations, parsed. An invalid one has no effect. */
+export function overridesOf(annotations: Readonly<Record<string, string>>): Overrides {
+  const read = <T>(name: string, parse: (text: string) => Parsed<T>): T | undefined => {
+    const text = annotations[name];
+    const parsed = text === undefined ? undefined : parse(text);
+    return parsed?.ok === true ? parsed.value : undefined;
+  };
+  const { holds } = parseHolds(annotations[holdAnnotation] ?? '');
+  const { names: drains } = parseDrains(annotations[drainAnnotation] ?? '');
+  // Every key is required here, so a request that nobody reads fails to compile.
+  const all: { [Name in keyof Required<Overrides>]: Overrides[Name] | undefined } = {
+    failbackEpoch: read(failbackAnnotation, parseFailbackEpoch),
+    confirmedFenced: read(confirmFencedAnnotation, parseNodeAtEpoch),
+    acceptDataOf: read(acceptDataOfAnnotation, parseNodeAtEpoch),
+    drill: read(drillAnnotation, parseDrillRequest),
+    rollout: read(rolloutAnnotation, parseRolloutRequest),
+    restore: read(restoreAnnotation, parseRestoreRequest),
+    newPassword: read(newPasswordAnnotation, parsePasswordRequest),
+    endFormerOf: annotations[endFormerAnnotation] || undefined,
+    holds: holds.length === 0 ? undefined : holds.map(({ unit, until }) => ({ unit, ...endOf(until) })),
+    drains:
+      drains.length === 0 ? undefined : drains.map(({ name, until }) => ({ node: name, ...endOf(until) })),
+  };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
+}
+
+const endOf = (until: string | undefined) => (until === undefined ? {} : { until: Date.parse(until) });

@@ -1,0 +1,55 @@
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { isIP, SocketAddress } from 'node:net';
+import { hostname } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FailoverGroup, NodeSpec } from '../../../crd/failover-group.ts';
+
+/** How long (ms) a name server that does not answer may hold up the connections of a group. */
+const longestLookUpMs = 500;
+
+const loopback = /^(127\.|::1$|::ffff:127\.)/;
+
+/**
+ * Whether a host is the machine that this process runs on. Loopback addresses do not count: a trial group on one machine
+ * uses them, and so does a node behind a tunnel. Never rejects.
+ */
+export async function isOwnMachine(host: string): Promise<boolean> {
+  if (host === hostname()) return true;
+  const addresses = isIP(host) === 0 ? await addressesOf(host) : [host];
+  const found = await Promise.all(addresses.map(isOwnAddress));
+  return found.includes(true);
+}
+
+/**
+ * The kernel leaves for an address of the machine from that very address. Nothing is sent. Listening on it proves nothing:
+ * with ip_nonlocal_bind, which `node install` sets, that works for every address. A list of the interfaces would need a netlink
+ * socket, and RestrictAddressFamilies forbids that in deploy/systemd's service.
+ */
+function isOwnAddress(address: string): Promise<boolean> {
+  if (loopback.test(address)) return Promise.resolve(false);
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const family = isIP(address) === 6 ? 'ipv6' : 'ipv4';
+  const socket = createSocket(family === 'ipv6' ? 'udp6' : 'udp4');
+  const asWritten = (ip: string): string => new SocketAddress({ address: ip, family }).address;
+  socket.once('error', () => resolve(false));
+  socket.connect(9, address, () => resolve(asWritten(socket.address().address) === asWritten(address)));
+  return promise.finally(() => socket.close());
+}
+
+function addressesOf(host: string): Promise<readonly string[]> {
+  const found = lookup(host, { all: true }).then(
+    (answers) => answers.map(({ address }) => address),
+    () => [],
+  );
+  return Promise.race([found, delay(longestLookUpMs, [], { ref: false })]);
+}
+
+export const isOwnNode = async ({ redis, ssh }: NodeSpec): Promise<boolean> =>
+  (await isOwnMachine(redis.host)) || (ssh !== undefined && (await isOwnMachine(ssh.host)));
+
+/** The first node of the group that is this machine. */
+export async function ownNode({ spec }: FailoverGroup): Promise<NodeSpec | undefined> {
+  for (const node of spec.nodes) if (await isOwnNode(node)) return node;
+  return undefined;
+}

@@ -1,0 +1,226 @@
+import type { Observation } from '../../../reconcilers/facts/observation.ts';
+import type { Finding } from '../../../reconcilers/reasons.ts';
+import { otherController, recordedRival } from '../../../reconcilers/report/unconnected.ts';
+import type { Timers } from '../../ports/clock.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import {
+  type ControllerConnection,
+  expiredSeconds,
+  isLive,
+  type PresencePort,
+} from '../../ports/presence.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+
+/** Keeps our connections from looking expired during a long action, a backoff or a long probe interval. */
+const touchMs = 2_500;
+/** A pass that is stuck for longer than this gives up the servers. */
+const maxTouchMs = 60_000;
+/** After this long without contact, another controller may have taken over. Redis rounds idle times to seconds. */
+const absenceMs = (expiredSeconds - 1) * 1_000;
+/** How often the owner checks for other controllers. */
+const recheckMs = 10_000;
+/** How long the owner may be away, as for a restart, before a waiting controller takes over. */
+const restartGraceMs = 10_000;
+/** When both start together, the one that was waiting before lets the other go first. */
+const headStartMs = 3_000;
+
+type Node = Pick<GroupNode, 'name' | 'presence'>;
+
+export interface Rival extends ControllerConnection {
+  readonly node: string;
+}
+
+interface Wait {
+  readonly since: number;
+  /** The earliest time to take over. */
+  until: number;
+  rival?: Rival;
+  /** The rival has outlasted its expiry, so it is not a predecessor's leftover connection. */
+  isConfirmed: boolean;
+  /** We have written this wait into status. */
+  isRecorded?: boolean;
+}
+
+/**
+ * Decides whether this controller may manage one group's servers. A controller connects under its name and then lists
+ * the others, so of two that reach one server at least one sees the other. That one disconnects and waits.
+ */
+export class Ownership {
+  readonly #timers: Timers;
+  readonly #probeMs: number;
+  readonly #contactAt = new Map<string, number>();
+  readonly #checkedAt = new Map<string, number>();
+  /** Newer controllers and when we first saw them, by address. */
+  #newcomers = new Map<string, number>();
+  /** Our last address at each node. After a reconnect, the server may list it for a moment. */
+  readonly #addresses = new Map<string, string>();
+  #wait: Wait | undefined;
+  #stopTouching: (() => void) | undefined;
+
+  constructor(timers: Timers, { probeMs, wasWaiting }: { probeMs: number; wasWaiting: boolean }) {
+    this.#timers = timers;
+    this.#probeMs = probeMs;
+    const now = timers.now();
+    if (wasWaiting) this.#wait = { since: now, until: now + headStartMs, isConfirmed: true };
+  }
+
+  get isWaiting(): boolean {
+    return this.#wait !== undefined;
+  }
+
+  /** The controller that we are waiting for, once it is known to be alive. */
+  get rival(): Rival | undefined {
+    return this.#wait?.isConfirmed === true ? this.#wait.rival : undefined;
+  }
+
+  get isWaitRecorded(): boolean {
+    return this.#wait?.isRecorded === true;
+  }
+
+  noteWaitRecorded(): void {
+    if (this.#wait !== undefined) this.#wait.isRecorded = true;
+  }
+
+  /** Call between observing and acting, with the nodes that answered. If `isWaiting` afterwards, close the connections and `poll`. */
+  async mayAct(answering: readonly Node[]): Promise<boolean> {
+    this.stop();
+    const nodes = answering.filter(({ presence }) => presence !== undefined);
+    if (nodes.length === 0) return true;
+    const now = this.#timers.now();
+    const isOlder = (times: Map<string, number>, { name }: Node, ms: number): boolean =>
+      now - (times.get(name) ?? Number.NEGATIVE_INFINITY) >= ms;
+    const absent = nodes.filter((node) => isOlder(this.#contactAt, node, absenceMs));
+    const isDue = absent.length > 0 || nodes.some((node) => isOlder(this.#checkedAt, node, recheckMs));
+    const hasArrived = absent.length === nodes.length;
+    const rival = isDue ? await this.#check(nodes, hasArrived) : undefined;
+    if (rival !== undefined) {
+      this.#wait = { since: now, until: now, rival, isConfirmed: false };
+      this.#contactAt.clear();
+      return false;
+    }
+    if (hasArrived && this.#checkedAt.size === 0) return false;
+    for (const { name } of nodes) this.#contactAt.set(name, now);
+    this.#keepTouching(nodes, now + this.#probeMs + maxTouchMs);
+    return true;
+  }
+
+  /** Ends the wait if the other controller has left. */
+  async poll(nodes: readonly Node[]): Promise<void> {
+    const wait = this.#wait;
+    if (wait === undefined) return;
+    const now = this.#timers.now();
+    const lists = await Promise.all(nodes.map((node) => connectionsAt(node, node.presence?.peek())));
+    const rival = lists.flatMap((list) => list ?? []).find(isLive);
+    if (rival !== undefined) {
+      wait.rival = rival;
+      // The margin covers the rounding of idle times.
+      wait.isConfirmed ||= now - wait.since > (expiredSeconds + 1) * 1_000;
+      if (wait.isConfirmed) wait.until = now + restartGraceMs - rival.idleSeconds * 1_000;
+    } else if (wait.isConfirmed && lists.every((list) => list === undefined)) {
+      // Unreachable servers do not show that the owner has left.
+      wait.until = now + restartGraceMs;
+    } else if (now >= wait.until) this.#wait = undefined;
+  }
+
+  stop(): void {
+    this.#stopTouching?.();
+    this.#stopTouching = undefined;
+  }
+
+  /** The controller to give way to: any at all if we have just arrived, otherwise one that connected before us. */
+  async #check(nodes: readonly Node[], hasArrived: boolean): Promise<Rival | undefined> {
+    const now = this.#timers.now();
+    this.#checkedAt.clear();
+    const lists = await Promise.all(
+      nodes.map((node) => connectionsAt(node, node.presence?.list(hasArrived))),
+    );
+    const all = lists.flatMap((list) => list ?? []);
+    const previous = [...this.#addresses.values()];
+    for (const { node, address } of all.filter(({ rank }) => rank === 'own'))
+      this.#addresses.set(node, address);
+    for (const [at, { name }] of nodes.entries()) if (lists[at] !== undefined) this.#checkedAt.set(name, now);
+    // Two nodes of the spec may lead to one server.
+    const own = new Set([...previous, ...this.#addresses.values()]);
+    const rivals = all.filter((one) => isLive(one) && !own.has(one.address));
+    const firstSeen = ({ address }: Rival): number => this.#newcomers.get(address) ?? now;
+    this.#newcomers = new Map(rivals.map((one) => [one.address, firstSeen(one)]));
+    // A newcomer that stays is an older release, which never gives way.
+    return rivals.find((one) => hasArrived || one.rank === 'older' || now - firstSeen(one) > recheckMs * 1.5);
+  }
+
+  #keepTouching(nodes: readonly Node[], until: number): void {
+    const reachable = new Set(nodes);
+    const touch = async (node: Node): Promise<void> => {
+      const now = this.#timers.now();
+      // After a freeze, only a check may renew the contact.
+      const isPresent = now - (this.#contactAt.get(node.name) ?? 0) < absenceMs;
+      if (isPresent && (await node.presence?.touch())) this.#contactAt.set(node.name, now);
+      else reachable.delete(node);
+    };
+    const arm = (): void => {
+      this.#stopTouching = this.#timers.after(touchMs, () => {
+        for (const node of reachable) void touch(node);
+        if (this.#timers.now() < until) arm();
+      });
+    };
+    arm();
+  }
+}
+
+async function connectionsAt(
+  { name }: Node,
+  list?: ReturnType<PresencePort['list']>,
+): Promise<Rival[] | undefined> {
+  return (await list)?.map((connection) => ({ ...connection, node: name }));
+}
+
+type Nodes = ReadonlyMap<string, GroupNode>;
+
+/** The `Ownership` of every group. It outlives a group's connections. */
+export class GroupOwners {
+  readonly #timers: Timers;
+  readonly #probeMs: number;
+  readonly #groups = new Map<string, Ownership>();
+
+  constructor(timers: Timers, probeMs: number) {
+    this.#timers = timers;
+    this.#probeMs = probeMs;
+  }
+
+  of({ key, status }: StoredGroup): Ownership {
+    const known = this.#groups.get(key);
+    if (known !== undefined) return known;
+    const wasWaiting = recordedRival(status) !== undefined;
+    const ownership = new Ownership(this.#timers, { probeMs: this.#probeMs, wasWaiting });
+    this.#groups.set(key, ownership);
+    return ownership;
+  }
+
+  mayAct(stored: StoredGroup, nodes: Nodes, observation: Observation): Promise<boolean> {
+    const connected = observation.nodes.filter(
+      ({ redis }) => redis.state === 'answers' || redis.state === 'loading' || 'sameServerAs' in redis,
+    );
+    return this.of(stored).mayAct(connected.flatMap(({ name }) => nodes.get(name) ?? []));
+  }
+
+  /** Why the group waits, once that is certain. */
+  finding(stored: StoredGroup): Finding | undefined {
+    const { rival } = this.of(stored);
+    return rival && otherController(stored.group.metadata.name, rival);
+  }
+
+  /** When (ms) to poll again. Two controllers that gave way to each other must not return at the same time. */
+  retryMs(stored: StoredGroup): number {
+    const isUrgent = stored.status.currentPrimary !== undefined && this.of(stored).rival === undefined;
+    return (isUrgent ? 50 : 1_000) + Math.random() * 300;
+  }
+
+  forget(key: string): void {
+    this.#groups.get(key)?.stop();
+    this.#groups.delete(key);
+  }
+
+  stop(): void {
+    for (const ownership of this.#groups.values()) ownership.stop();
+  }
+}

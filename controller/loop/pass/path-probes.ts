@@ -1,0 +1,56 @@
+import type { NodeObservation, RedisView } from '../../../reconcilers/facts/observation.ts';
+import { isStalled } from '../../../reconcilers/facts/replication/replication-link.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { Endpoint } from '../../ports/redis-node.ts';
+
+/** How long (ms) a successful probe counts. */
+const freshMs = 1_500;
+/** The least time (ms) between the starts of two probes from one host. Some fail at once, and each costs an SSH session. */
+const apartMs = 500;
+
+/**
+ * Asks the host of a replica whose link has stalled whether it can connect to the primary. No look waits for the answer: it
+ * goes with the next one. Nothing is asked while the primary is unreachable, so a failover has the host to itself.
+ */
+export class PathProbes {
+  readonly #clock: Clock;
+  /** By node. Infinite while a probe runs. */
+  readonly #dueAt = new Map<string, number>();
+  readonly #reached = new Map<string, { readonly peer: Endpoint; readonly at: number }>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** The looks, with what the hosts have answered since the last ones. */
+  take(nodes: readonly GroupNode[], looks: readonly NodeObservation[]): readonly NodeObservation[] {
+    return looks.map((look) => {
+      const reached = this.#reached.get(look.name);
+      this.#reached.delete(look.name);
+      const peer = stalledPeer(look.redis, looks);
+      if (peer === undefined) return look;
+      const isSame = reached?.peer.host === peer.host && reached.peer.port === peer.port;
+      if (isSame && this.#clock.now() - reached.at <= freshMs) return { ...look, reachesPrimary: true };
+      const node = nodes.find(({ name }) => name === look.name);
+      if (node !== undefined) void this.#probe(node, peer);
+      return look;
+    });
+  }
+
+  async #probe({ name, host }: GroupNode, peer: Endpoint): Promise<void> {
+    const begunAt = this.#clock.now();
+    if (begunAt < (this.#dueAt.get(name) ?? begunAt)) return;
+    this.#dueAt.set(name, Number.POSITIVE_INFINITY);
+    if (await host?.reaches?.(peer)) this.#reached.set(name, { peer, at: this.#clock.now() });
+    this.#dueAt.set(name, begunAt + apartMs);
+  }
+}
+
+/** The address of the replica's primary, if that answers and the link has stalled. */
+function stalledPeer(view: RedisView, looks: readonly NodeObservation[]): Endpoint | undefined {
+  if (view.state !== 'answers' || view.role !== 'replica') return undefined;
+  const isSource = ({ redis }: NodeObservation): boolean =>
+    redis.state === 'answers' && redis.role === 'primary' && isStalled(view, redis);
+  return looks.some(isSource) ? view.of : undefined;
+}

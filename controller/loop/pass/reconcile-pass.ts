@@ -1,0 +1,180 @@
+import type { Action } from '../../../reconcilers/action.ts';
+import type { Memory } from '../../../reconcilers/facts/memory.ts';
+import type { NodeObservation, Observation } from '../../../reconcilers/facts/observation.ts';
+import { epochOf, type Situation } from '../../../reconcilers/facts/situation.ts';
+import { renewals } from '../../../reconcilers/fencing/lease.ts';
+import { withoutWaiting } from '../../../reconcilers/plan/repeated-actions.ts';
+import { beginsPatientMove } from '../../../reconcilers/primary/client-access.ts';
+import type { Finding } from '../../../reconcilers/reasons.ts';
+import { type Decision, reconcile, takeOver } from '../../../reconcilers/reconcile.ts';
+import { withoutSecrets } from '../../adapters/secrets/masked-status.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { LeaseTerms } from '../../ports/host.ts';
+import type { Masker } from '../../ports/secret.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+import { type ActionDependencies, type ActionEvent, carryOut, concluded } from './carry-out.ts';
+import { withClientNeeds } from './client-needs.ts';
+import type { Observer } from './observe.ts';
+import { overridesOf } from './overrides.ts';
+import type { ProgramLook } from './watches/program-watch.ts';
+
+/** The parts that one pass uses. */
+export interface PassDependencies extends ActionDependencies {
+  readonly observer: Observer;
+  /** What the comparisons of content have found for the nodes as they were just seen. Absent: none is made. */
+  readonly comparisons?: (seen: Observation) => Pick<Observation, 'comparisons' | 'snapshotReports'>;
+  /** What the fences have answered to their monitor. Absent: they are not monitored. */
+  readonly fences?: (seen: Observation) => Pick<Observation, 'fences'>;
+  /** What is known of the programs beside what systemd says. */
+  readonly programs?: () => ProgramLook;
+  /** Why the newest document is not in force. */
+  readonly problem?: Finding | undefined;
+  /** Runs the work of a pass and renews the leases meanwhile. Absent: no work takes that long. */
+  readonly keepLeases?: KeepLeases;
+  /** Asked after the observation. False: another controller manages these servers, and the pass ends. */
+  readonly mayAct?: (observation: Observation) => Promise<boolean>;
+  /** The function that decides; absent: the planner. The model repeats a pass many times and decides once. */
+  readonly decide?: (situation: Situation) => Decision;
+  /** Absent: secrets in status are masked only by their form. */
+  readonly masker?: Masker | undefined;
+  readonly isElected?: boolean | undefined;
+  /** Called for every step, for logs and tests. */
+  readonly tell: (event: PassEvent) => void;
+}
+
+export type KeepLeases = <T>(
+  nodes: ReadonlyMap<string, GroupNode>,
+  leases: ReadonlyMap<string, LeaseTerms>,
+  work: () => Promise<T>,
+) => Promise<T>;
+
+export type PassEvent =
+  | { readonly kind: 'decided'; readonly decision: Decision; readonly situation: Situation }
+  | ActionEvent;
+
+export interface PassResult {
+  readonly memory: Memory;
+  /** acted: look again at once; failed: after a short pause; idle: on an event, or at the next probe. */
+  readonly result: 'acted' | 'failed' | 'idle';
+  readonly lookAgainInMs?: number;
+}
+
+/** Observes, decides, records and acts, once. Actions that depend on one that was not done wait for the next pass. */
+export async function reconcilePass(
+  dependencies: PassDependencies,
+  stored: StoredGroup,
+  memory: Memory,
+): Promise<PassResult> {
+  const { clock, observer, nodes, tell, slow } = dependencies;
+  const finished = (await slow?.resume(epochOf(stored.status))) ?? [];
+  // A record among them has changed the status that this pass began with.
+  if (finished.length > 0)
+    return {
+      memory: finished.reduce((noted, one) => concluded(dependencies, noted, one), memory),
+      result: 'acted',
+    };
+  for (const node of nodes.values()) node.noteRecord?.(stored.status);
+  const leases = renewals(stored.group.spec, stored.status, memory);
+  const seen = await observer.observe(nodes.values(), leases);
+  const isPlacingUnits = slow
+    ?.under(epochOf(stored.status))
+    .some(({ kind }) => kind === 'startUnits' || kind === 'stopUnits');
+  const observation: Observation = {
+    ...seen,
+    ...dependencies.comparisons?.(seen),
+    ...dependencies.fences?.(seen),
+    ...dependencies.programs?.(),
+    ...(isPlacingUnits === true ? { isPlacingUnits } : {}),
+  };
+  let situation: Situation = {
+    spec: stored.group.spec,
+    generation: stored.group.metadata.generation ?? 0,
+    overrides: overridesOf(stored.group.metadata.annotations ?? {}),
+    status: stored.status,
+    observation,
+    memory,
+    now: clock.now(),
+    ...(dependencies.isElected === true && { isElected: true }),
+    ...(dependencies.problem === undefined ? {} : { problem: dependencies.problem }),
+    ...(stored.commandOptions === undefined ? {} : { commandOptions: stored.commandOptions }),
+  };
+  if (dependencies.mayAct !== undefined && !(await dependencies.mayAct(observation)))
+    return { memory, result: 'idle' };
+  const decide = (): Decision =>
+    dependencies.decide?.(situation) ?? takeOver(situation) ?? reconcile(situation);
+  let decided = decide();
+  if (beginsPatientMove(stored.status, decided.status)) {
+    const checked = await withClientNeeds([...nodes.values()], observation);
+    situation = { ...situation, observation: checked };
+    if (checked !== observation) decided = decide();
+  }
+  const decision = withoutSecrets(decided, stored.status, dependencies.masker);
+  const lookedAt = situation.now;
+  const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));
+  tell({ kind: 'decided', decision, situation });
+  if (decision.actions.length === 0) updateStartRecords(nodes, situation);
+  // The record comes first, so a new group's servers get their guard and their mark at once.
+  else for (const node of nodes.values()) node.noteRecord?.(decision.status);
+  const keep: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
+  const kept = renewals(stored.group.spec, decision.status, decision.memory);
+  const backedOff = dependencies.failing?.backedOff(decision.actions, lookedAt) ?? [];
+  const actions = withoutWaiting(decision.actions, [...(slow?.under(decision.epoch) ?? []), ...backedOff]);
+  await renewLate(nodes, { leases: accepted(leases, observation), kept }, actions);
+  const { remembered, failed } = await (actions.length === 0
+    ? { remembered: decision.memory, failed: [] }
+    : keep(nodes, kept, () =>
+        carryOut({ ...dependencies, answering, lookedAt }, stored, { ...decision, actions }),
+      ));
+  const hasFailed = failed.length > 0 || backedOff.length > 0;
+  const lookAgainInMs = hasFailed ? decision.verdict.decidesInMs : decision.lookAgainInMs;
+  const acted = actions.some((action) => action.kind !== 'record');
+  return {
+    memory: remembered,
+    result: hasFailed ? 'failed' : acted ? 'acted' : 'idle',
+    ...(lookAgainInMs === undefined ? {} : { lookAgainInMs }),
+  };
+}
+
+/** The lease renewals of this look that hosts accepted. A host refuses one with an older epoch than it knows. */
+function accepted(
+  leases: ReadonlyMap<string, LeaseTerms>,
+  { nodes }: Observation,
+): ReadonlyMap<string, LeaseTerms> {
+  const isRefused = ({ name, host }: NodeObservation): boolean =>
+    host.state === 'answers' && host.epoch > (leases.get(name)?.epoch ?? 0);
+  const refusing = new Set(nodes.filter(isRefused).map(({ name }) => name));
+  return new Map([...leases].filter(([name]) => !refusing.has(name)));
+}
+
+/**
+ * Renews the lease of a node before units start there, if this pass's look did not: a controller that has just started
+ * renews nothing with its first look. If the lease had expired, the node's watch would soon stop the new units.
+ */
+async function renewLate(
+  nodes: ReadonlyMap<string, GroupNode>,
+  { leases, kept }: Readonly<Record<'leases' | 'kept', ReadonlyMap<string, LeaseTerms>>>,
+  actions: readonly Action[],
+): Promise<void> {
+  for (const action of actions) {
+    if (action.kind !== 'startUnits' || leases.has(action.node)) continue;
+    const terms = kept.get(action.node);
+    // safeguard: renew-before-start
+    if (terms !== undefined) await nodes.get(action.node)?.host?.observe(terms);
+  }
+}
+
+/**
+ * Keeps each host's start record current, in the background. Call it only in a pass without actions, so that it never
+ * competes with a change of primary. Actions store the record themselves (execute/persist.ts).
+ */
+export function updateStartRecords(nodes: ReadonlyMap<string, GroupNode>, situation: Situation): void {
+  const { currentPrimary, transition, epoch = 0 } = situation.status;
+  if (currentPrimary === undefined || transition !== undefined) return;
+  for (const { name, redis } of situation.observation.nodes) {
+    const { host, startRecord } = nodes.get(name) ?? {};
+    if (startRecord === undefined || redis.state !== 'answers' || redis.guard === undefined) continue;
+    // Neither a second primary nor a primary that has restarted as a replica may keep that role.
+    if ((redis.role === 'primary') !== (name === currentPrimary)) continue;
+    void host?.recordStart?.(startRecord(redis), epoch);
+  }
+}

@@ -1,0 +1,96 @@
+import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
+import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
+import type { Timers } from '../../ports/clock.ts';
+import { closeNode } from '../../ports/group-nodes.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+import type { ConnectedGroups, Connecting } from './connected-groups.ts';
+import type { GroupOwners } from './ownership.ts';
+import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases } from './retire.ts';
+
+/** How long an unreachable node may delay the deletion of its group (ms). */
+const longestRetirementMs = 60_000;
+
+/** How long unreachable nodes or the store may delay the controller's exit (ms). */
+const longestReleaseMs = 5_000;
+
+/** Releases the nodes of groups that were deleted, and of paused groups whose controller exits. */
+export class Retirement {
+  readonly #options: Pick<Connecting, 'store' | 'clock'>;
+  readonly #groups: ConnectedGroups;
+  readonly #owners: GroupOwners;
+  /** When the release of each group began (ms). */
+  readonly #begunAt = new Map<string, number>();
+
+  constructor(options: Pick<Connecting, 'store' | 'clock'>, groups: ConnectedGroups, owners: GroupOwners) {
+    this.#options = options;
+    this.#groups = groups;
+    this.#owners = owners;
+  }
+
+  /**
+   * For a group with a finalizer: Redis and the units stay as they are, but the watches that would stop them are removed.
+   * Resolves with the nodes that keep theirs, or with undefined while these may still answer.
+   */
+  async retire(key: string, stored: StoredGroup): Promise<readonly string[] | undefined> {
+    const { clock } = this.#options;
+    const since = this.#begunAt.get(key) ?? clock.now();
+    this.#begunAt.set(key, since);
+    const reached = await this.#groups.reach(key, stored).catch(() => undefined);
+    const { group, status } = stored;
+    const { isWaiting, rival } = this.#owners.of(stored);
+    // Hosts keep leases by group name, so these may be the other controller's.
+    if (isWaiting && (rival === undefined || rival.group === group.metadata.name)) return [];
+    // A group that never had a primary was never connected, so nothing of ours is on its nodes.
+    const touched = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);
+    const unreached =
+      reached === undefined ? touched : await withoutLeases(reached.held.nodes.values(), status.epoch ?? 0);
+    if (unreached.length > 0 && clock.now() - since < longestRetirementMs) return undefined;
+    if (isWaiting) return unreached;
+    await takeWritesAlone(reached?.held.nodes.get(status.currentPrimary ?? ''), status.epoch ?? 0);
+    if (reached !== undefined)
+      await releaseGuards({ ...reached.held, status, memory: emptyMemory }, 'deleted', clock.now());
+    return unreached;
+  }
+
+  /**
+   * A group whose file was deleted returns to ordinary replication. A group that was renamed has watches under its new name:
+   * those under the old one would stop its programs some day.
+   */
+  async leave(key: string): Promise<void> {
+    const { store, clock } = this.#options;
+    const held = this.#groups.get(key);
+    const groups = store.keys().flatMap((other) => store.get(other)?.group ?? []);
+    if (held === undefined) return;
+    if (!groups.some((group) => hasSameRedis(held.group, group)))
+      return releaseGuards({ ...held, memory: emptyMemory }, 'deleted', clock.now());
+    this.#groups.release(key, [...held.nodes.keys()]);
+    for (const node of held.nodes.values()) void endWatch(node).finally(() => closeNode(node));
+  }
+
+  /**
+   * Records each primary's last position, so that the next controller can tell what a restart has cost. Paused groups return
+   * to ordinary replication, since no controller may follow to admit their replicas.
+   */
+  async beforeExit(timers: Timers): Promise<void> {
+    const { store, clock } = this.#options;
+    const releases = store.keys().flatMap((key): Promise<unknown>[] => {
+      const [stored, held] = [store.get(key), this.#groups.get(key)];
+      if (stored === undefined || held === undefined || this.#owners.of(stored).isWaiting) return [];
+      const { status, version, group } = stored;
+      const last = statusAtExit(status, held.memory);
+      return [
+        ...(last === undefined ? [] : [store.writeStatus(key, last, version)]),
+        ...(group.spec.paused ? [releaseGuards({ ...held, status }, 'paused', clock.now())] : []),
+      ];
+    });
+    if (releases.length === 0) return;
+    const { promise: timeout, resolve } = Promise.withResolvers<void>();
+    const cancel = timers.after(longestReleaseMs, resolve);
+    await Promise.race([Promise.allSettled(releases), timeout]);
+    cancel();
+  }
+
+  forget(key: string): void {
+    this.#begunAt.delete(key);
+  }
+}

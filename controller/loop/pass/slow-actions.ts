@@ -1,0 +1,176 @@
+import { type Action, type Outcome, unknown } from '../../../reconcilers/action.ts';
+import type { Timers } from '../../ports/clock.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+
+/** An action under its epoch, and when it began (ms). */
+export interface Begun {
+  readonly action: Action;
+  readonly epoch: number;
+  readonly begunAt: number;
+}
+
+export interface Finished extends Begun {
+  readonly outcome: Outcome;
+}
+
+/**
+ * Keeps a slow host, fence or store from holding up the loop. An action that waits too long for one of them is suspended, and
+ * its pass ends. Only that one call stays in flight: the action continues in a later pass, so it never talks to Redis beside
+ * another one. Under a newer epoch it does not continue at all.
+ */
+export class SlowActions {
+  readonly #timers: Timers;
+  readonly #onReady: () => void;
+  readonly #nodes = new WeakMap<GroupNode, GroupNode>();
+  #suspended: readonly Job[] = [];
+  #running: Job | undefined;
+
+  /** `onReady`: the call of a suspended action has returned. */
+  constructor(timers: Timers, onReady: () => void) {
+    this.#timers = timers;
+    this.#onReady = onReady;
+  }
+
+  /** A write of status is in flight. */
+  get isRecording(): boolean {
+    return this.#suspended.some(({ begun }) => begun.action.kind === 'record');
+  }
+
+  /** The nodes as an action must use them: it can be suspended in every call to a host or a fence. */
+  suspendable(nodes: ReadonlyMap<string, GroupNode>): ReadonlyMap<string, GroupNode> {
+    return new Map([...nodes].map(([name, node]) => [name, this.#nodes.get(node) ?? this.#wrap(node)]));
+  }
+
+  /** Lets the running action be suspended while it waits for this call. */
+  wait<T>(call: Promise<T>): Promise<T> {
+    return this.#running?.wait(call) ?? call;
+  }
+
+  /** undefined: the action was suspended, after `patienceMs` or an interruption. */
+  run(begun: Begun, patienceMs: number, work: () => Promise<Outcome>): Promise<Outcome | undefined> {
+    return this.#turn(new Job(begun, work, this.#onReady), patienceMs);
+  }
+
+  /** A node needs a probe now: the running action is suspended in its present call, or in its next. */
+  interrupt(): void {
+    this.#running?.hurry();
+  }
+
+  /** Continues the actions whose calls have returned, up to their next slow call. `epoch` is the one on record. */
+  async resume(epoch: number): Promise<readonly Finished[]> {
+    const ready = this.#suspended.filter(({ isReady }) => isReady);
+    this.#suspended = this.#suspended.filter((job) => !ready.includes(job));
+    const finished: Finished[] = [];
+    for (const job of ready) {
+      const outcome = job.begun.epoch < epoch ? superseded : await this.#turn(job, 0);
+      if (outcome !== undefined) finished.push({ ...job.begun, outcome });
+    }
+    return finished;
+  }
+
+  /** The suspended actions that can still continue under this epoch. */
+  under(epoch: number): readonly Action[] {
+    const isCurrent = ({ begun }: Job): boolean => begun.epoch >= epoch || begun.action.kind === 'record';
+    return this.#suspended.filter(isCurrent).map(({ begun }) => begun.action);
+  }
+
+  async #turn(job: Job, patienceMs: number): Promise<Outcome | undefined> {
+    this.#running = job;
+    const disarm = this.#timers.after(Math.max(0, patienceMs), () => job.hurry());
+    try {
+      const outcome = await job.turn();
+      if (outcome === undefined) this.#suspended = [...this.#suspended, job];
+      return outcome;
+    } finally {
+      disarm();
+      this.#running = undefined;
+    }
+  }
+
+  #wrap(node: GroupNode): GroupNode {
+    const { host, fence } = node;
+    const wrapped = {
+      ...node,
+      ...(host === undefined ? {} : { host: this.#port(host) }),
+      ...(fence === undefined ? {} : { fence: this.#port(fence) }),
+    };
+    this.#nodes.set(node, wrapped);
+    return wrapped;
+  }
+
+  /** Covers every method, and the ports that methods return, so that a new one cannot be forgotten. */
+  #port<Port extends object>(port: Port): Port {
+    const waited = (result: unknown): unknown => {
+      if (result instanceof Promise) return this.wait(result);
+      return typeof result === 'object' && result !== null ? this.#port(result) : result;
+    };
+    return new Proxy(port, {
+      get: (target, name) => {
+        const member: unknown = Reflect.get(target, name);
+        return typeof member === 'function'
+          ? (...given: unknown[]) => waited(member.apply(target, given))
+          : member;
+      },
+    });
+  }
+}
+
+const superseded = unknown('A newer epoch began while it waited for an answer.');
+
+/** One action, which runs only during its turns. */
+class Job {
+  readonly begun: Begun;
+  readonly #work: () => Promise<Outcome>;
+  readonly #onReady: () => void;
+  #outcome: Promise<Outcome> | undefined;
+  #calls = 0;
+  #isHurried = false;
+  /** undefined between turns. */
+  #endTurn: (() => void) | undefined;
+  #continuations: (() => void)[] = [];
+
+  constructor(begun: Begun, work: () => Promise<Outcome>, onReady: () => void) {
+    this.begun = begun;
+    this.#work = work;
+    this.#onReady = onReady;
+  }
+
+  get isReady(): boolean {
+    return this.#calls === 0;
+  }
+
+  /** undefined: the turn ended before the action did. */
+  turn(): Promise<Outcome | undefined> {
+    this.#isHurried = false;
+    const ended = new Promise<undefined>((resolve) => {
+      this.#endTurn = () => resolve(undefined);
+    });
+    for (const go of this.#continuations.splice(0)) go();
+    this.#outcome ??= this.#work();
+    return Promise.race([this.#outcome, ended]);
+  }
+
+  hurry(): void {
+    this.#isHurried = true;
+    if (this.#calls === 0) return;
+    this.#endTurn?.();
+    this.#endTurn = undefined;
+  }
+
+  async wait<T>(call: Promise<T>): Promise<T> {
+    this.#calls += 1;
+    if (this.#isHurried) this.hurry();
+    try {
+      return await call;
+    } finally {
+      this.#calls -= 1;
+      if (this.#endTurn === undefined) await this.#nextTurn();
+    }
+  }
+
+  #nextTurn(): Promise<void> {
+    const turn = new Promise<void>((resolve) => this.#continuations.push(resolve));
+    if (this.isReady) this.#onReady();
+    return turn;
+  }
+}

@@ -1,0 +1,52 @@
+import type { BackupResult } from '../../adapters/backup/manual-backup.ts';
+import type { SpecSource, StorePort } from '../../ports/store.ts';
+import type { PerformTask } from '../../ports/task.ts';
+import { TaskRunner } from '../tasks/task-runner.ts';
+import type { ConnectedGroups, Connecting } from './connected-groups.ts';
+
+interface TaskOptions extends Pick<Connecting, 'clock' | 'secrets'> {
+  readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
+  readonly performTask?: PerformTask | undefined;
+  readonly specSource?: SpecSource | undefined;
+  readonly tell: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
+}
+
+/** Gives tasks the controller's secrets, and lets manual backups take turns with scheduled ones. */
+export function taskRunnerFor(
+  { store, clock, secrets, performTask, specSource, tell }: TaskOptions,
+  groups: ConnectedGroups,
+  onEnd: (key: string) => void,
+): TaskRunner | undefined {
+  if (performTask === undefined || secrets === undefined) return undefined;
+  return new TaskRunner({
+    store,
+    clock,
+    onEnd,
+    onFault: (key, cause) => tell({ kind: 'fault', key, cause }),
+    perform: (task, { key, group, status, commandOptions }, control) => {
+      if (task.kind === 'sync' && specSource !== undefined) return specSource.sync(task);
+      // Doctor shows the record, so a complete pass runs beside it.
+      if (task.kind === 'doctor') {
+        groups.get(key)?.observer.forget();
+        onEnd(key);
+      }
+      const latestStatus = () => store.get(key)?.status;
+      const work = (): Promise<unknown> =>
+        performTask(task, {
+          group,
+          status,
+          latestStatus,
+          commandOptions,
+          secrets,
+          runBy: 'controller',
+          ...control,
+        });
+      if (task.kind === 'dismiss')
+        return work().finally(() => {
+          for (const { pulled } of groups.get(key)?.nodes.values() ?? []) void pulled?.refresh?.();
+        });
+      const backups = task.kind === 'backup' ? groups.get(key)?.backups : undefined;
+      return backups?.manual(work as () => Promise<BackupResult>) ?? work();
+    },
+  });
+}

@@ -1,0 +1,184 @@
+import type { RecordedEvent } from '../../../crd/event-status.ts';
+import type { Status } from '../../../crd/status.ts';
+import type { Action, Outcome } from '../../../reconcilers/action.ts';
+import { isSame } from '../../../reconcilers/facts/is-same.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { findingId } from '../../../reconcilers/findings/reported.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import {
+  actionEvent,
+  type EventContext,
+  eventsOf,
+  freezes,
+  interruptions,
+  skipEvent,
+  startEvent,
+} from '../../../reconcilers/report/events.ts';
+import {
+  foldedInto,
+  type GroupEvent,
+  timelineLimits,
+  withEvents,
+} from '../../../reconcilers/report/timeline/timeline.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { StoredGroup, StorePort } from '../../ports/store.ts';
+import type { PassEvent, PassResult } from './reconcile-pass.ts';
+
+/** One attempt to write events. */
+interface Write {
+  readonly pending: readonly GroupEvent[];
+  readonly derived: readonly GroupEvent[];
+  readonly newest: RecordedEvent | undefined;
+}
+
+/** An event that cannot be written at once waits this long (ms) for another write, and then gets its own. */
+const waitMs = 10_000;
+/** These recur in a group at rest, or while the controller waits, and change nothing. */
+const routine: readonly Action['kind'][] = ['record', 'rehearse', 'askWhetherOff'];
+/** The controller was deposed, or its status was outdated. The next pass settles both. */
+const transient: readonly string[] = [Reason.NotLeading, 'Conflict'];
+
+/** Adds the events of one group to the writes of its status. */
+export class TimelineRecorder {
+  readonly #emit: (event: GroupEvent) => void;
+  #start: GroupEvent;
+  /** Events that no record of status implies, until they are written. */
+  #pending: readonly GroupEvent[] = [];
+  /** Writes with an unknown outcome. */
+  #doubtful: readonly Write[] = [];
+  /** The last reported failure of each action, and what it has postponed. */
+  readonly #failing = new Map<string, string>();
+  #firstSeen: ReadonlyMap<string, number> = new Map();
+  #edit: EventContext['edit'];
+  /** The last pass, with the status that it decided on. */
+  #last: Pick<Situation, 'spec' | 'generation' | 'now' | 'status'> | undefined;
+  #isCalm = false;
+  #flushedAt = Number.NEGATIVE_INFINITY;
+  #isWritable = true;
+
+  /** `emit` gets each event once: that of an action at once, the others when they are on record. */
+  constructor(identity: string | undefined, emit: (event: GroupEvent) => void) {
+    this.#start = startEvent(identity);
+    this.#emit = emit;
+  }
+
+  note(event: PassEvent, now: number): void {
+    if (event.kind === 'decided') this.#noteDecision(event);
+    if (event.kind !== 'acted' && event.kind !== 'leftOut') return;
+    const { outcome } = event;
+    const action = event.kind === 'acted' ? event.action : event.after;
+    const id = `${action.kind} ${'node' in action ? action.node : ''}`;
+    if (outcome.kind === 'done') {
+      for (const kind of ['acted', 'leftOut']) this.#failing.delete(`${kind} ${id}`);
+      if (!routine.includes(action.kind)) this.#add(actionEvent(action, outcome), now);
+      return;
+    }
+    const { reason } = outcome;
+    const failure = event.kind === 'acted' ? reason : event.actions.map(({ kind }) => kind).join();
+    if (transient.includes(reason) || this.#failing.get(`${event.kind} ${id}`) === failure) return;
+    this.#failing.set(`${event.kind} ${id}`, failure);
+    this.#add(event.kind === 'acted' ? actionEvent(action, outcome) : skipEvent(event.actions, reason), now);
+  }
+
+  async write(
+    before: Status,
+    after: Status,
+    now: number,
+    send: (status: Status) => Promise<Outcome>,
+  ): Promise<Outcome> {
+    this.#settle(before);
+    const pending = this.#pending;
+    const derived = eventsOf(before, after, { firstSeen: this.#firstSeen, edit: this.#edit });
+    const decidedAt = this.#last?.status === after ? this.#last.now : now;
+    const events = withEvents(before.events ?? [], [...pending, ...derived], decidedAt);
+    const write = { pending, derived, newest: events.at(-1) };
+    const outcome = await send(events.length === 0 ? after : { ...after, events });
+    this.#isWritable = outcome.kind === 'done';
+    if (outcome.kind === 'done') this.#confirm(write);
+    if (outcome.kind === 'unknown') this.#doubtful = [...this.#doubtful.slice(-10), write];
+    return outcome;
+  }
+
+  /**
+   * Whether the pending events get a write of their own after this pass. That is at once for news in a calm group. Repetitions
+   * wait, and so does everything during a failure, unless it drags on.
+   */
+  takeFlush({ status, unknownToCrd }: StoredGroup, result: PassResult['result'], now: number): boolean {
+    // An old CRD has dropped the timeline, and only a write shows whether it has been updated since.
+    const isPruned = unknownToCrd !== undefined && status.events === undefined;
+    if (isPruned && this.#pending.length === 0 && now - this.#flushedAt >= waitMs)
+      this.#pending = [this.#start];
+    const since = this.#pending[0]?.at;
+    if (since === undefined || result === 'acted') return false;
+    const isNews = this.#pending.some((event) => foldedInto(status.events ?? [], event) === undefined);
+    const isDue =
+      this.#isCalm && this.#isWritable && result === 'idle'
+        ? isNews || now - this.#flushedAt >= waitMs
+        : now - Math.max(since, this.#flushedAt) >= waitMs;
+    if (isDue) this.#flushedAt = now;
+    return isDue;
+  }
+
+  #noteDecision({ situation, decision }: Extract<PassEvent, { kind: 'decided' }>): void {
+    const { spec, generation, now } = situation;
+    const { findings = [], transition } = decision.status;
+    this.#settle(situation.status);
+    if (this.#last === undefined) {
+      this.#start = { ...this.#start, at: now };
+      for (const event of [this.#start, ...interruptions(situation.status)]) this.#add(event, now);
+    }
+    for (const event of freezes(situation.observation.absences ?? [], this.#last?.now ?? now))
+      this.#add(event, now);
+    if (this.#last?.generation !== generation)
+      this.#edit = { at: now, fields: changedFields(this.#last?.spec ?? spec, spec) };
+    this.#last = { spec, generation, now, status: decision.status };
+    this.#isCalm = transition === undefined && decision.verdict.analysis?.verdict === 'alive';
+    this.#firstSeen = new Map(findings.map(findingId).map((id) => [id, this.#firstSeen.get(id) ?? now]));
+  }
+
+  #add(event: GroupEvent, at: number): void {
+    this.#pending = [...this.#pending, { ...event, at }].slice(-timelineLimits.events);
+    this.#emit(event);
+  }
+
+  /** A write that timed out may have arrived. */
+  #settle({ events }: Status): void {
+    const arrived = this.#doubtful.findLast(({ newest }) => isSame(newest, events?.at(-1)));
+    if (arrived !== undefined) this.#confirm(arrived);
+  }
+
+  #confirm({ pending, derived }: Write): void {
+    this.#pending = this.#pending.filter((event) => !pending.includes(event));
+    this.#doubtful = [];
+    if (derived.some(({ reason }) => reason === Reason.SpecChanged)) this.#edit = undefined;
+    for (const event of derived) this.#emit(event);
+  }
+}
+
+function changedFields(before: Readonly<Record<string, unknown>>, after: typeof before): string[] {
+  return Object.keys({ ...before, ...after }).filter((name) => !isSame(before[name], after[name]));
+}
+
+/** The store, with a timeline in every status that is written through it. */
+export function withTimeline(
+  store: StorePort,
+  clock: Clock,
+  recorderOf: (key: string) => TimelineRecorder,
+): StorePort {
+  return {
+    start: (onChange) => store.start(onChange),
+    keys: () => store.keys(),
+    get: (key) => store.get(key),
+    rejected: (key) => store.rejected(key),
+    claim: (key) => store.claim(key),
+    letGo: (key) => store.letGo(key),
+    ...(store.handOver === undefined ? {} : { handOver: (key: string) => store.handOver?.(key) }),
+    writeStatus: (key, status, version) => {
+      const before = (store.get(key) ?? store.rejected(key))?.status ?? {};
+      return recorderOf(key).write(before, status, clock.now(), (whole) =>
+        store.writeStatus(key, whole, version),
+      );
+    },
+    stop: () => store.stop(),
+  };
+}

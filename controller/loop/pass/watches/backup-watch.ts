@@ -1,0 +1,135 @@
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
+import type { BackupReport, Observation } from '../../../../reconcilers/facts/observation.ts';
+import { isBackupRetryOpen } from '../../../../reconcilers/plan/retries.ts';
+import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
+import { knownBackups } from '../../../adapters/backup/find-copy.ts';
+import { inStore } from '../../../adapters/backup/in-store.ts';
+import { type Backup, isGood } from '../../../adapters/backup/manifest.ts';
+import { takeBackup } from '../../../adapters/backup/take-backup.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { GroupNode } from '../../../ports/group-nodes.ts';
+import type { SecretsPort } from '../../../ports/secrets.ts';
+import { Calendar } from '../calendar.ts';
+
+/** How long (ms) a backup waits for a drill that may be due at the same minute. */
+const drillFirstMs = 20_000;
+
+const reportOf = ({ time, id, bytes, keys, problem }: Backup): BackupReport => ({
+  time,
+  id,
+  bytes,
+  ...(keys === undefined ? {} : { keys }),
+  ...(problem === undefined ? {} : { problem }),
+});
+
+interface Source {
+  readonly group: FailoverGroup;
+  readonly nodes: ReadonlyMap<string, GroupNode>;
+  readonly secrets: Pick<SecretsPort, 'read'>;
+}
+
+/** Makes the backups of the schedule, beside the looks. */
+export class BackupWatch {
+  readonly #clock: Clock;
+  readonly #secrets: Pick<SecretsPort, 'read'> | undefined;
+  readonly #calendar: Calendar;
+  #last: BackupReport | undefined;
+  /** When the running backup of the schedule began. */
+  #since: string | undefined;
+  #pending = 0;
+  #queue: Promise<unknown> = Promise.resolve();
+  #hasCheckedStore = false;
+
+  constructor(clock: Clock, secrets: Pick<SecretsPort, 'read'> | undefined) {
+    this.#clock = clock;
+    this.#secrets = secrets;
+    this.#calendar = new Calendar(clock);
+  }
+
+  take(
+    group: FailoverGroup,
+    status: Status,
+    nodes: ReadonlyMap<string, GroupNode>,
+  ): Pick<Observation, 'backup' | 'backupDue' | 'backupSince'> {
+    const { backups, currentPrimary } = status;
+    const { schedule, timeZone } = group.spec.backup ?? {};
+    if (schedule === undefined || timeZone === undefined) return this.#last ? { backup: this.#last } : {};
+    const due = this.#calendar.lastDue({ schedule, timeZone });
+    const last = this.#last?.time ?? backups?.last?.time ?? backups?.since;
+    const isDue =
+      due !== undefined &&
+      last !== undefined &&
+      (due.at > Date.parse(last) || isBackupRetryOpen(status, last, this.#clock.now()));
+    // A drill that may be due at the same minute goes first: it would end the connection that the copy comes over.
+    const mayDrill = group.spec.drill !== undefined && this.#clock.now() - (due?.at ?? 0) < drillFirstMs;
+    const isCalm =
+      currentPrimary !== undefined &&
+      !mayDrill &&
+      mayStart({ status, now: this.#clock.now() }, 'scheduledBackup');
+    const secrets = this.#secrets;
+    if (secrets !== undefined && this.#pending === 0) {
+      const failure =
+        this.#hasCheckedStore || backups?.last?.problem === undefined ? undefined : backups.last;
+      if (isDue && isCalm) {
+        // Set at once, so that this very pass accepts no request that the backup excludes.
+        const time = isoTime(this.#clock.now());
+        this.#since = time;
+        void this.#inTurn(() => this.#run({ group, nodes, secrets }, time));
+      } else if (failure !== undefined) void this.#inTurn(() => this.#findNewer(failure, { group, secrets }));
+      this.#hasCheckedStore = true;
+    }
+    return {
+      ...(due === undefined ? {} : { backupDue: due }),
+      ...(this.#since === undefined ? {} : { backupSince: this.#since }),
+      ...(this.#last === undefined ? {} : { backup: this.#last }),
+    };
+  }
+
+  /** Runs a manual backup in turn with the scheduled ones. A good one counts as theirs. */
+  manual<T extends { readonly backup?: Backup }>(work: () => Promise<T>): Promise<T> {
+    return this.#inTurn(async () => {
+      const time = isoTime(this.#clock.now());
+      const result = await work();
+      if (result.backup !== undefined && isGood(result.backup))
+        this.#last = reportOf({ ...result.backup, time });
+      return result;
+    });
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    this.#pending += 1;
+    const result = this.#queue.then(work).finally(() => {
+      this.#pending -= 1;
+    });
+    this.#queue = result.catch(() => undefined);
+    return result;
+  }
+
+  /** The operator may have answered a failure with a manual backup while no controller ran. */
+  async #findNewer(
+    failure: { readonly time: string },
+    { group, secrets }: Omit<Source, 'nodes'>,
+  ): Promise<void> {
+    const found = await knownBackups({ group, secrets }).catch(() => undefined);
+    const newest = found?.backups.find((one) => isGood(one) && one.before === undefined);
+    if (newest !== undefined && Date.parse(newest.time) > Date.parse(failure.time))
+      this.#last = reportOf(newest);
+  }
+
+  async #run({ group, nodes, secrets }: Source, time: string): Promise<void> {
+    const terms = { group: group.metadata.name, nodes: nodes.values(), keep: group.spec.backup?.keep };
+    let stored: Pick<BackupReport, 'id'> = {};
+    const onStored = (id: string): void => {
+      stored = { id };
+    };
+    try {
+      const made = await inStore({ group, secrets }, (store) => takeBackup({ ...terms, store, onStored }));
+      this.#last = reportOf({ ...made, time });
+    } catch (cause) {
+      this.#last = { time, ...stored, problem: cause instanceof Error ? cause.message : 'It failed.' };
+    }
+    this.#since = undefined;
+  }
+}

@@ -1,0 +1,80 @@
+import type { FenceAnswer, Observation } from '../../../../reconcilers/facts/observation.ts';
+import { powerOf } from '../../../../reconcilers/fencing/fence-answers.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { FencePort } from '../../../ports/fence.ts';
+import type { GroupNode } from '../../../ports/group-nodes.ts';
+
+/** The time (ms) between two questions. It doubles from the shortest to the longest while nothing changes. */
+const shortestMs = 1_000;
+const longestMs = 30_000;
+
+interface Watched {
+  isAsking: boolean;
+  askedAt: number;
+  /** How long (ms) its last answer took. */
+  tookMs: number;
+  /** When (ms) its answer last changed. */
+  changedAt: number;
+  power?: string;
+  /** No probe has carried it yet. */
+  answer?: FenceAnswer | undefined;
+}
+
+/**
+ * Asks each fence whether its node is off, so that a broken one is known before it is needed. No probe waits for the answer:
+ * it goes with the next one that begins after it.
+ */
+export class FenceWatch {
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #watched = new Map<string, Watched>();
+  /** Which nodes answered the last probe, and since when (ms). A container that has moved comes back with a wrong fence. */
+  #nodes = { picture: '', since: 0 };
+
+  constructor(clock: Pick<Clock, 'now'>) {
+    this.#clock = clock;
+  }
+
+  /** The answers that have come before this probe began. Asks again where it is time. */
+  take(nodes: ReadonlyMap<string, GroupNode>, seen: Observation): Pick<Observation, 'fences'> {
+    const fenced = [...nodes.values()].filter(({ fence }) => fence !== undefined);
+    if (fenced.length === 0) return {};
+    const now = this.#clock.now();
+    const picture = seen.nodes.map(({ redis, host }) => `${redis.state} ${host.state}`).join();
+    if (picture !== this.#nodes.picture) this.#nodes = { picture, since: now };
+    const fences: Record<string, FenceAnswer> = {};
+    for (const { name, fence } of fenced) {
+      const never = Number.NEGATIVE_INFINITY;
+      const watched = this.#watched.get(name) ?? {
+        isAsking: false,
+        askedAt: never,
+        tookMs: 0,
+        changedAt: never,
+      };
+      this.#watched.set(name, watched);
+      if (watched.answer !== undefined && watched.answer.answeredAt <= (seen.begunAt ?? now)) {
+        fences[name] = watched.answer;
+        watched.answer = undefined;
+      }
+      if (fence !== undefined && this.#isDue(watched, now)) void this.#ask(fence, watched);
+    }
+    return Object.keys(fences).length === 0 ? {} : { fences };
+  }
+
+  #isDue({ isAsking, answer, askedAt, tookMs, changedAt }: Watched, now: number): boolean {
+    const calmMs = askedAt - Math.max(changedAt, this.#nodes.since);
+    // Probes time out on an overloaded machine, and an agent that ran all the time would add to that.
+    const pauseMs = Math.min(longestMs, Math.max(shortestMs, calmMs, 3 * tookMs));
+    return !isAsking && answer === undefined && now - askedAt >= pauseMs;
+  }
+
+  async #ask(fence: FencePort, watched: Watched): Promise<void> {
+    const askedAt = this.#clock.now();
+    Object.assign(watched, { isAsking: true, askedAt });
+    const outcome = await fence.isOff();
+    const answeredAt = this.#clock.now();
+    const power = powerOf(outcome);
+    const changedAt = power === watched.power ? watched.changedAt : answeredAt;
+    const answer = { outcome, askedAt, answeredAt };
+    Object.assign(watched, { isAsking: false, tookMs: answeredAt - askedAt, power, changedAt, answer });
+  }
+}

@@ -1,0 +1,45 @@
+import type { Observation, RedisView, ServerView } from '../../../../reconcilers/facts/observation.ts';
+import type { AofSizes, SinceInSync } from '../../../ports/group-nodes.ts';
+
+type AppendingServer = ServerView & AofSizes;
+
+interface InSyncProbe extends Omit<SinceInSync, 'appendedBytes'> {
+  readonly primaryName: string;
+  readonly replica: AppendingServer;
+}
+
+const isAppending = (redis: RedisView | undefined): redis is AppendingServer =>
+  redis?.state === 'answers' &&
+  redis.aofBaseBytes !== undefined &&
+  !redis.isAofRewriting &&
+  !redis.isAofFailing;
+
+/** Remembers, for each replica, the last probe at which its AOF and its primary's held the same data. */
+export class InSyncProbes {
+  readonly #probes = new Map<string, InSyncProbe>();
+  /** By the wall clock, as the times of files are. */
+  #previousProbeAt = 0;
+
+  note({ nodes }: Observation): void {
+    const time = this.#previousProbeAt;
+    this.#previousProbeAt = Date.now();
+    for (const { name, redis: replica } of nodes) {
+      if (!isAppending(replica) || replica.role !== 'replica' || replica.link !== 'up') continue;
+      for (const { name: primaryName, redis: primary } of nodes) {
+        if (!isAppending(primary) || primary.role !== 'primary') continue;
+        if (primary.replicationId === replica.replicationId && primary.offset === replica.offset)
+          this.#probes.set(name, { time, replica, primary, primaryName });
+      }
+    }
+  }
+
+  since(pair: { replica: string; primary: string }, { nodes }: Observation): SinceInSync | undefined {
+    const probe = this.#probes.get(pair.replica);
+    const viewOf = (node: string): RedisView | undefined => nodes.find(({ name }) => name === node)?.redis;
+    const replica = viewOf(pair.replica);
+    if (probe?.primaryName !== pair.primary || !isAppending(viewOf(pair.primary))) return undefined;
+    if (!isAppending(replica) || replica.role !== 'replica' || replica.runId !== probe.replica.runId)
+      return undefined;
+    return { ...probe, appendedBytes: replica.aofBytes - probe.replica.aofBytes };
+  }
+}

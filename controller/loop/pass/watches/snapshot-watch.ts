@@ -1,0 +1,172 @@
+import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
+import type { PreservedSnapshot, Status } from '../../../../crd/status.ts';
+import { backoffMs } from '../../../../reconcilers/backoff.ts';
+import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
+import type { Observation, PrimaryView } from '../../../../reconcilers/facts/observation.ts';
+import { isSameSnapshot, keptId } from '../../../../reconcilers/facts/replication/kept-copies.ts';
+import { isFinal } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
+import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
+import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import { wordsOf } from '../../../ports/error-code.ts';
+import { type GroupNode, holderOf } from '../../../ports/group-nodes.ts';
+
+const [firstBackoffMs, longestBackoffMs] = [1_000, 3_600_000];
+
+interface Attempts {
+  readonly node: string;
+  readonly path: string;
+  failures: number;
+  /** Nothing is done before this time (ms). */
+  dueAt: number;
+  /** The last comparison, and the primary process and epoch that it holds for. */
+  proof?: { readonly content: SnapshotContent; readonly basis: string } | undefined;
+}
+
+/** A redundant snapshot was deleted. With `problem`: its comparison or deletion failed. */
+export interface SnapshotNews {
+  readonly id: string;
+  readonly problem?: string;
+}
+
+export interface WatchedGroup {
+  readonly spec: Pick<FailoverGroupSpec, 'paused'>;
+  readonly status: Status;
+  readonly nodes: ReadonlyMap<string, GroupNode>;
+}
+
+/**
+ * Compares preserved snapshots with the primary in the background, one at a time, and deletes those that status then records
+ * as redundant. No pass waits for it.
+ */
+export class SnapshotWatch {
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #onResult: (news?: SnapshotNews) => void;
+  #attempts: Attempts[] = [];
+  #running: { readonly of: Attempts; readonly basis: string; readonly abort: AbortController } | undefined;
+
+  constructor(clock: Pick<Clock, 'now'>, onResult: (news?: SnapshotNews) => void) {
+    this.#clock = clock;
+    this.#onResult = onResult;
+  }
+
+  take(group: WatchedGroup, seen: Observation): Pick<Observation, 'snapshotReports'> {
+    const { preserved = [], currentPrimary = '' } = group.status;
+    this.#attempts = this.#attempts.filter((known) => preserved.some((one) => isSameSnapshot(one, known)));
+    if (this.#running !== undefined) this.#abortIfOutdated(group, seen);
+    else if (preserved.length > 0) this.#startNext(group, seen);
+    if (group.nodes.get(currentPrimary)?.compareSnapshot === undefined) return {};
+    return {
+      snapshotReports: this.#attempts.map(({ node, path, failures, proof }) => ({
+        node,
+        path,
+        failures,
+        content: proof?.content,
+      })),
+    };
+  }
+
+  close(): void {
+    this.#running?.abort.abort();
+  }
+
+  #mayCompare({ spec, status }: WatchedGroup): boolean {
+    return !spec.paused && mayStart({ status, now: this.#clock.now() }, 'compareSnapshots');
+  }
+
+  /** A probe that the primary has missed does not end a long comparison. */
+  #abortIfOutdated(group: WatchedGroup, seen: Observation): void {
+    const primary = primaryIn(group.status, seen);
+    const isSamePrimary = primary === undefined || basisOf(group.status, primary) === this.#running?.basis;
+    const isListed = this.#attempts.some((known) => known === this.#running?.of);
+    if (!this.#mayCompare(group) || !isSamePrimary || !isListed) this.close();
+  }
+
+  #startNext(group: WatchedGroup, seen: Observation): void {
+    const { status } = group;
+    const view = primaryIn(status, seen);
+    const compareSnapshot = group.nodes.get(status.currentPrimary ?? '')?.compareSnapshot;
+    if (view === undefined || compareSnapshot === undefined || !this.#mayCompare(group)) return;
+    const basis = basisOf(status, view);
+    for (const snapshot of status.preserved ?? []) {
+      if (isFinal(snapshot) || snapshot.pruning === true || !isAvailable(snapshot, view, seen)) continue;
+      const of = this.#attemptsOf(snapshot);
+      if (this.#running !== undefined || this.#clock.now() < of.dueAt) continue;
+      const nodes = [...group.nodes.values()];
+      if (of.proof?.basis !== basis)
+        this.#run(of, basis, async (signal) => {
+          const found = await compareSnapshot({ snapshot, nodes, primaryRunId: view.runId, signal });
+          signal.throwIfAborted();
+          of.proof = { content: { ...found, time: isoTime(this.#clock.now()) }, basis };
+          return undefined;
+        });
+      // Only the result of this very comparison allows the deletion, and only once it is on record.
+      else if (snapshot.comparison?.time === of.proof.content.time)
+        this.#run(of, basis, () => remove(snapshot, nodes, of));
+    }
+  }
+
+  #attemptsOf({ node, path }: PreservedSnapshot): Attempts {
+    const known = this.#attempts.find((one) => isSameSnapshot(one, { node, path }));
+    if (known !== undefined) return known;
+    const fresh = { node, path, failures: 0, dueAt: 0 };
+    this.#attempts.push(fresh);
+    return fresh;
+  }
+
+  #run(of: Attempts, basis: string, work: (signal: AbortSignal) => Promise<SnapshotNews | undefined>): void {
+    const abort = new AbortController();
+    this.#running = { of, basis, abort };
+    void work(abort.signal)
+      .catch((cause: unknown) => {
+        // The primary may lose data before the next try, so a deletion that failed needs a new proof.
+        of.proof = undefined;
+        of.failures += 1;
+        of.dueAt = this.#clock.now() + backoffMs(of.failures, firstBackoffMs, longestBackoffMs);
+        return { id: keptId(of), problem: wordsOf(cause) };
+      })
+      .then((news) => {
+        this.#running = undefined;
+        if (!abort.signal.aborted || news?.problem === undefined) this.#onResult(news);
+      });
+  }
+}
+
+async function remove(
+  snapshot: PreservedSnapshot,
+  nodes: readonly GroupNode[],
+  of: Attempts,
+): Promise<SnapshotNews> {
+  const id = keptId(snapshot);
+  const outcome = await holderOf(nodes, snapshot)?.removeCopy?.(snapshot.path);
+  if (outcome !== undefined && outcome.kind !== 'done' && outcome.reason !== 'NotSupported')
+    throw new Error(outcome.message);
+  of.dueAt = Number.POSITIVE_INFINITY;
+  if (outcome?.kind === 'done') return { id };
+  of.failures = Number.POSITIVE_INFINITY;
+  return { id, problem: 'Its node script is too old to delete snapshots.' };
+}
+
+const basisOf = ({ epoch }: Status, { runId, replicationId }: PrimaryView): string =>
+  `${epoch} ${runId} ${replicationId}`;
+
+function primaryIn({ currentPrimary }: Status, { nodes }: Observation): PrimaryView | undefined {
+  const redis = nodes.find(({ name }) => name === currentPrimary)?.redis;
+  return redis?.state === 'answers' && redis.role === 'primary' ? redis : undefined;
+}
+
+/**
+ * Whether the snapshot can be read, and its node has resynced. Until then the node would be preserved again as soon as the
+ * snapshot is gone. A snapshot of the primary itself waits for any replica, so that the data stays on two nodes.
+ */
+function isAvailable(snapshot: PreservedSnapshot, primary: PrimaryView, { nodes }: Observation): boolean {
+  const own = nodes.find(({ name }) => name === snapshot.node);
+  if (own === undefined || (snapshot.onController !== true && own.host.state !== 'answers')) return false;
+  return (own.redis === primary ? nodes : [own]).some(
+    ({ redis }) =>
+      redis.state === 'answers' &&
+      redis.role === 'replica' &&
+      redis.link === 'up' &&
+      redis.replicationId === primary.replicationId,
+  );
+}

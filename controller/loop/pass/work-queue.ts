@@ -1,0 +1,175 @@
+import type { Timers } from '../../ports/clock.ts';
+
+/** A failure that lasts longer than this (ms) is waiting for something other than the processor. */
+const precedenceMs = 1_000;
+/** How often (ms) routine work that waits for a failure checks whether that is over. */
+const recheckMs = 100;
+
+/**
+ * Keys waiting for work, as in controller-runtime. Only one worker at a time works on a key. A key that is added during its
+ * work is worked on once more. If a key is added several times with a delay, the earliest time counts.
+ */
+export class WorkQueue {
+  readonly #work: (key: string) => Promise<void>;
+  readonly #admission: AdmissionControl;
+  readonly #again = new Set<string>();
+  readonly #timers = new Map<string, { readonly disarm: () => void; readonly due: number }>();
+  readonly #running = new Map<string, Promise<void>>();
+  /** When the failure of a key began (ms). */
+  readonly #failing = new Map<string, number>();
+  readonly #timing: Timers;
+  #closed = false;
+
+  /** `work` must not reject. */
+  constructor(work: (key: string) => Promise<void>, timing: Timers) {
+    this.#work = work;
+    this.#timing = timing;
+    this.#admission = new AdmissionControl((key) => this.#running.set(key, this.#run(key)), timing);
+  }
+
+  add(key: string): void {
+    if (this.#closed) return;
+    this.#disarm(key);
+    if (this.#running.has(key)) this.#again.add(key);
+    else this.#admission.request(key, this.#failing.has(key));
+  }
+
+  /** Adds the key after a delay, unless it is due earlier already. */
+  addAfter(key: string, milliseconds: number): void {
+    this.#arm(key, milliseconds, () => this.add(key));
+  }
+
+  /** Like `addAfter`, but while another key has just failed, this one waits for up to `yieldMs` more. */
+  addRoutine(key: string, milliseconds: number, yieldMs: number): void {
+    const latest = this.#timing.now() + milliseconds + yieldMs;
+    const onDue = (): void => {
+      const leftMs = yieldMs > 0 ? latest - this.#timing.now() : 0;
+      if (leftMs <= 0 || this.#failing.has(key) || !this.#hasFreshFailure()) this.add(key);
+      else this.#arm(key, Math.min(leftMs, recheckMs), onDue);
+    };
+    this.#arm(key, milliseconds, onDue);
+  }
+
+  /** The start of a failure gives a key precedence over routine work. */
+  setFailing(key: string, isFailing: boolean): void {
+    if (!isFailing) this.#failing.delete(key);
+    else if (!this.#failing.has(key)) this.#failing.set(key, this.#timing.now());
+  }
+
+  forget(key: string): void {
+    this.#disarm(key);
+    this.#admission.withdraw(key);
+    this.#again.delete(key);
+    this.#failing.delete(key);
+  }
+
+  /** Accepts no more work. Resolves when the running work has ended. */
+  async close(): Promise<void> {
+    this.#closed = true;
+    for (const key of [...this.#timers.keys()]) this.#disarm(key);
+    this.#admission.withdrawAll();
+    this.#again.clear();
+    await Promise.all(this.#running.values());
+  }
+
+  async #run(key: string): Promise<void> {
+    // Work never begins inside the call of add(): the caller goes on first.
+    await Promise.resolve();
+    do {
+      this.#again.delete(key);
+      await this.#work(key);
+    } while (this.#again.has(key) && !this.#closed);
+    this.#running.delete(key);
+    this.#admission.ended(key);
+  }
+
+  #hasFreshFailure(): boolean {
+    for (const since of this.#failing.values()) if (this.#timing.now() - since < precedenceMs) return true;
+    return false;
+  }
+
+  #arm(key: string, milliseconds: number, onDue: () => void): void {
+    if (this.#closed) return;
+    const due = this.#timing.now() + milliseconds;
+    const known = this.#timers.get(key);
+    if (known !== undefined && known.due <= due) return;
+    this.#disarm(key);
+    const disarm = this.#timing.after(milliseconds, () => {
+      this.#timers.delete(key);
+      onDue();
+    });
+    this.#timers.set(key, { disarm, due });
+  }
+
+  #disarm(key: string): void {
+    this.#timers.get(key)?.disarm();
+    this.#timers.delete(key);
+  }
+}
+
+/** How much work begins in one turn of the event loop. */
+const batchSize = 16;
+/** Work that takes longer than this (ms) is waiting for a node, and no longer counts. */
+const turnMs = 5;
+
+/**
+ * Lets work begin in batches, urgent keys first. Without a limit, the answers to a thousand probes fill one turn of the event
+ * loop, and timeouts fire on nodes that have long answered. With it, an overloaded controller probes less often instead.
+ */
+class AdmissionControl {
+  readonly #begin: (key: string) => void;
+  readonly #timers: Timers;
+  readonly #urgent = new Set<string>();
+  readonly #waiting = new Set<string>();
+  readonly #batch = new Set<string>();
+  #disarm: (() => void) | undefined;
+
+  constructor(begin: (key: string) => void, timers: Timers) {
+    this.#begin = begin;
+    this.#timers = timers;
+  }
+
+  /** Begins the key's work now or in its turn. A key that waits already keeps its place, unless it has become urgent. */
+  request(key: string, isUrgent: boolean): void {
+    if (isUrgent) {
+      this.#waiting.delete(key);
+      this.#urgent.add(key);
+    } else if (!this.#urgent.has(key)) this.#waiting.add(key);
+    this.#admit();
+  }
+
+  ended(key: string): void {
+    this.#batch.delete(key);
+    this.#admit();
+  }
+
+  withdraw(key: string): void {
+    this.#urgent.delete(key);
+    this.#waiting.delete(key);
+  }
+
+  withdrawAll(): void {
+    this.#urgent.clear();
+    this.#waiting.clear();
+    this.#disarm?.();
+  }
+
+  #admit(): void {
+    for (const keys of [this.#urgent, this.#waiting])
+      for (const key of keys) {
+        if (this.#batch.size >= batchSize) {
+          this.#disarm ??= this.#timers.after(turnMs, () => this.#nextTurn());
+          return;
+        }
+        keys.delete(key);
+        this.#batch.add(key);
+        this.#begin(key);
+      }
+  }
+
+  #nextTurn(): void {
+    this.#disarm = undefined;
+    this.#batch.clear();
+    this.#admit();
+  }
+}

@@ -1,0 +1,174 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  isExpired,
+  type Task,
+  type TaskRequest,
+  type TaskStatus,
+  taskRequestMs,
+  taskRequestsIn,
+} from '../../../crd/requests/task-request.ts';
+import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import { blocker, type Recorded } from '../../../reconcilers/requests/exclusions.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { StoredGroup, StorePort } from '../../ports/store.ts';
+import type { TaskContext } from '../../ports/task.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { seal, type TaskReply } from './sealed-reply.ts';
+
+/** For each group. Further requests wait for a free place. */
+const mostTasks = 8;
+/** Keeps status far below the size that an API server accepts. */
+const longestResult = 65_536;
+const checkMs = 120_000;
+const backupMs = 21_600_000;
+
+export const timeLimitMs = ({ kind }: Task): number => (kind === 'backup' ? backupMs : checkMs);
+
+/** Backups that have to wait take turns in the controller's backup watch. */
+export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | undefined {
+  const running = blocker(group, kind, 'refused');
+  // 0.2.0 refused this one with exit code 1.
+  const isReleased = kind === 'backup' && running?.reason === Reason.RestoreInProgress;
+  return running && new UnderstudyError(isReleased ? 'BackupFailed' : 'AlreadyRunning', running.message);
+}
+
+interface RunnerOptions {
+  readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly perform: (
+    task: Task,
+    stored: StoredGroup,
+    control: Pick<TaskContext, 'say' | 'signal'>,
+  ) => Promise<unknown>;
+  /** Asks for another `sync` of this group. */
+  readonly onEnd: (key: string) => void;
+  readonly onFault: (key: string, cause: unknown) => void;
+}
+
+interface Run {
+  readonly request: TaskRequest;
+  readonly stopper: AbortController;
+  entry: TaskStatus;
+  isStarted: boolean;
+}
+
+const failure = (message: string): TaskReply => ({ code: 'TaskFailed', message });
+const cancelled = (): UnderstudyError =>
+  new UnderstudyError('TaskFailed', 'The controller cancelled the task.');
+
+/** Runs requested tasks beside the loop. A task starts only once status shows it, so it runs at most once. */
+export class TaskRunner {
+  readonly #options: RunnerOptions;
+  /** By group and ID. */
+  readonly #runs = new Map<string, ReadonlyMap<string, Run>>();
+
+  constructor(options: RunnerOptions) {
+    this.#options = options;
+  }
+
+  /** Starts, cancels and records tasks, and never waits for one. Call it between passes, whose writes it would conflict with. */
+  async sync(key: string): Promise<void> {
+    const { store } = this.#options;
+    const stored = store.get(key);
+    const runs = stored === undefined ? new Map<string, Run>() : this.#wanted(stored);
+    for (const [id, run] of this.#runs.get(key) ?? []) if (!runs.has(id)) run.stopper.abort(cancelled());
+    if (runs.size === 0) this.#runs.delete(key);
+    else this.#runs.set(key, runs);
+    if (stored === undefined) return;
+    for (const run of runs.values()) if (!run.isStarted) this.#refuseIfExcluded(run, stored);
+    const tasks = [...runs.values()].map(({ entry }) => entry);
+    if (!isDeepStrictEqual(tasks, stored.status.tasks ?? [])) {
+      const { tasks: _before, ...rest } = stored.status;
+      const outcome = await store.writeStatus(
+        key,
+        tasks.length === 0 ? rest : { ...rest, tasks },
+        stored.version,
+      );
+      if (outcome.kind !== 'done') return;
+    }
+    for (const run of runs.values()) if (!run.isStarted) void this.#start(run, stored);
+  }
+
+  stop(): void {
+    for (const runs of this.#runs.values())
+      for (const { stopper } of runs.values()) stopper.abort(cancelled());
+  }
+
+  #wanted({ key, group, status }: StoredGroup): ReadonlyMap<string, Run> {
+    const now = this.#options.clock.now();
+    const runs = [...taskRequestsIn(group.metadata.annotations)].map(
+      ([id, request]) =>
+        this.#runs.get(key)?.get(id) ??
+        this.#runOf(
+          id,
+          request,
+          status.tasks?.find((one) => one.id === id),
+        ),
+    );
+    // An uncollected result stays until its request has certainly expired.
+    const started = runs.filter(
+      ({ isStarted, entry: { endTime } }) =>
+        isStarted && (endTime === undefined || now - Date.parse(endTime) < 2 * taskRequestMs),
+    );
+    const waiting = runs.filter(({ isStarted, request }) => !isStarted && !isExpired(request, now));
+    return new Map([...started, ...waiting].slice(0, mostTasks).map((run) => [run.entry.id, run]));
+  }
+
+  /** `recorded`: what a previous controller wrote about this request. */
+  #runOf(id: string, request: TaskRequest, recorded: TaskStatus | undefined): Run {
+    const run = {
+      request,
+      stopper: new AbortController(),
+      entry: recorded ?? { id, kind: request.kind },
+      isStarted: recorded !== undefined,
+    };
+    if (run.isStarted && run.entry.endTime === undefined)
+      this.#end(run, failure('The controller restarted before it reported a result. Run the command again.'));
+    return run;
+  }
+
+  /** Before the task is recorded, so that a refused one never counts as running. */
+  #refuseIfExcluded(run: Run, stored: StoredGroup): void {
+    const refusal = refusalOf(run.request, { ...stored, now: this.#options.clock.now() });
+    if (refusal === undefined) return;
+    run.isStarted = true;
+    this.#end(run, { code: refusal.code, message: refusal.message });
+  }
+
+  async #start(run: Run, stored: StoredGroup): Promise<void> {
+    const { perform, onEnd, onFault } = this.#options;
+    const { request, stopper } = run;
+    const { signal } = stopper;
+    run.isStarted = true;
+    const limitMs = timeLimitMs(request);
+    const late = new UnderstudyError(
+      'TaskFailed',
+      `The task timed out in the controller after ${limitMs / 1000} s.`,
+    );
+    const timer = setTimeout(() => stopper.abort(late), limitMs);
+    const aborted = new Promise((_resolve, reject) =>
+      signal.addEventListener('abort', () => reject(signal.reason)),
+    );
+    const say = (step: string): void => {
+      if (run.entry.endTime === undefined) run.entry = { ...run.entry, progress: step.slice(0, 200) };
+    };
+    try {
+      this.#end(run, { value: await Promise.race([aborted, perform(request, stored, { say, signal })]) });
+    } catch (cause) {
+      if (cause instanceof UnderstudyError) this.#end(run, { code: cause.code, message: cause.message });
+      else {
+        this.#end(run, failure("The task failed unexpectedly. The controller's log has the reason."));
+        onFault(stored.key, cause);
+      }
+    }
+    clearTimeout(timer);
+    onEnd(stored.key);
+  }
+
+  #end(run: Run, reply: TaskReply): void {
+    const result = seal(reply, run.request.replyKey) ?? '';
+    if (result.length > longestResult) this.#end(run, failure('The result is too large for status.'));
+    else run.entry = { ...run.entry, endTime: isoTime(this.#options.clock.now()), result };
+  }
+}

@@ -1,0 +1,196 @@
+import PQueue from 'p-queue';
+import { servicesAnnotation } from '../../../crd/annotations.ts';
+import type { Status } from '../../../crd/status.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { areSameRoutes, promotedRoutes, routesOf } from '../../../reconcilers/routing/routes.ts';
+import type { Leadership } from '../../adapters/leadership/leadership.ts';
+import type { ApiFault } from '../../adapters/stores/kubernetes/api-fault.ts';
+import { HostAddresses, type LookUp } from '../../adapters/stores/kubernetes/endpoints/host-addresses.ts';
+import { OwnedMirror } from '../../adapters/stores/kubernetes/endpoints/owned-mirror.ts';
+import {
+  PublishedGroup,
+  type PublisherContext,
+  type Write,
+} from '../../adapters/stores/kubernetes/endpoints/published-group.ts';
+import type { KubeEvent } from '../../adapters/stores/kubernetes/events/event-object.ts';
+import type { KubeAccess } from '../../adapters/stores/kubernetes/kube-access.ts';
+import type { ControllerEvent } from '../../loop/pass/controller.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+
+interface PublisherTerms {
+  /** Where the uid, the annotations and the deletion of a group are read. */
+  readonly store: { get(key: string): StoredGroup | undefined };
+  /** Absent: the whole cluster. */
+  readonly namespace?: string | undefined;
+  /** Reports news to the operator, once as long as it holds. */
+  readonly tell: (key: string, news: KubeEvent) => void;
+  readonly onFault?: (fault: ApiFault) => void;
+  readonly onWrite?: (write: Write) => void;
+  /** Absent: names are resolved as this machine does it. */
+  readonly lookUp?: LookUp;
+}
+
+const noLeadership: Leadership = { leftMs: () => 0 };
+/** How often names are resolved again, and everything is compared (ms). */
+const resyncMs = 60_000;
+/** How many objects are written at the same time. Urgent writes do not count. */
+const places = 8;
+
+/**
+ * Writes the Services and EndpointSlices that clients in the cluster follow. A promotion is published as soon as it is
+ * done; everything else after each pass. There is one publisher for each process: its mirrors stay warm between terms.
+ */
+export class EndpointPublisher {
+  readonly #terms: PublisherTerms;
+  readonly #mirror: OwnedMirror;
+  readonly #hosts: HostAddresses;
+  readonly #context: PublisherContext;
+  readonly #groups = new Map<string, PublishedGroup>();
+  #leadership = noLeadership;
+  #mirrored = false;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(access: KubeAccess, terms: PublisherTerms) {
+    this.#terms = terms;
+    this.#hosts = new HostAddresses(terms.lookUp);
+    this.#mirror = new OwnedMirror(access, {
+      namespace: terms.namespace,
+      // Somebody changed or deleted an object, or the watch reports our own write.
+      onChange: (id, object, owner) => this.#groups.get(owner)?.saw(id, object),
+      onFault: (fault) => terms.onFault?.(fault),
+    });
+    this.#context = {
+      access,
+      mirror: this.#mirror,
+      hosts: this.#hosts,
+      queue: new PQueue({ concurrency: places }),
+      tell: terms.tell,
+      onWrite: (write) => terms.onWrite?.(write),
+    };
+  }
+
+  /** Fills the mirrors; resolves when that is done. Until then nothing is written. */
+  async start(): Promise<void> {
+    this.#timer = setInterval(() => void this.#resync(), resyncMs).unref();
+    await this.#mirror.start();
+    this.#mirrored = true;
+    for (const [key, group] of this.#groups) this.#publish(key, group, false);
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    this.resign();
+    await this.#mirror.stop();
+  }
+
+  /** The API version of EndpointSlices; empty until it is known. */
+  get sliceVersion(): string {
+    return this.#mirror.sliceVersion;
+  }
+
+  /** Begins to write, for as long as the leadership lasts. */
+  lead(leadership: Leadership): void {
+    this.resign();
+    this.#leadership = leadership;
+    // Nothing waits for it, since every write is conditional.
+    this.#mirror.relist();
+  }
+
+  /** Stops writing and forgets the groups. */
+  resign(): void {
+    this.#leadership = noLeadership;
+    for (const key of [...this.#groups.keys()]) this.#forget(key);
+  }
+
+  /** Starts the writes that follow from an event, and returns without waiting for them. */
+  note(event: ControllerEvent): void {
+    switch (event.kind) {
+      case 'decided':
+        this.#decided(event.key, event.situation, event.decision.status);
+        break;
+      case 'acted':
+        if (event.outcome.kind !== 'done') break;
+        if (event.action.kind === 'promote') this.#moved(event.key, event.action.node, event.epoch);
+        break;
+      case 'promoted':
+        this.#moved(event.key, event.node, event.epoch);
+        break;
+      case 'retired':
+      case 'gone':
+        this.#forget(event.key);
+        break;
+    }
+  }
+
+  #decided(key: string, { spec, observation }: Situation, status: Status): void {
+    const stored = this.#terms.store.get(key);
+    const uid = stored?.group.metadata.uid;
+    // A group that was deleted and created again is another group.
+    if (this.#groups.get(key)?.uid !== uid || stored?.retiring === true) this.#forget(key);
+    if (uid === undefined || stored?.retiring === true) return;
+    const on = stored?.group.metadata.annotations?.[servicesAnnotation] !== 'off';
+    const known = this.#groups.get(key);
+    const endpoints = routesOf({ spec, status, probe: observation.nodes }, known?.endpoints);
+    if (known !== undefined) {
+      const same = known.on === on && areSameRoutes(known.endpoints, endpoints);
+      known.endpoints = endpoints;
+      known.on = on;
+      if (known.noteReached(observation) || !same) this.#publish(key, known, false);
+      return;
+    }
+    const [namespace = '', name = ''] = key.split('/');
+    const identity = { namespace, name, uid };
+    const group = new PublishedGroup(identity, { endpoints, on }, this.#rightTo(key, uid), this.#context);
+    this.#groups.set(key, group);
+    group.noteReached(observation);
+    this.#publish(key, group, false);
+  }
+
+  /** Publishes a new primary before all other writes: the old one's clients are already looking for it. */
+  #moved(key: string, primary: string, epoch: number): void {
+    const group = this.#groups.get(key);
+    if (group === undefined) return;
+    group.endpoints = promotedRoutes(group.endpoints, primary, epoch);
+    this.#publish(key, group, true);
+  }
+
+  #publish(key: string, group: PublishedGroup, urgent: boolean): void {
+    if (!this.#mirrored) return;
+    const hosts = group.endpoints.spec.nodes.map(({ redis }) => redis.host);
+    if (hosts.every((host) => this.#hosts.of(host) !== undefined)) {
+      group.publish(urgent);
+      return;
+    }
+    // Only a group's first publication waits for name servers.
+    void this.#hosts.learn(hosts).then(() => {
+      if (this.#groups.get(key) === group) group.publish(urgent);
+    });
+  }
+
+  /** The leadership, ending with the group: the cluster deletes a deleted group's objects, and we must not recreate them. */
+  #rightTo(key: string, uid: string): Leadership {
+    const leadership = this.#leadership;
+    return {
+      leftMs: () => {
+        const stored = this.#terms.store.get(key);
+        const stays = stored?.group.metadata.uid === uid && stored.retiring !== true;
+        return stays ? leadership.leftMs() : 0;
+      },
+    };
+  }
+
+  #forget(key: string): void {
+    this.#groups.get(key)?.stop();
+    this.#groups.delete(key);
+  }
+
+  /** Host names may resolve to other addresses now, and an object's name that was taken may be free. */
+  async #resync(): Promise<void> {
+    const specs = [...this.#groups.values()].map(({ endpoints }) => endpoints.spec);
+    await this.#hosts.refresh(new Set(specs.flatMap(({ nodes }) => nodes.map(({ redis }) => redis.host))));
+    for (const [key, group] of this.#groups) {
+      this.#publish(key, group, false);
+      group.recheck();
+    }
+  }
+}

@@ -1,0 +1,97 @@
+import { releaseNode } from '../../../reconcilers/facts/operator-command.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import type { KubeEvent } from '../../adapters/stores/kubernetes/events/event-object.ts';
+import type { EventRecorder } from '../../adapters/stores/kubernetes/events/event-recorder.ts';
+import type { KubernetesStore } from '../../adapters/stores/kubernetes/kubernetes-store.ts';
+import type { ControllerEvent } from '../../loop/pass/controller.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+
+type Groups = Pick<KubernetesStore, 'uid'>;
+
+interface Told {
+  uid: string;
+  /** The last reported problem that keeps the document from being used. */
+  problem: string;
+}
+
+/** These stay in the timeline: they would use up the object's burst of Events before a failover has ended. */
+const details: readonly string[] = [
+  Reason.ActionDone,
+  Reason.FindingEnded,
+  Reason.ControllerStarted,
+  Reason.SpecChanged,
+];
+
+/** Writes the groups' timelines as Events, and the problems that may never reach status. Each term of leading has a new object. */
+export class GroupEvents {
+  readonly #recorder: Pick<EventRecorder, 'record'>;
+  readonly #groups: Groups;
+  readonly #told = new Map<string, Told>();
+
+  constructor(recorder: Pick<EventRecorder, 'record'>, groups: Groups) {
+    this.#recorder = recorder;
+    this.#groups = groups;
+  }
+
+  note(event: ControllerEvent): void {
+    const news = newsIn(event, this.#of(event.key));
+    if (news !== undefined) this.tell(event.key, news);
+    if (event.kind === 'gone' || event.kind === 'retired') this.#told.delete(event.key);
+  }
+
+  /** The caller must not repeat itself. */
+  tell(key: string, news: KubeEvent): void {
+    const { uid } = this.#of(key);
+    const [namespace, name] = key.split('/');
+    // An Event needs the uid, and a group that was never seen in the cluster has none.
+    if (namespace === undefined || name === undefined || uid === '') return;
+    this.#recorder.record({ namespace, name, uid }, news);
+  }
+
+  /** A group that is gone from the store keeps its last uid here. */
+  #of(key: string): Told {
+    const told = this.#told.get(key) ?? { uid: '', problem: '' };
+    this.#told.set(key, told);
+    told.uid = this.#groups.uid(key) ?? told.uid;
+    return told;
+  }
+}
+
+function newsIn(event: ControllerEvent, told: Told): KubeEvent | undefined {
+  switch (event.kind) {
+    case 'event': {
+      const { severity, reason, message } = event.event;
+      if (reason === Reason.SpecInvalid || reason === Reason.Unconnected)
+        return problemNews(reason, message, told);
+      return details.includes(reason)
+        ? undefined
+        : { type: severity === 'info' ? 'Normal' : 'Warning', reason, message };
+    }
+    case 'decided':
+      if (event.situation.problem === undefined) told.problem = '';
+      return undefined;
+    case 'problem':
+      return problemNews(Reason.SpecInvalid, event.message, told);
+    case 'notClaimed':
+      return problemNews(Reason.StoreUnavailable, event.message, told);
+    case 'fault':
+      return event.cause instanceof UnderstudyError
+        ? problemNews(Reason.Unconnected, event.cause.message, told)
+        : undefined;
+    case 'retired':
+      return event.unreached.length === 0 ? undefined : leftBehind(event.key, event.unreached);
+    default:
+      return undefined;
+  }
+}
+
+function problemNews(reason: Reason, message: string, told: Told): KubeEvent | undefined {
+  if (told.problem === message) return undefined;
+  told.problem = message;
+  return { type: 'Warning', reason, message };
+}
+
+function leftBehind(key: string, unreached: readonly string[]): KubeEvent {
+  const message = `Deleted, but ${unreached.join(', ')} could not be reached, so the lease there was not removed. It may stop the programs and make Redis refuse writes. Once the node is back, run there as root: ${releaseNode(key)}`;
+  return { type: 'Warning', reason: Reason.LeasesLeftBehind, message };
+}

@@ -1,0 +1,22 @@
+import type { Ailment } from '../../../reconcilers/doctor/ailment.ts';
+import type { Page } from './status-text.ts';
+import { partsOf, widthFor, wrap } from './wrap.ts';
+
+/** A numbered list. Each command stands alone in its line, to be pasted. */
+export function ailmentLines(ailments: readonly Ailment[], { columns, paint }: Page): readonly string[] {
+  const width = Math.min(columns, 100);
+  return ailments.flatMap((ailment, index) => {
+    const { reason, about, on, command } = ailment;
+    const parts = partsOf(ailment);
+    const lines = [
+      ...(reason === undefined ? [] : [`${paint.bold(reason)} (${about})`]),
+      ...parts.flatMap(({ text, isCommand }) =>
+        isCommand ? `  ${text}` : wrap(text.trim(), widthFor(reason, width - 4)),
+      ),
+      ...(command === undefined || parts.some(({ isCommand }) => isCommand)
+        ? []
+        : [`${paint.dim(`on ${on}:`)} ${command}`]),
+    ];
+    return `${index + 1}. ${lines.join('\n   ')}`;
+  });
+}

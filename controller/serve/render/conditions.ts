@@ -1,0 +1,95 @@
+import type { ReportedFinding, Severity } from '../../../crd/finding-status.ts';
+import type { Status } from '../../../crd/status.ts';
+import { joined, runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
+import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { currentStatus, recordedFindings } from '../../../reconcilers/findings/current.ts';
+import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
+import { type Advice, type ConditionType, Reason } from '../../../reconcilers/reasons.ts';
+import type { RecordedStatus } from '../../ports/group-access.ts';
+import type { LastRecord, Look } from './look.ts';
+
+/** What is wrong with a group. Headline, exit codes, `status`, `doctor`, `rehearse` and the web UI show only this. */
+export interface Account extends Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> {
+  readonly findings: readonly ReportedFinding[];
+  /** Those of `findings` that no controller can record, because they are about the controller or its record. */
+  readonly unrecorded: readonly ReportedFinding[];
+}
+
+export function accountOf(look: Look): Account {
+  const { recorded, decision, situation, controllerRunning, isOwnPass } = look;
+  const isRecordNeeded = controllerRunning && isOwnPass !== true;
+  const status = isRecordNeeded ? currentStatus(recorded, decision.status, situation.now) : decision.status;
+  const unrecorded = [...controllerFindings(look), ...storeFindings(look.recordProblem, look.leaderProblem)];
+  // A command's decision may open a change of primary that nobody carries out.
+  return { ...account(status, unrecorded, situation.now), transition: recorded.transition };
+}
+
+/** The same without a probe. */
+export const recordedAccount = (record: LastRecord, now: number): Account =>
+  account(record.status, record.controllerRunning ? [] : [absence(record.controllerAdvice)], now);
+
+function account(status: Status, unrecorded: readonly ReportedFinding[], now: number): Account {
+  const conditions = (status.conditions ?? []).map((condition) => {
+    const cause = unrecorded.find((one) => one.condition === condition.type);
+    return cause === undefined || condition.status !== 'True'
+      ? condition
+      : { ...condition, status: 'False' as const, reason: cause.reason, message: cause.message };
+  });
+  const findings = inOrder([...unrecorded, ...recordedFindings(status, now)]);
+  return { currentPrimary: status.currentPrimary, conditions, findings, unrecorded };
+}
+
+/** The exit code of `status`. Warnings do not change it. */
+export const isReady = ({ conditions, findings = [] }: Partial<Account> | Status): boolean =>
+  isTrue({ conditions }, 'Ready') && findings.every(({ severity }) => severity !== 'critical');
+
+/** Why a condition is not True: its finding, or its own message where that sums up several. */
+export function causeOf(account: Account, type: ConditionType): ReportedFinding | Advice | undefined {
+  const condition = conditionOf(account, type);
+  if (condition === undefined || condition.status === 'True') return undefined;
+  const cause = account.findings.find(({ reason }) => reason === condition.reason);
+  if (cause !== undefined && cause.cause === undefined) return cause;
+  return { message: condition.message, remedies: joined(account.findings).remedies };
+}
+
+const noFailover = (reason: Reason, advice: Advice, severity: Severity = 'critical'): ReportedFinding =>
+  reported({}, { reason, severity, condition: 'FailoverReady', ...advice });
+
+const absence = ({ absent, start, isStuck }: LastRecord['controllerAdvice']): ReportedFinding =>
+  noFailover(
+    isStuck === true ? Reason.ControllerStuck : Reason.NoController,
+    say`${absent}, so there is no failover. ${start}`,
+  );
+
+/** No controller would act on this document, or several would. */
+export function controllerFindings(look: Look): ReportedFinding[] {
+  const { controllerRunning, controllers, document, situation } = look;
+  if (controllers.length > 1) {
+    const advice = say`Several controllers manage this group, from ${controllers.join(' and ')}. They work against each other. Keep one, and stop the others with: ${runOn(theController, 'systemctl', 'stop', 'understudy')}`;
+    return [noFailover(Reason.OtherController, advice)];
+  }
+  if (controllerRunning) return [];
+  if (controllers.length === 1 && look.recordProblem !== undefined) {
+    const advice = say`A controller is connected, but its record cannot be read from here, so a failover may not be possible.`;
+    return [noFailover(Reason.NoController, advice)];
+  }
+  if (controllers.length === 1) {
+    const message = `This group is managed by the controller at ${controllers[0]}, which uses another file. Run commands on that machine, with that file.`;
+    return [reported({}, { reason: Reason.ControllerElsewhere, condition: 'Ready', message })];
+  }
+  const { absent, start, isStuck } = document.controllerAdvice;
+  // A controller on another machine is seen by its connections to Redis.
+  if (isStuck === true || situation.observation.nodes.some(({ redis }) => redis.state === 'answers'))
+    return [absence(document.controllerAdvice)];
+  const advice = say`${absent}. One may run elsewhere, but no Redis answers, so this command cannot tell. ${start}`;
+  return [noFailover(Reason.NoController, advice)];
+}
+
+/** The record cannot be read, or the leader cannot keep its lease. */
+export const storeFindings = (
+  problem: RecordedStatus['problem'],
+  leaderProblem: RecordedStatus['leaderProblem'],
+): ReportedFinding[] => [
+  ...(leaderProblem === undefined ? [] : [noFailover(Reason.StoreUnavailable, say`${leaderProblem}`)]),
+  ...(problem === undefined ? [] : [noFailover(Reason.RecordUnreadable, say`${problem}`, 'warning')]),
+];

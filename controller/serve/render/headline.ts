@@ -1,0 +1,90 @@
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
+import { joined, say } from '../../../reconcilers/facts/advice.ts';
+import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
+import { formatAge, plural } from '../../../reconcilers/report/quantities.ts';
+import { type Account, causeOf } from './conditions.ts';
+
+export interface Headline {
+  readonly level: 'good' | 'warn' | 'bad';
+  /** The state of the group in a sentence, then the next step if the operator has one. A finding is not listed again. */
+  readonly text: Advice;
+}
+
+/** The state of the group in a sentence or two. Why nothing would be done, whatever its state, comes first. */
+export function headlines(account: Account, spec: FailoverGroupSpec, now: number): readonly Headline[] {
+  const leading = account.findings.filter(
+    (one) => account.unrecorded.includes(one) || one.reason === Reason.Paused,
+  );
+  const critical = account.findings.filter((one) => isCritical(one) && !leading.includes(one));
+  // Two are enough for a fault and for what blocks its repair.
+  const trouble = troubleOf(account, spec, now, critical.slice(0, 2));
+  const summary = summaryOf(account, spec);
+  const caveat = leading.length > 0 ? '' : caveatOf(account);
+  const state: Headline =
+    trouble !== undefined
+      ? { level: critical.length > 0 ? 'bad' : 'warn', text: trouble }
+      : caveat === undefined
+        ? { level: 'good', text: say`Healthy: ${summary}` }
+        : { level: 'warn', text: caveat === '' ? say`${summary}` : say`${summary} ${caveat}` };
+  return [...leading.map((text): Headline => ({ level: isCritical(text) ? 'bad' : 'warn', text })), state];
+}
+
+const isCritical = ({ severity }: ReportedFinding): boolean => severity === 'critical';
+
+/** undefined: the requested primary works, its standbys are in sync, and its programs run. */
+function troubleOf(
+  account: Account,
+  spec: FailoverGroupSpec,
+  now: number,
+  critical: readonly ReportedFinding[],
+): Advice | undefined {
+  const { currentPrimary: primary, transition, findings, unrecorded } = account;
+  const faults = critical.length === 0 ? undefined : joined(critical, '\n');
+  if (transition !== undefined) {
+    const { kind, from, to, startTime } = transition;
+    const change = `${kind}${from === undefined ? '' : ` from ${from}`} to ${to} in progress, started ${formatAge(startTime, now)} ago.`;
+    const waits =
+      faults ??
+      findings.find(({ severity, condition, until }) => severity === 'warning' && !condition && !until);
+    return waits === undefined ? say`${change}` : say`${change} ${waits}`;
+  }
+  const cause = faults ?? causeOf(account, 'Ready');
+  if (primary === undefined || !isTrue(account, 'PrimaryAvailable'))
+    return cause ?? say`No primary is known.`;
+  if (cause !== undefined && !unrecorded.some((one) => one === cause))
+    return say`${primary} is primary. ${cause}`;
+  const unmet = causeOf(account, 'PrimaryAsRequested');
+  if (unmet === undefined || findings.some((one) => one === unmet && one.acknowledged)) return undefined;
+  if ('reason' in unmet && unmet.reason === Reason.FailedOver) return unmet;
+  return say`${primary} is primary${spec.primary === primary ? '' : `, but ${spec.primary} was requested`}. ${unmet}`;
+}
+
+function summaryOf({ currentPrimary: primary, findings }: Account, spec: FailoverGroupSpec): string {
+  const standbys = spec.nodes.map(({ name }) => name).filter((name) => name !== primary);
+  const sync = `${standbys.join(', ')} ${standbys.length === 1 ? 'is' : 'are'} in sync`;
+  const programs = spec.units.filter(({ name }) => !isAddressUnit(name));
+  const running = programs.filter(
+    ({ name }) => !findings.some(({ reason, subject }) => reason === Reason.UnitHeld && subject === name),
+  ).length;
+  const units =
+    programs.length === 0
+      ? ''
+      : `, ${plural(running, 'program')} ${running === 1 ? 'runs' : 'run'} on ${primary}`;
+  const leads = spec.address === undefined ? '' : ` ${spec.address.ip.replace(/\/.*/, '')} leads there.`;
+  return `${primary} is primary, ${sync}${units}.${leads}`;
+}
+
+/** Why a group that works is not called healthy. */
+function caveatOf({ findings }: Account): Advice | undefined {
+  // A node that may go off at any moment is not healthy, whatever was acknowledged.
+  const open = findings.filter(
+    ({ acknowledged, reason }) => acknowledged !== true || reason === Reason.PowerOffPending,
+  );
+  const obstacle = open.find(({ condition }) => condition === 'FailoverReady');
+  if (obstacle !== undefined) return say`Not ready for a failover: ${obstacle}`;
+  const reasons = new Set(open.filter(({ severity }) => severity === 'warning').map(({ reason }) => reason));
+  return reasons.size === 0 ? undefined : say`Needs attention: ${[...reasons].join(', ')}.`;
+}

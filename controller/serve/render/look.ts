@@ -1,0 +1,34 @@
+import type { Status } from '../../../crd/status.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import type { Decision } from '../../../reconcilers/reconcile.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+
+/** A group, and how messages refer to it. */
+export type GroupDocument = Pick<GroupAccess, 'location' | 'group' | 'commandOptions' | 'controllerAdvice'>;
+
+/** One look at a group: its spec, its record, its nodes, and the decision that follows. */
+export interface Look {
+  readonly document: GroupDocument;
+  /** A controller works on this very document. */
+  readonly controllerRunning: boolean;
+  /** Where the controllers connect from that manage a group of this name, wherever they run: host:port, one each. */
+  readonly controllers: readonly string[];
+  /** What the controller wrote last. */
+  readonly recorded: Status;
+  /** The elected controller, where the store names it. */
+  readonly leader?: string | undefined;
+  /** Why it cannot keep its lease. */
+  readonly leaderProblem?: string | undefined;
+  readonly recordProblem?: string;
+  readonly situation: Situation;
+  /** The planner's decision. A command makes it with no more memory than the record gives. */
+  readonly decision: Decision;
+  /** The decision is the controller's own, so it is at least as new as the record. */
+  readonly isOwnPass?: boolean;
+}
+
+/** The recorded status of a group whose nodes cannot be probed from here. */
+export interface LastRecord extends Omit<GroupDocument, 'group'> {
+  readonly controllerRunning: boolean;
+  readonly status: Status;
+}

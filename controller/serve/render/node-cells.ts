@@ -1,0 +1,94 @@
+import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
+import { type HostView, isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
+import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
+import { formatBytes } from '../../../reconcilers/report/quantities.ts';
+import type { Look } from './look.ts';
+
+/** One thing that is known of a node. */
+export interface Cell {
+  readonly text: string;
+  /** How it is shown; absent: like any text. */
+  readonly tone?: 'strong' | 'warn' | 'bad';
+}
+
+export const cellNames = [
+  'node',
+  'role',
+  'redis',
+  'link',
+  'lag',
+  'last heard',
+  'memory',
+  'units',
+  'host',
+] as const;
+
+const none: Cell = { text: '–' };
+const bad = (text: string): Cell => ({ text, tone: 'bad' });
+
+/** What is known of a node, in the order of cellNames. */
+export function nodeCells(look: Look, node: NodeObservation): readonly Cell[] {
+  const { redis } = node;
+  const isPrimary = look.decision.verdict.current === node.name;
+  const lag = look.decision.status.nodes?.find((one) => one.name === node.name)?.lagBytes;
+  const name: Cell = isPrimary ? { text: node.name, tone: 'strong' } : { text: node.name };
+  const tail = [units(look, node.host, isPrimary), host(look, node)];
+  if (redis.state !== 'answers') return [name, none, bad(redis.state), none, none, none, none, ...tail];
+  const replica = redis.role === 'replica' ? redis : undefined;
+  const link = replica === undefined ? none : replica.link === 'up' ? { text: 'up' } : bad(replica.link);
+  const heard = replica?.lastIoSeconds === undefined ? none : { text: `${replica.lastIoSeconds} s` };
+  const role = redis.role === 'primary' && !isPrimary ? bad(redis.role) : { text: redis.role };
+  const memory = { text: formatBytes(redis.usedMemoryBytes) };
+  return [
+    name,
+    role,
+    { text: 'up' },
+    link,
+    lag === undefined ? none : { text: formatBytes(lag) },
+    heard,
+    memory,
+    ...tail,
+  ];
+}
+
+function units(look: Look, view: HostView, isPrimary: boolean): Cell {
+  const all = look.situation.spec.units.filter(({ name }) => !isAddressUnit(name));
+  if (all.length === 0) return none;
+  const held = heldUnits(look.situation);
+  const wanted = all.length - held.length;
+  if (view.state !== 'answers') return { text: '?' };
+  const mine = new Set(all.map((unit) => unit.name));
+  const seen = view.units.filter((unit) => mine.has(unit.name));
+  const waiting = seen.filter(isBehindGate).length;
+  const running = seen.filter((unit) => unit.state === 'running' && !isBehindGate(unit)).length;
+  const moving = seen.find((unit) => unit.state === 'starting' || unit.state === 'stopping');
+  if (moving !== undefined) return { text: moving.state, tone: 'warn' };
+  if (!isPrimary && waiting > 0 && running === 0) {
+    const isLoaded = seen.every((unit) => unit.gate !== 'closed');
+    return { text: `${waiting} ${isLoaded ? 'waiting' : 'loading'}` };
+  }
+  const text =
+    running === 0 ? 'stopped' : running === wanted ? `${running} running` : `${running}/${wanted} run`;
+  const isRight = isPrimary ? running === wanted : running === 0;
+  const kept = isPrimary && held.length > 0 ? `, ${held.length} held` : '';
+  return isRight ? { text: `${text}${kept}` } : bad(`${text}${kept}`);
+}
+
+function host(look: Look, node: NodeObservation): Cell {
+  const isUp =
+    node.host.state === 'answers' || (node.host.state === 'none' && node.redis.state === 'answers');
+  const fence = look.decision.status.powerFences?.find((one) => one.node === node.name);
+  if (isUp && fence?.order !== undefined) return { text: 'power-off pending', tone: 'warn' };
+  if (node.host.state === 'none') return none;
+  if (node.host.state === 'answers') return isLocal(look, node.name) ? { text: 'local' } : watched(node.host);
+  return bad(node.host.state);
+}
+
+const isLocal = ({ situation }: Look, node: string): boolean =>
+  situation.spec.nodes.some(({ name, local }) => name === node && local !== undefined);
+
+/** An answering host, and whether its lease still holds. */
+function watched(view: Extract<HostView, { state: 'answers' }>): Cell {
+  if (view.lease?.state === 'carryingOn') return { text: 'up, leased by replica', tone: 'warn' };
+  return view.lease?.state === 'expired' ? bad('up, lease expired') : { text: 'up' };
+}

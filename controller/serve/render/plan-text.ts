@@ -1,0 +1,76 @@
+import { say } from '../../../reconcilers/facts/advice.ts';
+import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { understudy } from '../../../reconcilers/facts/operator-command.ts';
+import { editCosts, withheldSettings } from '../../../reconcilers/plan/settings/costly-settings.ts';
+import type { Advice, Finding } from '../../../reconcilers/reasons.ts';
+import { formatSeconds } from '../../../reconcilers/report/quantities.ts';
+import { actionText } from '../../../reconcilers/report/timeline/action-text.ts';
+import { controllerFindings } from './conditions.ts';
+import type { Look } from './look.ts';
+import type { Page } from './status-text.ts';
+import { wrap } from './wrap.ts';
+
+const indent = '  ';
+
+/** The actions that the controller would take now, in order, and what blocks others. */
+export function planText(look: Look, page: Page): string {
+  const { verdict, plan, actions } = look.decision;
+  const name = page.paint.bold(look.document.group.metadata.name);
+  const analysis =
+    verdict.analysis === undefined ? [] : [say`${verdict.analysis.reason}: ${verdict.analysis}`];
+  const what =
+    verdict.change === undefined
+      ? []
+      : [
+          `${verdict.change.kind} from ${verdict.change.from} to ${verdict.change.to} (${verdict.change.cause}).`,
+        ];
+  const blocked = [verdict.blocked, plan.blocked, plan.unitsBlocked].filter((one) => one !== undefined);
+  const distinct = [...new Map(blocked.map((one) => [one.reason, one])).values()];
+  const group = derive(look.situation);
+  const lines = [
+    name,
+    ...[...analysis, ...what].flatMap((text) => wrap(text, page.columns)),
+    '',
+    ...(actions.length === 0 ? ['No planned actions.'] : ['Planned actions:']),
+    ...actions.flatMap((action, index) => numbered(index + 1, actionText(action), page.columns)),
+    ...editCosts(group).flatMap(({ message }) => ['', ...wrap(`Cost: ${message}`, page.columns)]),
+    ...findingLines('Blocked', distinct, page),
+    ...findingLines('Not applied', withheldSettings(group), page),
+    ...(verdict.decidesInMs === undefined
+      ? []
+      : [`This may change in ${formatSeconds(verdict.decidesInMs / 1000)}.`]),
+    ...[...advice(look), ...whyNothingHappens(look)].flatMap((text) => ['', ...wrap(text, page.columns)]),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** A setting that costs writes when the whole site loses power. */
+function advice({ situation, decision }: Look): string[] {
+  const { spec } = situation;
+  const current = decision.verdict.current ?? '';
+  const primary = nodeOf(derive(situation), current).primary;
+  const keepsFile = primary?.aofBytes !== undefined || spec.redis.config.appendonly === 'yes';
+  if (spec.units.length === 0 || primary === undefined || keepsFile) return [];
+  return [
+    `Redis on ${current} keeps no append-only file. If all nodes lose power at once, every write since its last snapshot is lost. To prevent that, set appendonly: "yes" under spec.redis.config.`,
+  ];
+}
+
+function whyNothingHappens(look: Look): Advice[] {
+  const paused = say`The group is paused, so nothing will happen. To resume it, run: ${understudy(look.situation, 'resume')}`;
+  return [...controllerFindings(look), ...(look.situation.spec.paused ? [paused] : [])];
+}
+
+/** A list item: its number, and the lines of its text indented beside it. */
+function numbered(number: number, text: string, columns: number): string[] {
+  const [first = '', ...rest] = wrap(text, columns, ' '.repeat(5));
+  return [`${`  ${number}.`.padEnd(5)}${first.trimStart()}`, ...rest];
+}
+
+function findingLines(label: string, findings: readonly Finding[], { columns, paint }: Page): string[] {
+  return findings.flatMap(({ reason, ...advice }) => [
+    '',
+    `${label}: ${paint.yellow(reason)}`,
+    ...wrap(advice, columns, indent),
+  ]);
+}

@@ -1,0 +1,264 @@
+import { commitText } from '../../../crd/git-source.ts';
+import type { RolloutRecord, RolloutStep } from '../../../crd/requests/rollout-request.ts';
+import type { DrillRecord } from '../../../crd/spec/drill-spec.ts';
+import type {
+  FailedAttempt,
+  PreservedSnapshot,
+  Status,
+  Transition,
+  TransitionRecord,
+} from '../../../crd/status.ts';
+import { say } from '../../../reconcilers/facts/advice.ts';
+import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { operatorCommand, understudy } from '../../../reconcilers/facts/operator-command.ts';
+import { isDamagedFiles, keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
+import { comparisonText, isPending } from '../../../reconcilers/facts/replication/snapshot-comparisons.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
+import { changeSummary, describeChange, describeOutage } from '../../../reconcilers/report/change-lines.ts';
+import { formatAge, formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
+import { repairText } from '../../../reconcilers/report/repairs/repair-text.ts';
+import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
+import { freshWatchStops, isWatchStop, watchStopText } from '../../../reconcilers/transition/history.ts';
+import type { Look } from './look.ts';
+
+/** A part of what status says, with its title. The command line and the page show the same. */
+export interface Section {
+  readonly title: string;
+  readonly lines: readonly (Advice | string)[];
+}
+
+type Moment = Pick<Situation, 'now' | 'commandOptions'>;
+
+/** How many changes before the last one are shown. */
+const shownHistory = 5;
+
+export const programSections = (recorded: Status): Section[] => [
+  ...titled('Recently hung programs', hungLines(recorded)),
+  ...titled('Recently failed programs', failedLines(recorded)),
+];
+
+const titled = (title: string, lines: Section['lines']): Section[] =>
+  lines.length === 0 ? [] : [{ title, lines }];
+
+/** A restart that helped hides what may come again. */
+function hungLines({ hungUnits = [] }: Status): string[] {
+  const acted = hungUnits.filter(({ restarts }) => restarts > 0);
+  return acted.map(({ name, since, restarts, moved }) => {
+    const times = restarts === 1 ? 'once' : `${restarts} times`;
+    return `${name}, no heartbeat since ${formatTime(since)}: restarted ${times}${moved === true ? ', then the primary moved' : ''}`;
+  });
+}
+
+const failedLines = ({ hungUnits = [] }: Status): string[] =>
+  hungUnits
+    .filter(({ restarts, moved }) => restarts === 0 && moved === true)
+    .map(({ name, since }) => `${name}, failing from ${formatTime(since)}: the primary moved`);
+
+/** The drill under way, and how the last one went. */
+function drillLines({ drills }: Status, now: number): string[] {
+  const { open, last } = drills ?? {};
+  return [
+    ...(open === undefined ? [] : [`Running for ${formatAge(open.startTime, now)}: ${open.kind}`]),
+    ...(last === undefined
+      ? []
+      : [
+          `${last.outcome} on ${formatTime(last.completionTime)}: ${last.kind}. ${last.message}${clientText(last)}`,
+        ]),
+  ];
+}
+
+function clientText({ clientGapSeconds: gap, lostWrites }: DrillRecord): string {
+  if (gap === undefined) return '';
+  const lost = lostWrites === undefined ? '' : `; lost writes: ${lostWrites}`;
+  return ` Client downtime: ${formatSeconds(gap)}${lost}.`;
+}
+
+const shownSnapshots = 5;
+
+/** Continues a line about a snapshot with the result of its comparison. */
+export function comparisonNote(snapshot: PreservedSnapshot): string {
+  if (snapshot.comparison !== undefined) return `. ${comparisonText(snapshot.comparison)}`;
+  return isPending(snapshot) ? '. Not yet compared with the primary.' : '';
+}
+
+/** The snapshots apart from those that have a finding. */
+function snapshotLines(
+  { preserved = [], findings = [] }: Status,
+  target: Pick<Situation, 'commandOptions'>,
+): Section['lines'] {
+  const named = findings.flatMap(({ remedies = [] }) => remedies.flatMap(({ args }) => args));
+  const others = preserved.filter((snapshot) => !named.includes(keptId(snapshot)));
+  const more = others.length - shownSnapshots;
+  return [
+    ...others
+      .slice(0, shownSnapshots)
+      .map(
+        (snapshot) =>
+          `${keptId(snapshot)} (${formatBytes(snapshot.bytes)}), ${isDamagedFiles(snapshot) ? 'damaged files' : `from epoch ${snapshot.epoch}`}${comparisonNote(snapshot)}`,
+      ),
+    ...(more > 0 ? [say`To list the older ones too, run: ${understudy(target, 'backups')}`] : []),
+  ];
+}
+
+/** The last change in lines, apart from its timeline. Its snapshot has a finding for as long as it exists. */
+export function lastChangeLines(
+  { preserved: _snapshot, ...record }: TransitionRecord,
+  now?: number,
+): string[] {
+  const { summary, downtime, losses } = describeChange(record);
+  const { epoch, completionTime: time } = record;
+  const when = now === undefined ? formatTime(time) : `${formatAge(time, now)} ago (${formatTime(time)})`;
+  return [`${summary}; epoch ${epoch}, ${when}`, ...downtime, ...losses];
+}
+
+function timelineLines(record: TransitionRecord): string[] {
+  const steps = describeChange(record).timeline.map(
+    ({ name, seconds }) => `${name} at ${formatSeconds(seconds)}`,
+  );
+  return steps.length === 0 ? [] : [steps.join(', ')];
+}
+
+function historyLine({ preserved: _snapshot, ...record }: TransitionRecord): string {
+  const { summary, downtime, losses } = describeChange(record);
+  const isOver = record.outage === undefined || record.outage.endTime !== undefined;
+  const costs = [...(isOver ? downtime : []), ...(record.lostBytes ? losses : [])];
+  return [`${formatTime(record.completionTime)}  ${summary}`, ...costs].join('; ');
+}
+
+/** Repairs and outages are shown for this long (ms). */
+const recentMs = 86_400_000;
+
+const repairLines = ({ repairs = [] }: Status, now: number): string[] =>
+  repairs
+    .filter(({ time }) => now - Date.parse(time) < recentMs)
+    .map((repair) => {
+      const attempts = repair.attempts === 1 ? '' : ` (${repair.attempts} attempts)`;
+      return `${formatTime(repair.time)}  ${repairText(repair).title}${attempts}`;
+    });
+
+/** An outage without a change of primary. */
+function outageLines(recorded: Status, now: number): string[] {
+  const { outage, lastTransition: last } = recorded;
+  const ended = last?.outage?.startTime === outage?.startTime ? undefined : describeOutage(recorded);
+  const isRecent = now - Date.parse(outage?.endTime ?? '') < recentMs;
+  return ended !== undefined && isRecent ? [`${ended.title}. ${ended.text}`] : [];
+}
+
+/** A failed backup has a finding. */
+function backupLines({ backups }: Status, situation: Moment): string[] {
+  const { last, lastGoodTime: time } = backups ?? {};
+  if (time === undefined) return [];
+  const size = last?.time === time && last.bytes !== undefined ? `, ${formatBytes(last.bytes)}` : '';
+  return [
+    `${formatAge(time, situation.now)} ago (${formatTime(time)})${size}`,
+    `Backups made by a restore or without the controller are not counted. To list all, run: ${operatorCommand(situation, 'backups')}`,
+  ];
+}
+
+function sourceLines({ source }: Status): string[] {
+  if (source === undefined) return [];
+  const { url, branch, file, commit } = source;
+  return [
+    commit === undefined ? 'No commit is in force yet' : `Commit ${commitText(source)}`,
+    [url, branch && `branch ${branch}`, file].filter(Boolean).join(', '),
+  ];
+}
+
+/** The change of primary in progress, and its age. `now` in ms. */
+function inProgressLine(open: Transition, now: number): string {
+  return `${changeSummary(open)}; epoch ${open.epoch}, started ${formatAge(open.startTime, now)} ago`;
+}
+
+function attemptLines(attempt: FailedAttempt, situation: Moment): Advice[] {
+  const { now } = situation;
+  const times = attempt.count === 1 ? '' : ` (attempt ${attempt.count})`;
+  const due = waitsForPerson(attempt)
+    ? say`To try again, run: ${understudy(situation, 'switchover', attempt.to)}`
+    : Date.parse(attempt.retryTime) > now
+      ? `Next attempt at ${formatTime(attempt.retryTime)}`
+      : 'The next attempt is due';
+  return [
+    say`Switchover to ${attempt.to}${times}, ${formatAge(attempt.time, now)} ago. ${due}`,
+    say`${attempt.reason}: ${attempt}`,
+  ];
+}
+
+/** How long clients may still use the old password. */
+function passwordLine(
+  { startTime, formerUntil }: NonNullable<Status['passwordRotation']>,
+  { now, ...target }: Moment,
+): Advice | string {
+  return formerUntil === undefined
+    ? `Started ${formatAge(startTime, now)} ago. The old password works too, until every node uses the new one`
+    : say`The old password works too, until ${formatTime(formerUntil)}. To end that now, run: ${understudy(target, 'rotate-password', '--finish')}`;
+}
+
+/** What the watchdogs have stopped while no controller could record it. */
+export const unrecordedStops = ({ recorded, decision, situation }: Look): readonly TransitionRecord[] =>
+  situation.isUnattended === true ? freshWatchStops(recorded, decision.status) : [];
+
+/** The change of primary in progress, the last ones, and the copies that they left. */
+export function changeSections(
+  recorded: Status,
+  situation: Moment,
+  newStops: readonly TransitionRecord[] = [],
+): Section[] {
+  const { now } = situation;
+  const { transition, failedAttempt, lastTransition, passwordRotation, history = [] } = recorded;
+  const changes = history.filter((record) => !isWatchStop(record));
+  return [
+    titled('In progress', transition === undefined ? [] : [inProgressLine(transition, now)]),
+    titled('Rolled back', failedAttempt === undefined ? [] : attemptLines(failedAttempt, situation)),
+    titled(
+      'Password change',
+      passwordRotation === undefined ? [] : [passwordLine(passwordRotation, situation)],
+    ),
+    titled('Git', sourceLines(recorded)),
+    titled('Rollout', rolloutLines(recorded, now)),
+    titled('Drills', drillLines(recorded, now)),
+    titled(
+      'Last change',
+      lastTransition === undefined
+        ? []
+        : [...lastChangeLines(lastTransition, now), ...timelineLines(lastTransition)],
+    ),
+    titled('Last outage', outageLines(recorded, now)),
+    titled('Earlier changes', changes.slice(1, 1 + shownHistory).map(historyLine)),
+    titled(
+      'Programs stopped by the watchdog (lease expired)',
+      [...newStops, ...history.filter(isWatchStop)].slice(0, shownHistory).map(watchStopText),
+    ),
+    titled('Recent repairs', repairLines(recorded, now)),
+    titled('Last good backup on record', backupLines(recorded, situation)),
+    titled('Preserved snapshots', snapshotLines(recorded, situation)),
+  ].flat();
+}
+
+const activities: Readonly<Record<RolloutStep['step'], string>> = {
+  Stop: 'stopping the waiting programs on',
+  Load: 'loading the programs on',
+  Check: 'running the checks on',
+  Switchover: 'switching over to',
+};
+
+export const stepText = ({ step, node }: RolloutStep): string => `${activities[step]} ${node}`;
+
+/** The open rollout, or else the result of the last one. */
+function rolloutLines(status: Status, now: number): string[] {
+  const { open, last } = status.rollouts ?? {};
+  if (open !== undefined) return [`Running for ${formatAge(open.startTime, now)}: ${stepText(open)}`];
+  if (last === undefined || (last.outcome !== 'Completed' && isSuperseded(last, status))) return [];
+  return [`${last.outcome} on ${formatTime(last.completionTime)}: ${last.message}`];
+}
+
+/** The primary has moved since for another reason, or the programs that did not load or pass their checks now do. */
+function isSuperseded({ node, step, completionTime }: RolloutRecord, status: Status): boolean {
+  const { history = [], loadedCode = [] } = status;
+  const moves = history.filter(
+    ({ from, cause }) => from && cause !== Reason.PutBack && cause !== Reason.Rollout,
+  );
+  if (moves.some(({ startTime }) => startTime > completionTime)) return true;
+  const isReloaded = loadedCode.some((code) => code.node === node && code.since > completionTime);
+  return step !== 'Switchover' && isReloaded && isTrue(status, 'FailoverReady');
+}

@@ -1,0 +1,142 @@
+import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { NodeStatus } from '../../../crd/status.ts';
+import { underCauses } from '../../../reconcilers/findings/reported.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import { type Account, accountOf, recordedAccount } from './conditions.ts';
+import { downtimeText } from './downtime.ts';
+import { fenceSections, fenceViewOf } from './fence-section.ts';
+import { headlines } from './headline.ts';
+import type { LastRecord, Look } from './look.ts';
+import { type Cell, cellNames, nodeCells } from './node-cells.ts';
+import type { Paint } from './paint.ts';
+import { changeSections, programSections, type Section, unrecordedStops } from './sections.ts';
+import { widthFor, wrap } from './wrap.ts';
+
+export interface Page {
+  readonly columns: number;
+  readonly paint: Paint;
+}
+
+const indent = '  ';
+
+const colours = { good: 'green', warn: 'yellow', bad: 'red' } as const;
+
+/** The status page, the most important first. Pure: the look decides the text. */
+export function statusText(look: Look, page: Page): string {
+  const { document, recorded, situation } = look;
+  const { columns, paint } = page;
+  const epoch = recorded.epoch === undefined ? '' : `, epoch ${recorded.epoch}`;
+  const leader = look.leader === undefined ? '' : `, leader ${look.leader}`;
+  const title = `${paint.bold(document.group.metadata.name)}${paint.dim(`  ${document.location}${epoch}${leader}`)}`;
+  const account = accountOf(look);
+  const top = headlines(account, situation.spec, situation.now);
+  const findings = account.findings.filter((one) => !top.some(({ text }) => text === one));
+  return paragraphs([
+    [
+      title,
+      ...top.flatMap(({ level, text }) => wrap(text, columns).map((line) => paint[colours[level]](line))),
+    ],
+    nodeTable(look, paint),
+    downtimeText(look).flatMap((text) => wrap(text, columns).map((line) => paint.dim(line))),
+    findingLines(findings, page),
+    conditionLines(account, page),
+    sectionLines(fenceSections(fenceViewOf(look)), page),
+    ...programSections(recorded).map((section) => sectionLines([section], page)),
+    sectionLines(
+      changeSections({ ...recorded, findings: [...account.findings] }, situation, unrecordedStops(look)),
+      page,
+    ),
+  ]);
+}
+
+/** The same for a group whose nodes cannot be probed from here. `now` in ms. */
+export function recordText(record: LastRecord, now: number, page: Page): string {
+  const { location, commandOptions, controllerRunning, status } = record;
+  const { epoch, currentPrimary, nodes = [] } = status;
+  const account = recordedAccount(record, now);
+  const situation = { now, ...(commandOptions === undefined ? {} : { commandOptions }) };
+  return paragraphs([
+    [
+      `${page.paint.bold(location)}${page.paint.dim(epoch === undefined ? '' : `  epoch ${epoch}`)}`,
+      ...wrap(sourceOf(record), page.columns).map(controllerRunning ? page.paint.yellow : page.paint.red),
+      currentPrimary === undefined ? 'No primary is recorded.' : `Recorded primary: ${currentPrimary}.`,
+    ],
+    nodes.map(nodeLine),
+    findingLines(account.findings, page),
+    conditionLines(account, page),
+    sectionLines(fenceSections(record), page),
+    sectionLines(changeSections(status, situation), page),
+  ]);
+}
+
+const paragraphs = (blocks: readonly (readonly string[])[]): string =>
+  `${blocks
+    .filter((block) => block.length > 0)
+    .map((block) => block.join('\n'))
+    .join('\n\n')}\n`;
+
+function sourceOf({ controllerRunning, controllerAdvice, status }: LastRecord): string {
+  if (!controllerRunning)
+    return `${controllerAdvice.absent}. This command cannot probe the nodes either: the reason is below. This is what the last controller recorded, and may be out of date.`;
+  return status.conditions?.some(({ reason }) => reason === Reason.SpecInvalid)
+    ? 'The file has a mistake: see below. The running controller goes on with its last valid text, and this is what it recorded.'
+    : 'This command cannot probe the nodes: the reason is below. This is what the running controller recorded.';
+}
+
+function nodeLine({ name, role, reachable, reason, linkStatus, units = [] }: NodeStatus): string {
+  const redis = reachable ? role : `Redis ${reason ?? 'unknown'}`;
+  const link = linkStatus === undefined ? [] : [`link ${linkStatus}`];
+  return [`${name}: ${redis}`, ...link, ...units.map((unit) => `${unit.name} ${unit.state}`)].join(', ');
+}
+
+const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: Page): string[] =>
+  underCauses(findings).flatMap((finding) => {
+    const { reason, subject, severity, acknowledged, cause } = finding;
+    const [margin, from] = cause === undefined ? ['', ''] : [indent, `, because of ${cause.split('/')[0]}`];
+    const label = acknowledged === true ? 'acknowledged' : severity;
+    const colour = label === 'critical' ? paint.red : label === 'warning' ? paint.yellow : paint.dim;
+    return [
+      `${margin}${colour(label)}: ${paint.bold(reason)} (${subject})${from}`,
+      ...wrap(finding, widthFor(reason, columns), margin + indent),
+    ];
+  });
+
+/** The conditions that are not met, grouped by reason. The findings have the messages. */
+function conditionLines({ conditions = [] }: Account, { paint }: Page): string[] {
+  const unmet = conditions.filter(({ type, status }) => status !== 'True' && type !== 'Paused');
+  const groups = Map.groupBy(unmet, ({ status, reason }) => `${status} ${reason}`);
+  return [...groups.values()].map((all) => {
+    const types = all.map(({ type }) => type).join(', ');
+    return paint.dim(`${all[0]?.status === 'Unknown' ? 'Unknown' : 'Not'} ${types}: ${all[0]?.reason}`);
+  });
+}
+
+const sectionLines = (sections: readonly Section[], { columns, paint }: Page): string[] =>
+  sections.flatMap(({ title, lines }) => [
+    paint.dim(title),
+    ...lines.flatMap((line) => wrap(line, columns, indent)),
+  ]);
+
+/** A row for every node, as just seen. */
+function nodeTable(look: Look, paint: Paint): string[] {
+  const rows = look.situation.observation.nodes.map((node) => nodeCells(look, node));
+  return table(cellNames, rows, paint);
+}
+
+export function table(
+  columns: readonly string[],
+  rows: readonly (readonly Cell[])[],
+  paint: Paint,
+): string[] {
+  const head = columns.map((name): Cell => ({ text: name.toUpperCase() }));
+  const widths = head.map((_, at) => Math.max(...[head, ...rows].map((row) => row[at]?.text.length ?? 0)));
+  const line = (row: readonly Cell[], shown: (cell: Cell) => string): string =>
+    row.map((cell, at) => shown(cell) + ' '.repeat((widths[at] ?? 0) - cell.text.length)).join('  ');
+  const lines = rows.map((row) => line(row, (cell) => painted(cell, paint)));
+  return [line(head, ({ text }) => paint.dim(text)), ...lines].map((one) => one.trimEnd());
+}
+
+function painted({ text, tone }: Cell, paint: Paint): string {
+  if (tone === undefined) return text;
+  return { strong: paint.bold, warn: paint.yellow, bad: paint.red }[tone](text);
+}

@@ -1,0 +1,266 @@
+import { Gauge, type Registry } from 'prom-client';
+import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { Status } from '../../../crd/status.ts';
+import type { Memory } from '../../../reconcilers/facts/memory.ts';
+import type { NodeObservation, ServerView } from '../../../reconcilers/facts/observation.ts';
+
+/** What the last pass knew of a group. The figures are computed from it when Prometheus asks. */
+export interface Known {
+  readonly status: Status;
+  readonly nodes: readonly NodeObservation[];
+  readonly heartbeats: Memory['heartbeats'];
+  readonly units: readonly string[];
+  readonly sinks: readonly string[];
+  readonly leaseSeconds: number;
+  /** When each host was last heard (ms): that renewed its lease. */
+  readonly heardAt: ReadonlyMap<string, number>;
+  readonly lag: LagClock;
+  /** When the pass was made (ms). */
+  readonly at: number;
+}
+
+type Labels = Readonly<Record<string, string>>;
+type Sample = readonly [Labels, number];
+
+interface Figure {
+  readonly name: string;
+  readonly help: string;
+  readonly labels: readonly string[];
+  readonly of: (known: Known, now: number) => readonly Sample[];
+}
+
+/** A value that nobody can tell now. The series stays, so that no alert resolves because its series is gone. */
+const unknown = Number.NaN;
+const flag = (is: boolean): number => (is ? 1 : 0);
+
+const perNode =
+  (value: (node: NodeObservation, known: Known, now: number) => number): Figure['of'] =>
+  (known, now) =>
+    known.nodes.map((node) => [{ node: node.name }, value(node, known, now)]);
+
+const perRedis = (value: (redis: ServerView) => number): Figure['of'] =>
+  perNode(({ redis }) => (redis.state === 'answers' ? value(redis) : unknown));
+
+const isPrimary = ({ name }: NodeObservation, { status }: Known): boolean => name === status.currentPrimary;
+
+const figures: readonly Figure[] = [
+  {
+    name: 'understudy_group_condition',
+    help: 'Condition of a group: 1 for True, 0 for False, -1 for Unknown',
+    labels: ['condition'],
+    of: ({ status: { conditions = [] } }) =>
+      conditions.map(({ type, status }) => [
+        { condition: type },
+        status === 'True' ? 1 : status === 'False' ? 0 : -1,
+      ]),
+  },
+  {
+    name: 'understudy_epoch',
+    help: 'Epoch of a group; every change of primary adds 1',
+    labels: [],
+    of: ({ status: { epoch = 0 } }) => [[{}, epoch]],
+  },
+  {
+    name: 'understudy_last_pass_timestamp_seconds',
+    help: 'When the controller last probed the group',
+    labels: [],
+    of: ({ at }) => [[{}, at / 1000]],
+  },
+  {
+    name: 'understudy_lost_bytes',
+    help: 'Bytes of writes that the last change of primary lost',
+    labels: [],
+    of: ({ status: { lastTransition } }) => [[{}, lastTransition?.lostBytes ?? 0]],
+  },
+  {
+    name: 'understudy_redis_up',
+    help: "Whether a node's Redis responds",
+    labels: ['node'],
+    of: perNode(({ redis }) => flag(redis.state === 'answers')),
+  },
+  {
+    name: 'understudy_redis_role',
+    help: "1 for the role that a node's Redis reports, otherwise 0",
+    labels: ['node', 'role'],
+    of: ({ nodes }) =>
+      nodes.flatMap(({ name: node, redis }) =>
+        (['primary', 'replica'] as const).map((role): Sample => {
+          return [{ node, role }, flag(redis.state === 'answers' && redis.role === role)];
+        }),
+      ),
+  },
+  {
+    name: 'understudy_replica_link_up',
+    help: 'Whether a node replicates from the primary now; 1 for the primary itself',
+    labels: ['node'],
+    of: perNode((node, known) => {
+      const { redis } = node;
+      if (isPrimary(node, known)) return 1;
+      return flag(redis.state === 'answers' && redis.role === 'replica' && redis.link === 'up');
+    }),
+  },
+  {
+    name: 'understudy_replica_lag_bytes',
+    help: 'Bytes by which a node is behind the primary; NaN if unknown',
+    labels: ['node'],
+    of: perNode((node, known) => {
+      if (isPrimary(node, known)) return 0;
+      if (node.redis.state !== 'answers') return unknown;
+      return known.status.nodes?.find(({ name }) => name === node.name)?.lagBytes ?? unknown;
+    }),
+  },
+  {
+    name: 'understudy_replica_lag_seconds',
+    help: 'Time since the primary passed the point that a node has reached; NaN if unknown',
+    labels: ['node'],
+    of: perNode((node, known) => {
+      if (isPrimary(node, known)) return 0;
+      return node.redis.state === 'answers' ? known.lag.secondsBehind(node.redis.offset, known.at) : unknown;
+    }),
+  },
+  {
+    name: 'understudy_replica_last_io_seconds',
+    help: 'Seconds since a node last received data from its primary; 0 for the primary itself',
+    labels: ['node'],
+    of: perRedis((redis) => (redis.role === 'primary' ? 0 : (redis.lastIoSeconds ?? unknown))),
+  },
+  {
+    name: 'understudy_redis_memory_used_bytes',
+    help: "Memory used by a node's Redis",
+    labels: ['node'],
+    of: perRedis(({ usedMemoryBytes }) => usedMemoryBytes),
+  },
+  {
+    name: 'understudy_redis_memory_max_bytes',
+    help: 'The maxmemory of a Redis; 0: no limit',
+    labels: ['node'],
+    of: perRedis(({ maxMemoryBytes = 0 }) => maxMemoryBytes),
+  },
+  {
+    name: 'understudy_host_up',
+    help: "Whether a node's host responds; NaN if the node has neither ssh nor local",
+    labels: ['node'],
+    of: perNode(({ host }) => (host.state === 'none' ? unknown : flag(host.state === 'answers'))),
+  },
+  {
+    name: 'understudy_lease_margin_seconds',
+    help: "Seconds until a node's lease expires; NaN without a lease",
+    labels: ['node'],
+    of: perNode(({ name, host }, { heardAt, leaseSeconds }, now) => {
+      const at = heardAt.get(name);
+      const hasLease =
+        host.state !== 'answers' || (host.lease !== undefined && host.lease.state !== 'absent');
+      if (leaseSeconds === 0 || at === undefined || !hasLease) return unknown;
+      return Math.max(0, leaseSeconds - (now - at) / 1000);
+    }),
+  },
+  {
+    name: 'understudy_program_running',
+    help: 'Whether a program is running on a node',
+    labels: ['node', 'unit'],
+    of: ({ nodes, units, status }) =>
+      nodes.flatMap(({ name: node }) =>
+        units.map((unit): Sample => {
+          const seen = status.nodes?.find(({ name }) => name === node)?.units ?? [];
+          return [{ node, unit }, flag(seen.some(({ name, state }) => name === unit && state === 'running'))];
+        }),
+      ),
+  },
+  {
+    name: 'understudy_heartbeat_age_seconds',
+    help: "Seconds since a program's last observed heartbeat",
+    labels: ['unit'],
+    of: ({ heartbeats = {} }, now) =>
+      Object.entries(heartbeats).map(([unit, { movedAt }]) => [
+        { unit },
+        Math.max(0, (now - movedAt) / 1000),
+      ]),
+  },
+  {
+    name: 'understudy_program_hangs',
+    help: 'Recent restarts of a hung program; 0 once it has been healthy for a while',
+    labels: ['unit'],
+    of: ({ status: { heartbeats = [], hungUnits = [] } }) =>
+      heartbeats.map(({ name: unit }) => [
+        { unit },
+        hungUnits.find(({ name }) => name === unit)?.restarts ?? 0,
+      ]),
+  },
+  {
+    name: 'understudy_notifications_waiting',
+    help: 'Notifications not yet delivered to a sink',
+    labels: ['sink'],
+    of: ({ sinks, status: { notices } }) =>
+      sinks.map((sink) => [{ sink }, (notices?.outbox ?? []).filter(({ to }) => to.includes(sink)).length]),
+  },
+];
+
+/** The figures of all groups. The set of series depends on the spec alone. */
+export function addGroupFigures(registry: Registry, groups: ReadonlyMap<string, Known>): void {
+  for (const { name, help, labels, of } of figures) {
+    const gauge = new Gauge({ name, help, labelNames: ['group', ...labels], registers: [registry] });
+    const empty = gauge.get.bind(gauge);
+    // `set` would validate and hash the labels of every series, and keep them all until the next scrape.
+    gauge.get = async () => {
+      const metric = await empty();
+      const now = Date.now();
+      for (const [group, known] of groups)
+        for (const [own, value] of of(known, now)) metric.values.push({ labels: { group, ...own }, value });
+      return metric;
+    };
+  }
+}
+
+/** Unlike the other figures, these also exist for a group that cannot be probed. */
+export function addFindingFigures(
+  registry: Registry,
+  groups: ReadonlyMap<string, readonly ReportedFinding[] | undefined>,
+): void {
+  new Gauge({
+    name: 'understudy_finding',
+    help: '1 for each current finding; the series ends when the finding is resolved',
+    labelNames: ['group', 'reason', 'subject', 'severity', 'condition', 'acknowledged'],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const [group, findings = []] of groups)
+        for (const { reason, subject, severity, condition = '', acknowledged = false } of findings)
+          this.set({ group, reason, subject, severity, condition, acknowledged: String(acknowledged) }, 1);
+    },
+  });
+}
+
+interface Mark {
+  readonly at: number;
+  readonly offset: number;
+}
+
+/** More marks than this are thinned out: a replica may be away for days. */
+const mostMarks = 120;
+
+/**
+ * How long a replica is behind its primary: the time since the primary passed the point that the replica has reached. Redis
+ * itself tells only bytes.
+ */
+export class LagClock {
+  #history = '';
+  /** Where the primary's stream was, and when (ms); the oldest first. */
+  #marks: Mark[] = [];
+
+  /** `slowest`: how far the replica has come that is furthest behind. */
+  note(history: string, mark: Mark, slowest: number): void {
+    if (history !== this.#history) this.#marks = [];
+    this.#history = history;
+    this.#marks.push(mark);
+    // The last mark that every replica has passed is enough.
+    const needed = this.#marks.findLastIndex(({ offset }) => offset <= slowest);
+    if (needed > 0) this.#marks.splice(0, needed);
+    if (this.#marks.length > mostMarks)
+      this.#marks = this.#marks.filter((_mark, at) => at < 2 || at % 2 === 0);
+  }
+
+  secondsBehind(offset: number, now: number): number {
+    const passed = this.#marks.find((mark) => mark.offset > offset);
+    return passed === undefined ? 0 : Math.max(0, now - passed.at) / 1000;
+  }
+}

@@ -1,0 +1,148 @@
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { type AddressInfo, isIP } from 'node:net';
+import { hostname } from 'node:os';
+import type { Certificate } from '../../ports/certificate.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { limitConnections } from '../clients/connection-limit.ts';
+import type { HealthAnswer } from '../clients/health.ts';
+import { closeGracefully, type Listen, listenOn, splitAddress } from '../clients/listening.ts';
+
+// An import would evaluate every export, and WebSocket loads undici: 9 MB.
+const { createServer } = process.getBuiltinModule('node:http');
+
+/** The answers for a cluster's probes, for Prometheus, and for people. */
+export interface Answers {
+  /** Why the controller is not ready yet, or nothing. */
+  readonly whyNotReady: () => string | undefined;
+  readonly metrics: () => Promise<{ readonly type: string; readonly text: string }>;
+  /** What a proxy asks about a node, by its URL; undefined: it asks for something else. */
+  readonly health?: (url: string) => Promise<HealthAnswer | undefined>;
+  /** Answers a request that is none of these; false: nor is it one of its own. */
+  readonly page?: (request: IncomingMessage, response: ServerResponse) => Promise<boolean>;
+  /** Further names that the Host header may have. */
+  readonly hostNames?: readonly string[] | undefined;
+}
+
+const mostConnections = 1_024;
+
+interface Listening {
+  readonly port: number;
+  close(): Promise<void>;
+}
+
+/** `/healthz`, `/readyz`, `/metrics` and the page on `host:port`. Resolves once it listens; throws UnderstudyError. */
+export async function serveHttp(
+  place: string,
+  answers: Answers,
+  certificate?: Certificate,
+  listen: Listen = listenOn,
+): Promise<Listening> {
+  const { host, port } = splitAddress(place);
+  // Without a host Node listens on ::, which takes IPv4 too, and on 0.0.0.0 where the machine has no IPv6.
+  const address = host === '::' ? { port } : { host, port };
+  const policy = { listensOn: host, names: answers.hostNames ?? [], isTls: certificate !== undefined };
+  const server = await serverWith(certificate, (request, response) => {
+    answer(request, response, answers, policy).catch(() => {
+      if (!response.headersSent) response.writeHead(500);
+      response.end();
+    });
+  });
+  limitConnections(server, mostConnections);
+  await listen(server, address).catch((cause: NodeJS.ErrnoException) => {
+    const message = `--http ${place}: cannot listen there (${cause.code ?? 'unknown error'}). Choose another address or port.`;
+    throw new UnderstudyError('BadUsage', message, { cause });
+  });
+  return {
+    port: (server.address() as AddressInfo).port,
+    close: () => closeGracefully(server, () => server.closeAllConnections()),
+  };
+}
+
+async function serverWith(
+  certificate: Certificate | undefined,
+  listener: (request: IncomingMessage, response: ServerResponse) => void,
+): Promise<Server> {
+  if (certificate === undefined) return createServer(listener);
+  const { pem, watch } = certificate;
+  const https = await import('node:https');
+  const server = https.createServer({ cert: pem, key: pem }, listener);
+  watch((changed) => server.setSecureContext({ cert: changed, key: changed }));
+  return server;
+}
+
+async function answer(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { whyNotReady, metrics, health, page }: Answers,
+  policy: HostPolicy,
+): Promise<void> {
+  const plain = (status: number, text: string) =>
+    response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`);
+  const path = request.url?.split('?')[0];
+  const asked = await health?.(request.url ?? '/');
+  if (asked !== undefined) {
+    if (asked.isBare === true) request.socket.end(asked.text === '' ? '' : `${asked.text}\n`);
+    else plain(asked.status, asked.text);
+    return;
+  }
+  // Probes and scrapers come by whatever name their service discovery gives them.
+  const isOpen =
+    path === '/healthz' || path === '/readyz' || (path === '/metrics' && !isLoopback(policy.listensOn));
+  if (!isOpen && !isAllowedHost(request, policy)) {
+    plain(
+      421,
+      'This host name is not allowed. Use localhost or an IP address, or start the controller with --http-host NAME.',
+    );
+    return;
+  }
+  switch (path) {
+    case '/healthz':
+      plain(200, 'ok');
+      return;
+    case '/readyz': {
+      const why = whyNotReady();
+      plain(why === undefined ? 200 : 503, why ?? 'ok');
+      return;
+    }
+    case '/metrics': {
+      const { type, text } = await metrics();
+      response.writeHead(200, { 'content-type': type }).end(text);
+      return;
+    }
+    default:
+      if ((await page?.(request, response)) !== true)
+        plain(404, 'not found: use /, /healthz, /readyz or /metrics');
+  }
+}
+
+// A web site can point its own name at this machine, and then read the web UI through a visitor's browser (DNS rebinding).
+
+export interface HostPolicy {
+  /** The address or name that the server listens on. */
+  readonly listensOn: string;
+  /** The names of --http-host. If there are any, they also bind proxies. */
+  readonly names: readonly string[];
+  readonly isTls: boolean;
+}
+
+const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.test(host);
+
+/** Names that nobody can register in the public DNS. */
+const privateName = /^[^.]*$|\.(localhost|local|localdomain|internal|lan|home|corp|home\.arpa|svc)$/;
+
+/** Whether the Host header of a request may name this server. */
+export function isAllowedHost(
+  { headers, socket }: IncomingMessage,
+  { listensOn, names, isTls }: HostPolicy,
+): boolean {
+  const [, written = '', port = '80'] = /^(.*?)\.?(?::(\d+))?$/.exec(headers.host ?? '') ?? [];
+  const name = written.replace(/^\[|\]$/g, '').toLowerCase();
+  const isAmong = (list: readonly string[]): boolean => list.some((one) => one.toLowerCase() === name);
+  if (isLoopback(name) || isAmong(names)) return true;
+  if (isLoopback(listensOn)) return false;
+  if (isIP(name) !== 0 || privateName.test(name) || isAmong([listensOn, hostname()])) return true;
+  // Only signs of a proxy that a script cannot forge count, so X-Forwarded-* does not. Browsers send Sec-Fetch-* only by HTTPS.
+  const isProxied =
+    Number(port) !== socket.localPort || (headers.via ?? headers['sec-fetch-site']) !== undefined;
+  return names.length === 0 && (isTls || isProxied);
+}

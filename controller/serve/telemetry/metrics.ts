@@ -1,0 +1,235 @@
+import { setImmediate as turn } from 'node:timers/promises';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { sinkNames } from '../../../crd/spec/notify-spec.ts';
+import { type Status, type TransitionRecord, transitionKinds } from '../../../crd/status.ts';
+import { freshChanges } from '../../../reconcilers/transition/history.ts';
+import type { ControllerEvent } from '../../loop/pass/controller.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { addFindingFigures, addGroupFigures, type Known, LagClock } from './group-figures.ts';
+
+/** The mirror of a collection, as far as its metrics need it. */
+export interface Aged {
+  readonly staleMs: number | undefined;
+  readonly restarts: number;
+}
+
+type Decided = Extract<ControllerEvent, { kind: 'decided' }>;
+
+/** Metrics for Prometheus. Values that change all the time, such as lag, are here and not in status. */
+export class Metrics {
+  readonly #registry = new Registry();
+  readonly #requests: Counter;
+  readonly #checkWrites: Counter;
+  readonly #actions: Counter;
+  readonly #passes: Counter;
+  readonly #errors: Counter;
+  readonly #leader: Gauge;
+  readonly #changes: ChangeFigures;
+  readonly #groups = new Map<string, Known>();
+  /** Status as it is on record. */
+  readonly #recorded = new Map<string, Status>();
+  readonly #findings = new Map<string, Readonly<Status['findings']>>();
+  readonly #mirrors = new Map<string, Aged>();
+
+  constructor() {
+    const registers = [this.#registry];
+    this.#requests = new Counter({
+      name: 'understudy_api_requests_total',
+      help: 'Requests to the Kubernetes API server, by response code',
+      labelNames: ['method', 'resource', 'code'],
+      registers,
+    });
+    this.#checkWrites = new Counter({
+      name: 'understudy_check_time_writes_total',
+      help: 'Writes to the Kubernetes API server that only refresh status.lastCheckTime',
+      registers,
+    });
+    this.#actions = new Counter({
+      name: 'understudy_actions_total',
+      help: 'Actions that the controller carried out, by outcome',
+      labelNames: ['action', 'outcome'],
+      registers,
+    });
+    this.#passes = new Counter({
+      name: 'understudy_passes_total',
+      help: 'Reconcile passes over all groups',
+      registers,
+    });
+    this.#errors = new Counter({
+      name: 'understudy_pass_errors_total',
+      help: 'Reconcile passes that failed with an error',
+      labelNames: ['reason'],
+      registers,
+    });
+    for (const reason of ['SecretUnavailable', 'Unexpected']) this.#errors.inc({ reason }, 0);
+    this.#leader = new Gauge({
+      name: 'understudy_leader',
+      help: '1 while this process is the active controller, otherwise 0',
+      registers,
+    });
+    this.#leader.set(0);
+    this.#changes = new ChangeFigures(this.#registry);
+    this.#addMirrorFigures();
+    addFindingFigures(this.#registry, this.#findings);
+    addGroupFigures(this.#registry, this.#groups);
+  }
+
+  /** A mirrored collection, by the name of its resource. */
+  mirror(resource: string, mirror: Aged): void {
+    this.#mirrors.set(resource, mirror);
+  }
+
+  call(labels: { readonly method: string; readonly resource: string; readonly code: string }): void {
+    this.#requests.inc(labels);
+  }
+
+  wroteCheckTime(): void {
+    this.#checkWrites.inc();
+  }
+
+  set leading(isLeading: boolean) {
+    this.#leader.set(isLeading ? 1 : 0);
+    // A replica that no longer leads does not know the state of the groups.
+    if (!isLeading) for (const group of [...this.#findings.keys()]) this.#forget(group);
+  }
+
+  note(event: ControllerEvent): void {
+    if (event.kind === 'decided') {
+      this.#passes.inc();
+      this.#findings.set(event.key, event.decision.status.findings);
+      if (!this.#groups.has(event.key)) this.#changes.begin(event.key);
+      this.#groups.set(event.key, known(event, this.#groups.get(event.key)));
+      this.#recorded.set(event.key, event.situation.status);
+    } else if (event.kind === 'acted') {
+      this.#actions.inc({ action: event.action.kind, outcome: event.outcome.kind });
+      if (event.action.kind !== 'record' || event.outcome.kind !== 'done') return;
+      this.#changes.note(event.key, this.#recorded.get(event.key) ?? {}, event.action.status);
+      this.#recorded.set(event.key, event.action.status);
+    } else if (event.kind === 'fault') {
+      this.#findings.set(event.key, event.findings);
+      this.#errors.inc({ reason: event.cause instanceof UnderstudyError ? event.cause.code : 'Unexpected' });
+    } else if (event.kind === 'gone' || event.kind === 'retired' || event.kind === 'waiting')
+      this.#forget(event.key);
+  }
+
+  /** One metric at a time: with a thousand groups, all at once would keep the loop from its groups. */
+  async page(): Promise<{ readonly type: string; readonly text: string }> {
+    const texts: string[] = [];
+    for (const { name } of this.#registry.getMetricsAsArray()) {
+      texts.push(await this.#registry.getSingleMetricAsString(name));
+      await turn();
+    }
+    return { type: this.#registry.contentType, text: `${texts.join('\n\n')}\n` };
+  }
+
+  #forget(group: string): void {
+    if (this.#groups.delete(group)) this.#changes.end(group);
+    this.#recorded.delete(group);
+    this.#findings.delete(group);
+  }
+
+  #addMirrorFigures(): void {
+    const mirrors = this.#mirrors;
+    const registers = [this.#registry];
+    const labelNames = ['resource'];
+    new Gauge({
+      name: 'understudy_watch_staleness_seconds',
+      help: 'Seconds since the API server last sent anything about a watched resource',
+      labelNames,
+      registers,
+      collect() {
+        for (const [resource, { staleMs }] of mirrors)
+          if (staleMs !== undefined) this.set({ resource }, staleMs / 1000);
+      },
+    });
+    new Gauge({
+      name: 'understudy_watch_restarts',
+      help: 'How often the watch of a resource was restarted after a fault',
+      labelNames,
+      registers,
+      collect() {
+        for (const [resource, { restarts }] of mirrors) this.set({ resource }, restarts);
+      },
+    });
+  }
+}
+
+function known({ decision, situation }: Decided, before: Known | undefined): Known {
+  const { observation, spec, now } = situation;
+  const { nodes } = observation;
+  const lag = before?.lag ?? new LagClock();
+  const views = nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [{ name, redis }] : []));
+  const primary = views.find(({ name }) => name === decision.status.currentPrimary)?.redis;
+  const others = views.filter(({ redis }) => redis !== primary).map(({ redis }) => redis.offset);
+  if (primary !== undefined)
+    lag.note(primary.replicationId, { at: now, offset: primary.offset }, Math.min(primary.offset, ...others));
+  const heardAt = new Map(before?.heardAt);
+  for (const { name, host } of nodes) if (host.state === 'answers') heardAt.set(name, now);
+  return {
+    status: decision.status,
+    nodes,
+    heartbeats: decision.memory.heartbeats,
+    units: spec.units.map(({ name }) => name),
+    sinks: sinkNames(spec.notify ?? []),
+    leaseSeconds: spec.failover.leaseSeconds,
+    heardAt,
+    lag,
+    at: now,
+  };
+}
+
+/** From a switchover in milliseconds to a night without a person (s). */
+const buckets = [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800];
+
+const parts: readonly (readonly [string, string, (record: TransitionRecord) => number | undefined])[] = [
+  ['understudy_write_gap_seconds', 'Write downtime', (record) => record.writeGapSeconds],
+  ['understudy_program_gap_seconds', 'Time until the programs were started', (record) => record.unitsSeconds],
+  [
+    'understudy_detection_seconds',
+    'Time from the last successful probe to the decision',
+    (record) => record.detectSeconds,
+  ],
+];
+
+/** Changes of primary as this process has completed them. */
+class ChangeFigures {
+  readonly #changes: Counter;
+  readonly #parts: readonly (readonly [Histogram, (record: TransitionRecord) => number | undefined])[];
+
+  constructor(registry: Registry) {
+    const registers = [registry];
+    this.#changes = new Counter({
+      name: 'understudy_transitions_total',
+      help: 'Changes of primary',
+      labelNames: ['group', 'kind'],
+      registers,
+    });
+    this.#parts = parts.map(([name, what, of]) => {
+      const help = `${what} in a change of primary`;
+      const histogram = new Histogram({ name, help, labelNames: ['kind'], buckets, registers });
+      for (const kind of transitionKinds) histogram.zero({ kind });
+      return [histogram, of];
+    });
+  }
+
+  /** A new group. Its series begin with 0: an increase from nothing would be seen by no rule. */
+  begin(group: string): void {
+    for (const kind of transitionKinds) this.#changes.inc({ group, kind }, 0);
+  }
+
+  /** Status went from one record to the next. */
+  note(group: string, before: Status, after: Status): void {
+    for (const record of freshChanges(before, after)) {
+      const { kind } = record;
+      this.#changes.inc({ group, kind });
+      for (const [histogram, of] of this.#parts) {
+        const seconds = of(record);
+        if (seconds !== undefined) histogram.observe({ kind }, seconds);
+      }
+    }
+  }
+
+  end(group: string): void {
+    for (const kind of transitionKinds) this.#changes.remove({ group, kind });
+  }
+}
