@@ -7,38 +7,58 @@ export const maxLagSeconds = 3;
 export const dormantFence = { 'min-replicas-max-lag': '0' } as const;
 export const awakeFence = { 'min-replicas-max-lag': String(maxLagSeconds) } as const;
 
-/**
- * Makes a primary refuse all writes, even with a replica attached: it requires more replicas than any node has (redis.conf:
- * min-replicas-to-write). Not 1000, since a node's watch sets 1000 and undoes it when a replica connects
- * (deploy/understudy-node).
- */
-export const closedToWrites = { 'min-replicas-to-write': '1001', ...awakeFence } as const;
+export const fenceSetting = 'min-replicas-to-write';
 
-/** Only a start sets this value, so a server that has it has accepted no write since then (deploy/node/start/hooks.sh). */
+/**
+ * The values of the write fence (docs/design/fencing.md#write-fencing). A closed primary requires more replicas than any
+ * node has, so it refuses all writes. The value says who closed it. The node script has the same table (deploy/node/fence.sh).
+ */
+export const fenceValues = {
+  off: '0',
+  /** Refuses writes that no replica acknowledges. */
+  fenced: '1',
+  /** The watchdog opens it again by itself. */
+  closedByWatchdog: '1000',
+  closedByController: '1001',
+  /** Only a start sets this value, so a server that has it has accepted no write since then. */
+  closedAtStart: '1002',
+} as const;
+
+type Fence = keyof typeof fenceValues;
+
+/** The name of a value. A user's own value has none. */
+export const fenceNamed = (value: string | number | undefined): Fence | undefined =>
+  (Object.keys(fenceValues) as Fence[]).find((name) => fenceValues[name] === String(value));
+
+export const fenceOff = { [fenceSetting]: fenceValues.off } as const;
+export const closedToWrites = { [fenceSetting]: fenceValues.closedByController, ...awakeFence } as const;
 // safeguard: closed-start
-export const closedAtStart = { 'min-replicas-to-write': '1002' } as const;
+export const closedAtStart = { [fenceSetting]: fenceValues.closedAtStart } as const;
 
 type Configured = Pick<ServerView, 'config'>;
 
 export const isDormant = ({ config }: Configured): boolean =>
   config['min-replicas-max-lag'] === dormantFence['min-replicas-max-lag'];
 
-/** Whether the write fence is set, be it awake or dormant. */
-export const hasWriteFence = ({ config }: Configured): boolean =>
-  Number(config['min-replicas-to-write'] ?? 0) >= 1;
+/** How many replicas the write fence asks for, be it awake or dormant. */
+export const configuredReplicas = ({ config }: Configured): number => Number(config[fenceSetting] ?? 0);
+
+export const hasWriteFence = (view: Configured): boolean => configuredReplicas(view) > 0;
 
 /** How many replicas must acknowledge right now for a primary to accept a write. */
 export const requiredReplicas = (view: Configured): number =>
-  isDormant(view) ? 0 : Number(view.config['min-replicas-to-write'] ?? 0);
+  isDormant(view) ? 0 : configuredReplicas(view);
+
+const isAtLeast = (fence: Fence, view: Configured): boolean =>
+  requiredReplicas(view) >= Number(fenceValues[fence]);
 
 export const isClosedSinceStart = (view: ServerView): boolean =>
-  requiredReplicas(view) === Number(closedAtStart['min-replicas-to-write']);
+  fenceNamed(requiredReplicas(view)) === 'closedAtStart';
 
-export const isClosedToWrites = (view: ServerView): boolean =>
-  requiredReplicas(view) >= Number(closedToWrites['min-replicas-to-write']);
+export const isClosedToWrites = (view: ServerView): boolean => isAtLeast('closedByController', view);
 
 /** Whether the primary refuses writes when no replica acknowledges them. */
-export const refusesAlone = (view: PrimaryView): boolean => requiredReplicas(view) >= 1;
+export const refusesAlone = (view: PrimaryView): boolean => isAtLeast('fenced', view);
 
 /** Whether its watchdog, its start or the controller has closed it. */
-export const refusesAll = (view: PrimaryView): boolean => requiredReplicas(view) >= 1000;
+export const refusesAll = (view: PrimaryView): boolean => isAtLeast('closedByWatchdog', view);

@@ -268,7 +268,7 @@ export interface LeaseView {
   readonly state: 'armed' | 'carryingOn' | 'expired' | 'absent';
   /**
    * After the lease has expired, Redis refuses all writes, even if a replica outside the group acknowledges them. Older
-   * scripts only set min-replicas-to-write 1, and then such a replica keeps writes going.
+   * scripts only set the write fence, and then such a replica keeps writes going.
    */
   readonly refusesAll?: boolean;
   /** The watchdog kills the units so long (s) after the end of the lease. Absent: an older script, with a looser bound. */

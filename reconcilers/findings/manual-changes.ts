@@ -1,6 +1,7 @@
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
+import { fenceSetting } from '../facts/closed-to-writes.ts';
 import { isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
@@ -32,7 +33,7 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
   if (before.config !== data.config && !isRaised)
     for (const name in data.config)
       if (
-        name !== 'min-replicas-to-write' &&
+        name !== fenceSetting &&
         ![before.config[name], memory.acceptedConfig?.[name]?.wanted].includes(data.config[name])
       )
         changes.push({ kind: 'set', name });

@@ -1,5 +1,7 @@
 /** Builds the start record of a running server (docs/design/start-hook.md). */
+
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import { configuredReplicas } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { ServerView } from '../../../reconcilers/facts/observation.ts';
 import { deviatingSettings } from '../../../reconcilers/plan/settings/costly-settings.ts';
 import { appliedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
@@ -21,7 +23,7 @@ export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: Ser
   return {
     ...(view.guard?.isOn === true && { user: guardUser(server.name), ...(mark && { mark }) }),
     ...(view.role === 'replica' && { replicaOf: view.of }),
-    minReplicas: view.role === 'primary' ? Number(view.config['min-replicas-to-write'] ?? 0) : 0,
+    minReplicas: view.role === 'primary' ? configuredReplicas(view) : 0,
     hasPassword: spec.redis.auth !== undefined,
     peers: spec.nodes.flatMap(({ name, redis: { host, port } }) =>
       name === server.name ? [] : [{ name, host, port }],

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import type { Redis } from 'ioredis';
 import type { Status } from '../../../crd/status.ts';
+import { fenceSetting, fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { closeAdmin, connectAdmin } from './admin-connection.ts';
 import { readBotRuns } from './bot-record.ts';
 import {
@@ -121,7 +122,7 @@ async function crash(play: Play, primary: NodeName, standby: NodeName): Promise<
     await untilDurable(play, victim);
     process.kill(replicaPid, 'SIGSTOP');
     await until(play, `${standby} is frozen`, () => isFrozen(replicaPid));
-    narrator.tell(`${standby} frozen; min-replicas-to-write 0 on ${primary}`);
+    narrator.tell(`${standby} frozen; ${fenceSetting} ${fenceValues.off} on ${primary}`);
     await writeAlone(play, victim);
     process.kill(victimPid, 'SIGKILL');
     narrator.tell(`SIGKILL to redis-server on ${primary} (pid ${victimPid})`);
@@ -148,8 +149,8 @@ async function untilDurable(play: Play, primary: Redis): Promise<void> {
 }
 
 async function writeAlone(play: Play, primary: Redis): Promise<void> {
-  // The controller keeps this setting at 1 to prevent just this loss, and may restore it at any moment.
-  const unprotect = () => primary.config('SET', 'min-replicas-to-write', '0');
+  // The controller sets the write fence to prevent just this loss, and may restore it at any moment.
+  const unprotect = () => primary.config('SET', fenceSetting, fenceValues.off);
   await Promise.all([unprotect(), primary.call('CLIENT', 'KILL', 'TYPE', 'replica')]);
   const from = monotonicMs();
   await until(play, 'the primary has unreplicated writes', async () => {

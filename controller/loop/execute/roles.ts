@@ -1,5 +1,5 @@
 import { type Action, type EffectOf, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
-import { isClosedSinceStart } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { fenceOff, hasWriteFence, isClosedSinceStart } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { historyOf, isMovedByPings, noOffset } from '../../../reconcilers/lineage/history.ts';
 import { keepalive } from '../../../reconcilers/plan/settings/imposed-keepalive.ts';
@@ -88,10 +88,10 @@ function hearsItsPrimary(view: RedisView): boolean {
 const refusedAsHeard = (node: GroupNode): Outcome =>
   refused(Reason.PrimaryNotAnswering, `${node.name} is connected to its primary, so the primary is alive.`);
 
-/** A node has no replicas when it is promoted: with min-replicas-to-write at 1 it would refuse all writes. */
+/** A node has no replicas when it is promoted: with a write fence it would refuse all writes. */
 export async function openToWrites(node: GroupNode, view: RedisView): Promise<Outcome> {
-  const shut = view.state === 'answers' && Number(view.config['min-replicas-to-write'] ?? 0) > 0;
-  return shut ? node.redis.setConfig({ 'min-replicas-to-write': '0' }) : done;
+  const shut = view.state === 'answers' && hasWriteFence(view);
+  return shut ? node.redis.setConfig(fenceOff) : done;
 }
 
 /** How long (ms) disconnected clients have to reconnect before the new primary is blocked by CONFIG REWRITE. */
@@ -134,7 +134,7 @@ export async function repoint(
     ...(terms.makeReadOnly === true ? [() => node.redis.setConfig({ 'replica-read-only': 'yes' })] : []),
     () => node.redis.follow(to.endpoint),
     // As a second primary, the node was made to refuse writes. That setting must not outlast its next promotion.
-    ...(terms.closed === true ? [() => node.redis.setConfig({ 'min-replicas-to-write': '0' })] : []),
+    ...(terms.closed === true ? [() => node.redis.setConfig(fenceOff)] : []),
     ...(terms.wasPrimary ? release : []),
     () => persist(node, terms.epoch),
   ]);

@@ -1,6 +1,11 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import { awakeFence, hasWriteFence, isDormant } from '../../../reconcilers/facts/closed-to-writes.ts';
+import {
+  awakeFence,
+  fenceOff,
+  hasWriteFence,
+  isDormant,
+} from '../../../reconcilers/facts/closed-to-writes.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
 import { isSameMachine } from '../../../reconcilers/facts/members.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
@@ -33,7 +38,7 @@ export async function takeWritesAlone(primary: GroupNode | undefined, epoch: num
   const view = await primary?.redis.observe();
   if (primary === undefined || view?.state !== 'answers') return;
   if (view.role !== 'primary' || !(hasWriteFence(view) || isDormant(view))) return;
-  const settings = { 'min-replicas-to-write': '0', ...(isDormant(view) && awakeFence) };
+  const settings = { ...fenceOff, ...(isDormant(view) && awakeFence) };
   await applyConfig(primary, { settings, replicationLogin: false }, epoch);
 }
 

@@ -1,6 +1,7 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { isShortOf } from '../../lineage/compare.ts';
 import { pingBytes } from '../../lineage/history.ts';
+import { configuredReplicas } from '../closed-to-writes.ts';
 import type { PrimaryView, ReplicaView } from '../observation.ts';
 
 type Policy = FailoverGroupSpec['failover'];
@@ -59,9 +60,9 @@ export function isStalled(
 }
 
 /** Whether the primary would refuse writes with one replica less (redis.conf: min-replicas-to-write). */
-export function needsEveryReplica({ config, replicas }: PrimaryView): boolean {
-  const good = replicas.filter(
+export function needsEveryReplica(primary: PrimaryView): boolean {
+  const good = primary.replicas.filter(
     ({ state, lagSeconds }) => state === 'online' && lagSeconds <= acknowledgedWithinSeconds,
   );
-  return Number(config['min-replicas-to-write'] ?? 0) > Math.max(0, good.length - 1);
+  return configuredReplicas(primary) > Math.max(0, good.length - 1);
 }

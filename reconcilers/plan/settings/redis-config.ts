@@ -4,7 +4,7 @@ import type { Effect } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { logSettings } from '../../facts/causes/redis-log.ts';
-import { awakeFence, isDormant } from '../../facts/closed-to-writes.ts';
+import { awakeFence, fenceSetting, fenceValues, isDormant } from '../../facts/closed-to-writes.ts';
 import { conditionOf } from '../../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '../../facts/memory.ts';
@@ -15,7 +15,7 @@ import { mayLogInAnew } from './password-rotation.ts';
 import { backlogSize, raisedOn } from './raised-backlog.ts';
 import { bufferLimit } from './resync-buffer.ts';
 import { syncDelay, waitsInVain } from './sync-delay.ts';
-import { alone, canBeReplaced, dormancyChange, wantedAlone } from './write-fence.ts';
+import { canBeReplaced, dormancyChange, wantedAlone } from './write-fence.ts';
 
 /** Settings that change what clients meet, or what survives a crash, when another node becomes the primary. */
 export const comparedSettings: readonly string[] = [
@@ -70,7 +70,7 @@ export const isManaged = ({ data }: NodeFacts): boolean =>
 /** The settings that the controller changes although the spec does not name them. */
 export const implicitSettings: readonly string[] = [
   ...Object.keys({ ...ownSettings, ...defaultSettings }),
-  alone,
+  fenceSetting,
 ];
 
 /** The names of all settings that the controller keeps or compares: what a look must report. */
@@ -80,7 +80,7 @@ export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Stat
   return [
     ...new Set([
       ...names,
-      alone,
+      fenceSetting,
       ...comparedSettings,
       ...listens,
       keepalive,
@@ -148,7 +148,9 @@ export function configActions(
     // A node that changes its role in this plan gets its settings in the next one, for its new role.
     if (data === undefined || isMoving(name)) return [];
     const fence =
-      isLifted && name === primary.name ? [] : [[alone, wantedAlone(node, primary, canRefuse)] as const];
+      isLifted && name === primary.name
+        ? []
+        : [[fenceSetting, wantedAlone(node, primary, canRefuse)] as const];
     const wanted = [...fence, ...everywhere].filter(
       ([key]) =>
         !isOverridden(group, node, key) &&
@@ -160,9 +162,14 @@ export function configActions(
     const replicationLogin = data.replicationLogin === 'wrong' && mayLogInAnew(nodes, primary);
     if (hasImposedKeepalive(spec, data.config)) {
       // The restore asks the host first, which must not delay the write fence.
-      if (settings[alone] !== undefined)
+      if (settings[fenceSetting] !== undefined)
         return [
-          { kind: 'applyConfig', node: name, settings: { [alone]: settings[alone] }, replicationLogin },
+          {
+            kind: 'applyConfig',
+            node: name,
+            settings: { [fenceSetting]: settings[fenceSetting] },
+            replicationLogin,
+          },
         ];
       // It comes before repl-backlog-ttl, so that an interrupted restore is repeated.
       const restored = { [keepalive]: defaultKeepalive, ...settings };
@@ -192,13 +199,13 @@ function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number
   const shown = node.data?.config[setting];
   if (shown === undefined || isSame(shown, wanted) || isPutOff(node, setting, wanted, now)) return false;
   const accepted = node.memory.acceptedConfig?.[setting];
-  return setting === alone || accepted?.wanted !== wanted || accepted.shown !== shown;
+  return setting === fenceSetting || accepted?.wanted !== wanted || accepted.shown !== shown;
 }
 
 /** Whether the setting may soon change back: a stalled standby makes its primary accept writes alone, and may recover soon. */
 function isPassing(primary: NodeFacts, settings: Readonly<Record<string, string>>, now: number): boolean {
-  if (Object.keys(settings).some((name) => name !== alone)) return false;
-  return settings[alone] === '0' || isUnsettled(primary, now);
+  if (Object.keys(settings).some((name) => name !== fenceSetting)) return false;
+  return settings[fenceSetting] === fenceValues.off || isUnsettled(primary, now);
 }
 
 /** Whether the setting waits because the server has just refused it. The controller's own settings never wait. */
@@ -246,7 +253,7 @@ function whyNotSet(
     return `${refused.message.replace(/\.?$/, '.')} Fix that value, or remove it. The controller tries again, less and less often.`;
   // A server that shows no settings at all does not let the controller run CONFIG GET.
   const unknown = names.find((name) => view.config[name] === undefined);
-  return unknown === undefined || view.config[alone] === undefined
+  return unknown === undefined || view.config[fenceSetting] === undefined
     ? undefined
     : `it does not know ${unknown}. Fix that name, or remove it.`;
 }

@@ -2,9 +2,11 @@
 import type { Action, Effect, EffectOf } from '../../action.ts';
 import {
   awakeFence,
-  closedAtStart,
-  closedToWrites,
   dormantFence,
+  fenceNamed,
+  fenceOff,
+  fenceSetting,
+  fenceValues,
   isClosedSinceStart,
   isClosedToWrites,
   isDormant,
@@ -17,21 +19,19 @@ import { canUseRefusal, shouldRefuseAlone } from '../../fencing/isolated-writes.
 import { isWatched } from '../../fencing/lease.ts';
 import { unreachedNode } from '../../fencing/replica-contact.ts';
 
-export const alone = 'min-replicas-to-write';
-
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'drained'>;
 
 /**
- * The wanted min-replicas-to-write. 1 on a primary whose replica acknowledges, if a failover can make use of it
- * (isolated-writes.ts): once isolated, the primary refuses writes that would be lost. 0 when its replicas are known to be
- * away. Also 0 on every replica, so that it accepts writes as soon as it is promoted.
+ * The wanted write fence. Set on a primary whose replica acknowledges, if a failover can make use of it
+ * (isolated-writes.ts): once isolated, the primary refuses writes that would be lost. Off when its replicas are known to be
+ * away. Also off on every replica, so that it accepts writes as soon as it is promoted.
  */
 export function wantedAlone(node: NodeFacts, primary: NodeFacts, canRefuse: boolean): string {
-  if (node.primary === undefined) return '0';
+  if (node.primary === undefined) return fenceValues.off;
   // A second primary must not acknowledge any write until it is a replica, even if it has a replica itself.
   if (node.name !== primary.name)
-    return (isClosedSinceStart(node.primary) ? closedAtStart : closedToWrites)[alone];
-  return canRefuse && shouldRefuseAlone(node, node.primary) ? '1' : '0';
+    return isClosedSinceStart(node.primary) ? fenceValues.closedAtStart : fenceValues.closedByController;
+  return canRefuse && shouldRefuseAlone(node, node.primary) ? fenceValues.fenced : fenceValues.off;
 }
 
 /** Whether a failover could use the primary's write fence. One whose replica is about to stop accepts writes alone before that. */
@@ -48,14 +48,15 @@ export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFact
  */
 export function liftWriteFence(group: Group, primary: NodeFacts): EffectOf<'applyConfig'> | undefined {
   const canRefuse = canBeReplaced(group, primary);
-  const isFenced = ['1', closedAtStart[alone]].includes(primary.primary?.config[alone] ?? '');
-  if (!isFenced || wantedAlone(primary, primary, canRefuse) !== '0') return undefined;
+  const fence = fenceNamed(primary.primary?.config[fenceSetting]);
+  const isFenced = fence === 'fenced' || fence === 'closedAtStart';
+  if (!isFenced || wantedAlone(primary, primary, canRefuse) !== fenceValues.off) return undefined;
   return { ...openToWrites(primary.name), ...(canRefuse ? { mayPass: true } : {}) };
 }
 
 /** Whether the fence refuses no write now, and no standby is about to stop. Its lift can then wait for the record. */
 export function canLiftWait({ nodes }: Group, node: NodeFacts): boolean {
-  if (node.primary?.config[alone] !== '1') return false;
+  if (node.primary?.config[fenceSetting] !== fenceValues.fenced) return false;
   return shouldRefuseAlone(node, node.primary) && !nodes.some(({ isLeaving }) => isLeaving);
 }
 
@@ -95,11 +96,11 @@ export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
 export const openToWrites = (node: string): EffectOf<'applyConfig'> => ({
   kind: 'applyConfig',
   node,
-  settings: { [alone]: '0' },
+  settings: fenceOff,
   replicationLogin: false,
 });
 
 /** Whether the action may let a primary accept writes that no replica acknowledges, even if its outcome is unknown. */
 export function opensToWrites(action: Action): action is EffectOf<'applyConfig'> {
-  return action.kind === 'applyConfig' && action.settings[alone] === '0';
+  return action.kind === 'applyConfig' && action.settings[fenceSetting] === fenceValues.off;
 }

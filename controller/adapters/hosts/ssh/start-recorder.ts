@@ -1,5 +1,5 @@
 import { type Outcome, unknown } from '../../../../reconcilers/action.ts';
-import { closedAtStart } from '../../../../reconcilers/facts/closed-to-writes.ts';
+import { fenceNamed } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import type { StartHook, StartRecord } from '../../../ports/host.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
 import { loginInput, type RedisAccess } from './lease-order.ts';
@@ -69,7 +69,7 @@ export class StartRecorder implements StartHook {
     if (this.#reported === undefined || (this.#reported === none && record.user === undefined)) return;
     if (this.#sending !== undefined || performance.now() - this.#failedAt < retryMs) return;
     // The host keeps its own fence instead of this one, so the lines would never agree.
-    if (this.#isStored && String(record.minReplicas) === closedAtStart['min-replicas-to-write']) return;
+    if (this.#isStored && fenceNamed(record.minReplicas) === 'closedAtStart') return;
     if (!this.#isStored || lineOf(record, this.#access.redisPort) !== this.#reported)
       await this.save(record, epoch);
   }

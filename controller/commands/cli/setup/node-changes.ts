@@ -1,5 +1,6 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { isTimer } from '../../../../crd/spec/unit-spec.ts';
+import { fenceOff } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import {
@@ -183,7 +184,7 @@ export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Install
 
 /** The Redis settings that a node gets back when it is no longer managed. */
 export const originalSettings = ({ settings }: SetupRecord, node: string): [string, string][] =>
-  Object.entries({ 'min-replicas-to-write': '0', ...settings[node] });
+  Object.entries({ ...fenceOff, ...settings[node] });
 
 export const resetArguments = (record: SetupRecord, node: string): string[] =>
   originalSettings(record, node).map(([name, value]) => `reset=${name}:${value}`);

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { closedAtStart } from '../../../../../reconcilers/facts/closed-to-writes.ts';
+import { fenceNamed } from '../../../../../reconcilers/facts/closed-to-writes.ts';
 import type { HostView } from '../../../../../reconcilers/facts/observation.ts';
 import { attempt } from '../../../../ports/error-code.ts';
 import type { StartRecord } from '../../../../ports/host.ts';
@@ -92,7 +92,7 @@ export class LocalStartRecord {
   async #write(unit: HookedUnit | undefined, record: StartRecord, epoch: number): Promise<void> {
     if (unit === undefined) return;
     const { recordFile, command, workingDirectory: cwd } = unit;
-    const isClosed = String(record.minReplicas) === closedAtStart['min-replicas-to-write'];
+    const isClosed = fenceNamed(record.minReplicas) === 'closedAtStart';
     const { minReplicas = 0 } = isClosed ? storedRecord(unit) : record;
     this.announceController(unit);
     rmSync(beside(unit, 'standby'), { force: true });
