@@ -28,7 +28,7 @@ interface Terms {
 }
 
 /**
- * The primary is down, as the runbook has it: make sure that it takes no more writes, promote the standby, and start the
+ * The primary is down: make sure that it takes no more writes, promote the standby, and start the
  * programs there. Writes come back first: the old node's units are stopped after the promotion, and before any start.
  * The finding says why the old primary is not fenced yet.
  */

@@ -13,7 +13,7 @@ import { stillStopping } from './programs/unit-stop.ts';
 import { streamTerms } from './settings/raised-backlog.ts';
 
 /**
- * Planned maintenance, as the runbook has it: stop the programs on the primary, wait until the replica has caught up,
+ * A planned change: stop the programs on the primary, wait until the replica has caught up,
  * promote it, start the programs there, and make the old primary a replica. The finding says what is waited for.
  */
 export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): Plan | Finding {

@@ -39,7 +39,7 @@ const WATCH_MS = 20_000;
 const HOLD_MS = 1_000;
 
 /**
- * RUNBOOK R12: the primary dies and restarts at once with an old snapshot. If nothing intervenes, its replica syncs from it and
+ * The primary dies and restarts at once with an old snapshot. If nothing intervenes, its replica syncs from it and
  * loses the data that only the replica still had. With Redis's default replication settings.
  */
 export async function benchEmptyRestart(options: BenchOptions<Contender>): Promise<EmptyRestartResult> {

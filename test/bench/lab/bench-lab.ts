@@ -16,7 +16,7 @@ export interface LabResult {
   readonly partition: PartitionResult | undefined;
 }
 
-/** Real hosts: switchovers beside the runbook's own script, the deaths of Redis and of a machine, and partitions. */
+/** Real hosts: switchovers beside a manual script, the deaths of Redis and of a machine, and partitions. */
 export async function benchLab({ runs, cutSeconds }: PartitionTerms, contest: Contest): Promise<LabResult> {
   const { progress } = contest;
   return inLab(progress, async (lab) => {

@@ -43,7 +43,7 @@ export async function inLab<T>(
   }
 }
 
-/** Fresh hosts with the runbook's installation and what the controller needs; everything of it is ended afterwards. */
+/** Fresh hosts with Redis, the bots and what the controller needs; everything of it is ended afterwards. */
 export async function onStage<T>(
   lab: Lab,
   options: GroupOptions,

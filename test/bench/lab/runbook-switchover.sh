@@ -1,5 +1,5 @@
 #!/bin/sh
-# R2 of the runbook as its operators script it: ssh to each host, one step after the other.
+# A switchover as operators script it without a controller: ssh to each host, one step after the other.
 # Usage: runbook-switchover.sh OLD NEW, addresses; SSH_COMMAND: ssh with the options of the lab.
 set -eu
 old=$1 new=$2

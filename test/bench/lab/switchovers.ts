@@ -43,7 +43,7 @@ const byUnderstudy: Contender = {
   settled: (stage, primary) => stage.settled(primary),
 };
 
-/** R2 as operators do it by hand, without a controller. */
+/** A switchover as operators do it by hand, without a controller. */
 const byRunbook: Contender = {
   begin: async (stage) => {
     await stage.on('ct100', `systemctl start ${units.join(' ')}`);
@@ -52,7 +52,7 @@ const byRunbook: Contender = {
     const script = join(import.meta.dirname, 'runbook-switchover.sh');
     const command = lab.enter(['timeout', '60', script, findNode(from).address, findNode(to).address]);
     const { code, stderr } = await attempt(command, { env: { ...process.env, SSH_COMMAND: freshSsh(lab) } });
-    if (code !== 0) throw new Error(`the runbook's script: exit ${code}: ${stderr}`);
+    if (code !== 0) throw new Error(`the manual script: exit ${code}: ${stderr}`);
   },
   settled: (stage, primary) => linked(stage, otherThan(primary)),
 };

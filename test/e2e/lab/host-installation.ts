@@ -21,7 +21,7 @@ const masked = [
 
 export const bots = ['equity', 'crypto'] as const;
 
-/** Installs hosts, each once: what is on its disk beyond Debian's packages, as the runbook describes it. */
+/** Installs hosts, each once: the settings and bots that its disk has beyond Debian's packages. */
 export class HostInstallation {
   readonly #paths: LabPaths;
   readonly #base: RootFileSystem;

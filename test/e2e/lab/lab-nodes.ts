@@ -1,4 +1,4 @@
-/** A machine of the lab. `name` is also its host name; `alias` is what the runbook calls it. */
+/** A machine of the lab. `name` is also its host name; `alias` is what the guides call it. */
 export interface LabNode {
   readonly name: string;
   readonly alias: string;

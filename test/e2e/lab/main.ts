@@ -10,7 +10,7 @@ const nodeHelp = 'n27, 27, ct100 or 10.92.3.27';
 
 const program = new Command('lab')
   .description(
-    'Two real hosts on this machine: systemd, sshd, Redis and the bots, as the runbook describes them.\n' +
+    'Two real hosts on this machine: systemd, sshd, Redis and the bots.\n' +
       'Needs root on Debian. The lab is in $UNDERSTUDY_LAB (a folder, or a name below /var/tmp/understudy-lab).',
   )
   .enablePositionalOptions()

@@ -53,7 +53,7 @@ const replicates = () =>
 before(() => lab.up({ hypervisor: true }));
 after(() => lab.clean());
 
-test('the hosts are installed as the runbook has them', async () => {
+test('the hosts boot as a replicating pair, with snapshots on and the bots disabled', async () => {
   await replicates();
   assert.match(await lab.redis('n27', 'ROLE'), /^master/);
   assert.equal(await lab.redis('n28', 'CONFIG', 'GET', 'save'), 'save\n900 1');

@@ -5,7 +5,7 @@ import type { Lab } from '../lab/lab.ts';
 import { findNode } from '../lab/lab-nodes.ts';
 import { nodeNames } from './group-document.ts';
 
-/** Puts the hosts back to the runbook's installation with empty disks, whatever was done to them: about 3 s. */
+/** Puts the hosts back to their first installation with empty disks, whatever was done to them: about 3 s. */
 export async function freshHosts(lab: Lab): Promise<void> {
   await lab.bringTogether();
   await lab.unsplit();

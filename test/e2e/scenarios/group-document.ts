@@ -60,7 +60,7 @@ export function nodeSpec(name: string, options: GroupOptions): object {
     : node;
 }
 
-/** The group of the runbook's installation, as the design has it, in the lab. */
+/** The group of the lab's hosts and bots. */
 export function groupDocument(lab: Lab, options: GroupOptions = {}): object {
   return {
     apiVersion: 'understudy.dev/v1alpha1',

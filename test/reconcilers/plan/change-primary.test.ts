@@ -10,7 +10,7 @@ const steps = ({ plan }: Decision): string[] =>
     action.kind === 'handOver' ? `handOver ${action.from} to ${action.to}` : `${action.kind} ${action.node}`,
   );
 
-test('a switchover has the steps of the runbook, in its order, under the epoch that it is recorded with', async () => {
+test('a switchover takes its steps in order, under the epoch that it is recorded with', async () => {
   const group = await settledGroup(['a', 'b', 'c']);
   group.edit({ primary: 'b' });
   const decision = reconcile(await group.situation());

@@ -142,7 +142,7 @@ const scenarios: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
       for (let write = 0; write < 3; write += 1) group.world.write();
       group.world.advance(1);
     });
-    transcript.when("ct100's Redis is killed and is back before anybody looks (RUNBOOK R12)", () => {
+    transcript.when("ct100's Redis is killed and is back before anybody looks", () => {
       endProcess(group.world.get('ct100'), 'crashed', group.world.now);
       startProcess(group.world.get('ct100'), group.world.now);
     });

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { PostgresServer } from './postgres-server.ts';
 
-/** The table of the runbook's installation, with the host that wrote the row. */
+/** A status table as trading bots keep it, with the host that wrote the row. */
 const table = `CREATE TABLE bot_status (
   bot_name text UNIQUE, status text, last_heartbeat timestamp(3) without time zone, updated_at timestamp(3), host text
 )`;

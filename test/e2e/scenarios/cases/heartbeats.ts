@@ -18,7 +18,7 @@ const outageMs = process.env.UNDERSTUDY_PROOF === '1' ? 600_000 : 35_000;
 const staleAfterSeconds = 15;
 const shortName = (unit: string): string => unit.replace(/^quantshift-|\.service$/g, '');
 
-/** The bots sign in their own table, as the runbook's do, and the controller reads it. */
+/** The bots write their heartbeats to their own table, and the controller reads it. */
 async function withDatabase(stage: Stage, play: (database: BotStatus) => Promise<void>): Promise<void> {
   const hosts = { names: nodeNames, disk: (name: string) => stage.lab.disk(name) };
   const database = await BotStatus.start(hosts, units.map(shortName));

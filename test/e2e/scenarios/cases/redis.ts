@@ -17,7 +17,7 @@ export const switchover: Scenario<Way> = {
   run: (stage, { standby }) => stage.undisturbed(standby, () => stage.switchOver(standby)),
 };
 
-/** The runbook's promise for a whole failover. */
+/** The limit for a whole failover, which a practised operator would meet by hand. */
 const promisedSeconds = 30;
 
 /** A failover reports how long each part took, and that agrees with what external writers saw. */
@@ -59,7 +59,7 @@ export const crash: Scenario<Way> = {
   },
 };
 
-/** Several of the monitor's rounds that the runbook asks for would fit into it. */
+/** Several probes fit into it, so a controller that failed over again would show. */
 const watchedMs = 5_000;
 
 const equityRuns = (stage: Stage) =>
