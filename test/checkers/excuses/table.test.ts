@@ -10,7 +10,8 @@ const table: readonly (readonly [string, Excuse])[] = Object.entries(excuses);
 
 test('every excuse and allowance names a row of the known limits', () => {
   const [, limits = ''] = read('docs/guarantees.md').split('\n## Known limits\n');
-  const rows = [...limits.matchAll(/^\| \*\*(.+?)\.\*\*/gm)].map(([, row]) => row);
+  const [, limitsOfTests = ''] = read('test/README.md').split('\n## Excuses\n');
+  const rows = [...(limits + limitsOfTests).matchAll(/^\| \*\*(.+?)\.\*\*/gm)].map(([, row]) => row);
   const uncovered = [
     ...table,
     ...Object.entries({ ...allowances, ...fenceAllowances, ...restartExcuses }),
