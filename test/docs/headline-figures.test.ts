@@ -16,3 +16,15 @@ test('every headline figure of the README is one of docs/performance.md', () => 
     [],
   );
 });
+
+test('every measured time in the guides to failures is one of docs/performance.md', () => {
+  // Settings and bounds are whole seconds.
+  const isMeasured = (time: string): boolean => !/^\d+ s$/.test(time);
+  const quoted = timesIn(read('docs/what-happens-when.md') + read('docs/how-it-works.md')).filter(isMeasured);
+  const measured = timesIn(read('docs/performance.md'));
+  assert.ok(quoted.length > 0);
+  assert.deepEqual(
+    quoted.filter((time) => !measured.includes(time)),
+    [],
+  );
+});
