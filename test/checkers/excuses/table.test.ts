@@ -8,10 +8,12 @@ import { type Excuse, excuses } from './table.ts';
 
 const table: readonly (readonly [string, Excuse])[] = Object.entries(excuses);
 
-test('every excuse and allowance names a row of the known limits', () => {
+test('every excuse and allowance names one of the known limits', () => {
   const [, limits = ''] = read('docs/guarantees.md').split('\n## Known limits\n');
   const [, limitsOfTests = ''] = read('test/README.md').split('\n## Excuses\n');
-  const rows = [...(limits + limitsOfTests).matchAll(/^\| \*\*(.+?)\.\*\*/gm)].map(([, row]) => row);
+  const rows = [...limits.matchAll(/^#### (.+)$/gm), ...limitsOfTests.matchAll(/\*\*(.+?)\.\*\*/g)].map(
+    ([, row]) => row,
+  );
   const uncovered = [
     ...table,
     ...Object.entries({ ...allowances, ...fenceAllowances, ...restartExcuses }),

@@ -1,7 +1,7 @@
 type Checker = 'simulator' | 'chaos';
 
 export interface Excuse {
-  /** The known limit in docs/guarantees.md or test/README.md that covers it, by its bold words. */
+  /** The known limit in docs/guarantees.md or test/README.md that covers it, by its heading. */
   readonly row: string;
   /** The checkers that may use it. */
   readonly checkers: readonly [Checker, ...Checker[]];
