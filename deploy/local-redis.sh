@@ -9,7 +9,7 @@ task=$1 record=$2 lib=$2.d config=/dev/null root='' parts=${0%/*}/node guard_pre
 '
 shift 3
 [ -e "$record" ] || [ -d "$lib" ] || exit 0
-for part in "$parts/coreutils.sh" "$parts/redis-config.sh" "$parts"/start/*.sh; do . "$part"; done
+for part in "$parts/coreutils.sh" "$parts/fence.sh" "$parts/redis-config.sh" "$parts"/start/*.sh; do . "$part"; done
 set -f
 
 recorded() { sed -n "s/.*$1:\"\{0,1\}\([^\",}]*\).*/\1/p" "$record" 2>/dev/null; } # KEY_PATTERN
@@ -19,20 +19,20 @@ note_file_state() { mkdir -p "$lib/start" && store directives "# $config" && sto
 
 # Sets $own_user, $primary and $fence. With the guard off, the config file alone decides.
 read_start() {
-  own_user=$(recorded '"user"') primary=- fence=0
+  own_user=$(recorded '"user"') primary=- fence=$fence_off
   if is_guard_user "$own_user"; then
     primary=$(recorded '"replicaOf":{[^}]*"host"'):$(recorded '"replicaOf":{[^}]*"port"')
     is_endpoint "$primary" || primary=-
-    [ "$(recorded '"minReplicas"')" = 0 ] || fence=1
+    [ "$(recorded '"minReplicas"')" = "$fence_off" ] || fence=$fenced
     # A record of an earlier release has no file state, so any rewrite with the guard counts as later.
     [ -s "$lib/start/file-state" ] || { note_file_state && store file-state none; }
     adopt_file_state
   else
     own_user=-
   fi
-  [ "$fence" != 0 ] || fence=$(configured 'min-(replicas|slaves)-to-write')
+  [ "$fence" != "$fence_off" ] || fence=$(configured 'min-(replicas|slaves)-to-write')
   # CONFIG REWRITE has saved a closed start.
-  [ "$fence" != 1002 ] || fence=$(($(recorded '"minReplicas"') + 0))
+  [ "$fence" != "$closed_at_start" ] || fence=$(($(recorded '"minReplicas"') + 0))
 }
 
 print_options() {
@@ -51,17 +51,17 @@ print_options() {
     esac
   fi
   # A maximum lag of 0 turns the fence off.
-  [ "$fence $(configured 'min-(replicas|slaves)-max-lag')" != '1002 0' ] || echo '--min-replicas-max-lag 10'
+  [ "$fence $(configured 'min-(replicas|slaves)-max-lag')" != "$closed_at_start 0" ] || echo '--min-replicas-max-lag 10'
   [ -z "$fence" ] || echo "--min-replicas-to-write $fence"
 }
 has_password() { [ "$(recorded '"hasPassword"')" = true ]; }
 
 close_primary() {
   if [ -e "$lib/standby" ]; then
-    fence=1002
+    fence=$closed_at_start
     echo "Redis refuses writes, because another node has replaced it as the primary. If its group is gone, run: rm '$lib/standby'" >&2
   elif controller_lives && can_log_in; then
-    fence=1002
+    fence=$closed_at_start
   fi
 }
 controller_lives() {
@@ -82,13 +82,13 @@ comment_out() { # PATTERN REASON
 open_unattended() {
   misses=0
   while sleep 1 && kill -0 "$PPID" 2>/dev/null; do
-    case $(ask_redis config get min-replicas-to-write) in *"${newline}1002") ;; min-*) return ;; *) continue ;; esac
+    case $(ask_fence) in *"${newline}$closed_at_start") ;; min-*) return ;; *) continue ;; esac
     if [ -e "$lib/standby" ] || ask_redis client list type normal | grep -q ' name=understudy:.* idle=[0-2] '; then
       misses=0
     elif [ $((misses += 1)) -ge 3 ]; then
       read_start
-      comment_out 'min-replicas-to-write 1002' 'this was meant for one start'
-      echo "No controller is connected. Setting min-replicas-to-write to ${fence:=0}: $(ask_redis config set min-replicas-to-write "$fence")"
+      comment_out "min-replicas-to-write $closed_at_start" 'this was meant for one start'
+      echo "No controller is connected. Setting min-replicas-to-write to ${fence:=$fence_off}: $(set_fence "$fence")"
     fi
   done
 }

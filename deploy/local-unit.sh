@@ -33,7 +33,7 @@ us_prepare_redis() { # COMMAND...: sets us_options, and us_opener if Redis start
   us_options= us_opener= us_hook=${0%/*}/local-redis.sh
   [ -n "${UNDERSTUDY_START_RECORD-}" ] || return 0
   us_options=$(/bin/sh "$us_hook" print_options "$UNDERSTUDY_START_RECORD" "$@")
-  case $us_options in *' 1002') ;; *) return 0 ;; esac
+  case $us_options in *" $us_closed") ;; *) return 0 ;; esac
   /bin/sh "$us_hook" open_unattended "$UNDERSTUDY_START_RECORD" "$@" &
   us_opener=$!
 }
@@ -91,6 +91,7 @@ us_supervise() {
   shift 5
   us_stopping= us_main= us_code= us_ended= us_last= us_restarts=0 us_starts=0
   trap 'us_stopping=1' TERM
+  us_closed=$(. "${0%/*}/node/fence.sh" && echo "$closed_at_start")
   us_unit_path=$PATH
   PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
   us_setsid=$(command -v setsid) && us_mv=$(command -v mv) && us_sleep=$(command -v sleep) || return 1

@@ -11,6 +11,12 @@ order_redis() { # ORDER
   said=$(ask_redis $1)
   [ "$said" = OK ] || redis_refused "$said"
 }
+go_on_alone() {
+  order_redis "config set min-replicas-to-write $fence_off"
+  restore_replication
+  save_for_restart
+  disarm
+}
 redis_refused() { # REPLY
   refuse RedisRefused "${1:-Redis does not answer}. If Redis needs a password, run this, type the password, and try again: read -r REDISCLI_AUTH; export REDISCLI_AUTH"
 }
@@ -39,7 +45,7 @@ describe_node() {
   field role || redis_refused "$info"
   if field master_host; then
     role="replica of $value"
-  elif read_record && [ "$fence" = $replaced_fence ]; then
+  elif read_record && [ "$fence" = $closed_by_controller ]; then
     role='a primary that the controller has closed or replaced'
   fi
   echo "Last role of this node: $role."
@@ -49,7 +55,7 @@ data_age() { # $info: INFO replication
   local storage path written
   if { field master_link_down_since_seconds || field master_last_io_seconds_ago; } && is_number "$value"; then
     echo "at least $value s, since it last heard from its primary"
-  elif ! field master_host && setting min-replicas-to-write && [ "$value" -lt $replaced_fence ]; then
+  elif ! field master_host && read_fence && [ "$value" -lt $closed_by_controller ]; then
     echo 'current, unless another node has been promoted'
   else
     storage=$(storage_settings) && path=${storage#* } &&
@@ -76,10 +82,7 @@ release() {
   esac
   # It would refuse writes again.
   systemd stop -- "$watch" 2>/dev/null
-  order_redis 'config set min-replicas-to-write 0'
-  restore_replication
-  save_for_restart
-  disarm
+  go_on_alone
   finish "done: the watch of $group is gone, and Redis takes writes without a replica"
 }
 
@@ -105,10 +108,7 @@ take_over() {
   role=$(ask_redis role)
   order_redis 'replicaof no one'
   case $role in slave*) [ ! -d "$lib/start" ] || note_promotion ;; esac
-  order_redis 'config set min-replicas-to-write 0'
-  restore_replication
-  save_for_restart
-  disarm
+  go_on_alone
   [ $# -gt 0 ] || finish 'done: this Redis is the primary now'
   # Somebody waits here, not the controller's loop: programs may take long to load.
   patience=120

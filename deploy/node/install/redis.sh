@@ -17,8 +17,8 @@ release_redis() {
 # Nothing is left that would open it (start/closed-start.sh).
 open_assigned_primary() {
   local primary fence value
-  had_hook && read -r _ primary fence _ <"$run/last-start/record" && [ "$primary" = - ] && [ "$fence" != 1001 ] || return 0
-  setting min-replicas-to-write && [ "$value" = 1002 ] && ask_redis config set min-replicas-to-write $((fence > 0)) >/dev/null
+  had_hook && read -r _ primary fence _ <"$run/last-start/record" && [ "$primary" = - ] && [ "$fence" != $closed_by_controller ] || return 0
+  read_fence && [ "$value" = $closed_at_start ] && set_fence "$(open_value)" >/dev/null
 }
 reset_redis() {
   local setting name

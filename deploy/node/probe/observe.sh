@@ -86,7 +86,7 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]: adds
     if is_before "$up" "$until"; then watched=armed; elif [ "${watched:-armed}" = armed ]; then watched=carrying-on; fi
     lease="$watched $until $terms"
     ! can_wake_fence "$watch_pid" || lease="$lease wakes-fence"
-    # Since min-replicas-to-write 1000: no replica keeps this node taking writes once its lease is over.
+    # The watchdog closes Redis, so no replica keeps this node taking writes once its lease is over.
     refusing_pid=none
     [ ! -r "$run/refuses-all" ] || read -r refusing_pid <"$run/refuses-all" || :
     [ "$refusing_pid" != "$watch_pid" ] || lease="$lease refuses-all"

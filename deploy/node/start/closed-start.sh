@@ -5,10 +5,10 @@ controller_grace=200
 
 # Prints min-replicas-to-write for this start. Needs read_record and $directives.
 fence_at_start() {
-  if [ "$primary" = - ] && { [ "$fence" = $replaced_fence ] || { [ "$own_user" != - ] && can_open; }; }; then
+  if [ "$primary" = - ] && { [ "$fence" = $closed_by_controller ] || { [ "$own_user" != - ] && can_open; }; }; then
     echo $closed_at_start
   else
-    echo $((fence > 0))
+    open_value
   fi
 }
 
@@ -40,7 +40,7 @@ is_in_acl_file() {
 }
 
 # A Redis that does not answer may be closed.
-awaits_opening() { is_assigned_primary && { ! setting min-replicas-to-write || [ "$value" = $closed_at_start ]; }; }
+awaits_opening() { is_assigned_primary && { ! read_fence || [ "$value" = $closed_at_start ]; }; }
 
 # Needs $history and $open_at. Keeps $successor, since a successor that is down for a moment is still one.
 open_unless_replaced() {
@@ -58,8 +58,8 @@ open_unless_replaced() {
   time_until "$open_at"
   [ $left -le 0 ] || { [ -n "$history" ] && [ $are_replicas = yes ]; } || return 0
   # The peers may have taken seconds.
-  ! controller_asks && read_record && is_assigned_primary && setting min-replicas-to-write && [ "$value" = $closed_at_start ] &&
-    [ "$(ask_redis config set min-replicas-to-write $((fence > 0)))" = OK ] &&
+  ! controller_asks && read_record && is_assigned_primary && read_fence && [ "$value" = $closed_at_start ] &&
+    [ "$(set_fence "$(open_value)")" = OK ] &&
     echo 'Opened Redis to writes: no controller is connected, and no other node answers as its successor.'
 }
 # A primary that refuses writes is usually the one that this node has replaced.

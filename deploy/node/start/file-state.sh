@@ -24,7 +24,7 @@ adopt_file_state() {
   fi
   case $state in *rewritten*) ;; *) return 1 ;; esac
   case $state in *"$guard_prefix"* | *'users '*) ;; *) return 1 ;; esac
-  own_user=- fence=0
+  own_user=- fence=$fence_off
   while read -r kind value; do
     case $kind in
       # In a file that was rewritten long ago, an edit of another line says nothing about the role.
@@ -37,7 +37,7 @@ $state
 END
   # Nor does such an edit open a replaced primary.
   case $newline$added in *"${newline}fence "* | *"${newline}rewritten"*) return 0 ;; esac
-  [ "$primary $recorded" != "- - $replaced_fence" ] || fence=$replaced_fence
+  [ "$primary $recorded" != "- - $closed_by_controller" ] || fence=$closed_by_controller
 }
 
 # As print_declarations, but as the hook would start Redis: in the recorded role, and without admissions from its config.

@@ -30,9 +30,8 @@ before_redis_start() { # CONFIG_FILE OPTION...
   }
   replace "$run/redis-options" "UNDERSTUDY_REDIS_OPTIONS=$options${newline}UNDERSTUDY_REDIS_ROOT=$config_root"
 }
-record_file_state() {
-  read_record && adopt_file_state && write_record "$own_user" "$primary" "$fence" "$redis_port" "$named_peers"
-}
+rewrite_record() { write_record "$own_user" "$primary" "$fence" "$redis_port" "$named_peers"; }
+record_file_state() { read_record && adopt_file_state && rewrite_record; }
 configured() { # NAME DEFAULT: prints the arguments of the last such line in $directives
   local line
   line=$(printf '%s\n' "$directives" | sed -n "s/^[^ ]* [^ ]* [^ ]* $1 //p" | tail -n 1)
@@ -62,16 +61,16 @@ record_running() { # $info: INFO replication
   if is_guard_user "$value"; then own_user=$value; else own_user=-; fi
   info=$(ask_redis info replication) && field role || return 1
   if [ "$value" = master ]; then
-    setting min-replicas-to-write || return 1
-    { [ "$fence" = $replaced_fence ] && [ -e "$run/replaced" ]; } || fence=$value
+    read_fence || return 1
+    { [ "$fence" = $closed_by_controller ] && [ -e "$run/replaced" ]; } || fence=$value
     primary=-
   else
     # A primary that has only restarted from an old file is no replica yet.
     field master_link_status
     [ "$value" = up ] || [ "$primary" != - ] || return 1
-    field master_host && primary=$value && field master_port && primary=$primary:$value fence=0
+    field master_host && primary=$value && field master_port && primary=$primary:$value fence=$fence_off
   fi
-  write_record "$own_user" "$primary" "$fence" "$redis_port" "$named_peers"
+  rewrite_record
 }
 
 # Keeps a change at the console, where the guard is turned off, for the next start.

@@ -3,7 +3,7 @@
 # The files in $lib/start:
 #   record      one line, USER PRIMARY FENCE PORT PEERS. USER is the node's guard user, or - with the guard off. PRIMARY is
 #               HOST:PORT, or - on the primary itself. FENCE is min-replicas-to-write, and PEERS is NAME=HOST:PORT,… or -
-#               A primary with the FENCE 1001 is assigned as a standby.
+#               A primary with the FENCE $closed_by_controller is assigned as a standby.
 #   epoch       that of the controller's last assignment
 #   directives  "# PATH" of the config file, "# mark USER MARK" for each node, then settings and users as lines of such a file
 #   passwords   the hash of every password that the group has had here
@@ -29,7 +29,7 @@ read_record() {
   is_record "$@" || return 1
   own_user=$1 primary=$2 fence=$3 redis_port=$4 named_peers=$5
 }
-is_assigned_primary() { [ "$primary" = - ] && [ "$fence" != $replaced_fence ]; } # needs read_record
+is_assigned_primary() { [ "$primary" = - ] && [ "$fence" != $closed_by_controller ]; } # needs read_record
 
 # A Redis that its start or the watchdog has closed says nothing new about its assignment.
 write_record() { # USER PRIMARY FENCE PORT PEERS
@@ -37,9 +37,9 @@ write_record() { # USER PRIMARY FENCE PORT PEERS
   is_record "$@" || return 1
   read_record
   case "$2 $3" in
-    "- $closed_at_start") is_assigned_primary || fence=$replaced_fence ;;
-    "- $never") [ "$fence" = $replaced_fence ] || fence=$3 ;;
-    *" $closed_at_start") fence=0 ;;
+    "- $closed_at_start") is_assigned_primary || fence=$closed_by_controller ;;
+    "- $closed_by_watchdog") [ "$fence" = $closed_by_controller ] || fence=$3 ;;
+    *" $closed_at_start") fence=$fence_off ;;
     *) fence=$3 ;;
   esac
   store record "$1 $2 $fence $4 $5" && store file-state "$(file_state)" && durable "$lib/start"
@@ -93,7 +93,7 @@ assign_standby() {
 # $run/replaced: a Redis that still runs is open, but not because somebody has made it the primary again.
 mark_replaced() {
   read_record && replace "$run/replaced" '' || return 1
-  [ "$primary" != - ] || fence=$replaced_fence
+  [ "$primary" != - ] || fence=$closed_by_controller
   assign "$epoch_here" "$own_user" "$primary" "$fence" "$redis_port" "$named_peers"
 }
 

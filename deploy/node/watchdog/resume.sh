@@ -27,7 +27,7 @@ is_unattended() { # HOST:PORT
 # Every other node counts: one that is unreachable may have been promoted.
 is_unchallenged() {
   local peer value
-  setting min-replicas-to-write && [ "$value" -lt $never ] && ! controller_asks || return 1
+  read_fence && [ "$value" -lt $closed_by_watchdog ] && ! controller_asks || return 1
   for peer in $(IFS=,; echo $peers); do
     { is_behind "$peer" "$sampled_id" && is_unattended "$peer"; } || return 1
   done

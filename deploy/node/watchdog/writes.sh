@@ -1,10 +1,5 @@
 # Makes an isolated primary refuse writes, and accept them again.
 
-# For min-replicas-to-write. With 1, a replica outside the group could keep Redis writable on its side of a partition.
-never=1000
-# As reconcilers/facts/closed-to-writes.ts has them.
-replaced_fence=1001 closed_at_start=1002
-
 # Whether a controller asked this Redis within the last 3 s: it is not isolated, though the way to this machine's ssh may
 # be broken, and the controller decides whether it takes writes alone.
 controller_asks() { lists_controller "$(ask_redis client list type normal)"; }
@@ -19,14 +14,15 @@ lists_controller() ( # CLIENTS
   exit 1
 )
 
+# A mere fence is not enough: a replica outside the group could keep Redis writable on its side of a partition.
 # Fails if Redis may still accept writes that it should not.
 refuse_writes() {
   case $(ask_redis role) in master*) ;; slave*) return 0 ;; *) return 1 ;; esac
   ! controller_asks || return 0
   # No replica may open what a controller or a start has closed.
-  case $(ask_redis config get min-replicas-to-write) in *"$replaced_fence"* | *"$closed_at_start"*) return 0 ;; esac
+  case $(ask_fence) in *"$closed_by_controller"* | *"$closed_at_start"*) return 0 ;; esac
   note refusing ''
-  [ "$(ask_redis config set min-replicas-to-write $never)" = OK ] || return 1
+  [ "$(set_fence $closed_by_watchdog)" = OK ] || return 1
   # The fence may still be dormant if its waker has failed.
   [ ! -e "$run/wakes-fence" ] || [ "$(ask_redis $wake_command)" = OK ]
 }
@@ -42,7 +38,7 @@ retry_refuse_writes() {
 # One of the group's replicas is attached again, so nobody was promoted: the controller may be out of reach still.
 allow_writes() {
   local found
-  found=$(ask_redis config get min-replicas-to-write) || return 0
-  case $found in *"$never"*) ask_redis config set min-replicas-to-write 1 >/dev/null || return 0 ;; esac
+  found=$(ask_fence) || return 0
+  case $found in *"$closed_by_watchdog"*) set_fence $fenced >/dev/null || return 0 ;; esac
   within 1 rm -f "$run/refusing"
 }
