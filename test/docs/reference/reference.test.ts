@@ -10,6 +10,7 @@ import { fieldsOf } from './extract/fields.ts';
 import { repository } from './extract/source-tree.ts';
 import { table } from './markdown.ts';
 import { annotations } from './pages/annotations.ts';
+import { statusFieldsForScripts } from './pages/status-fields.ts';
 import { parseSection } from './reasons/catalogue.ts';
 
 const conditions = await readFile(join(repository, 'docs/reference/conditions.md'), 'utf8');
@@ -42,6 +43,11 @@ test('every switch of spec.repair is named beside a reason that it repairs', () 
     Object.keys(repairSpec.shape).filter((kind) => !conditions.includes(`(\`repair.${kind}\`)`)),
     [],
   );
+});
+
+test('a status field that the page promises to scripts cannot leave the CRD unnoticed', async () => {
+  const fields = (await fieldsOf(repository)).filter(({ path }) => path !== 'status.nodes[].role');
+  assert.throws(() => statusFieldsForScripts(fields), /the CRD has no status\.nodes\[\]\.role/);
 });
 
 test('pipes and angle brackets in a cell stay text', () => {

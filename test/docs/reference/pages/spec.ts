@@ -2,6 +2,7 @@ import { type Field, fieldsOf, type Schema } from '../extract/fields.ts';
 import { code, page, prose, sentence, table } from '../markdown.ts';
 import { annotationTable } from './annotations.ts';
 import { isSecretSource, withSharedSecretSource } from './secret-sources.ts';
+import { statusFieldsForScripts } from './status-fields.ts';
 
 export async function specPage(root: string): Promise<string> {
   const fields = withSharedSecretSource(await fieldsOf(root)).filter(
@@ -28,9 +29,14 @@ export async function specPage(root: string): Promise<string> {
     await annotationTable(root),
     '## status',
     'Only the controller writes status: in Kubernetes to the resource, otherwise to `NAME.status.json` in the [state directory](../gitops.md#state), with a copy beside `NAME.yaml`. `understudy status --json` prints it. [Conditions and reasons](conditions.md) have their own page.',
+    'The table has the fields that a script usually needs. The [CRD](../../crd/failovergroups.understudy.dev.yaml) describes all of them, as does `kubectl explain failovergroup.status`. Every field [stays compatible](../upgrading.md#compatibility), except `status.internal`.',
     table(
       ['Field', 'Type', 'Description'],
-      below('status').map(({ path, schema }) => [code(path), typeOf(schema), describe(schema)]),
+      statusFieldsForScripts(fields).map(({ path, schema }) => [
+        code(path),
+        typeOf(schema),
+        describe(schema),
+      ]),
     ),
   );
 }
