@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { isRelaxed } from './bounds.ts';
@@ -8,6 +7,7 @@ import { declaredSurface } from './declared-surface.ts';
 import { releaseFile, releases, surfaceDigest } from './releases.ts';
 import { isSuperseded, superseded } from './superseded.ts';
 import { isObserved, readSurfaceList } from './surface-list.ts';
+import { upgradeGuides } from './upgrade-guides.ts';
 
 const list = await readSurfaceList();
 const declared = new Set(await declaredSurface(repository));
@@ -58,10 +58,9 @@ for (const release of releases)
     );
   });
 
-test('docs/upgrading.md names everything that a later release superseded', async () => {
-  const page = await readFile(join(repository, 'docs/upgrading.md'), 'utf8');
+test('the upgrade guides name everything that a later release superseded', () => {
   assert.deepEqual(
-    Object.values(superseded).filter((name) => !page.includes(name)),
+    Object.values(superseded).filter((name) => !upgradeGuides.includes(name)),
     [],
   );
 });

@@ -40,9 +40,14 @@ test('every page that a message, comment or manifest refers to exists', () => {
   assert.deepEqual(links.filter(isBroken), []);
 });
 
-test('the README links to every guide and reference, and ARCHITECTURE.md to every design page', () => {
+function indexOf(page: string): string {
+  if (page.startsWith('docs/design/')) return 'ARCHITECTURE.md';
+  return page === 'docs/upgrading-older-releases.md' ? 'docs/upgrading.md' : 'README.md';
+}
+
+test('the README leads to every guide and reference, and ARCHITECTURE.md to every design page', () => {
   for (const page of pages.filter((path) => path.startsWith('docs/'))) {
-    const index = page.startsWith('docs/design/') ? 'ARCHITECTURE.md' : 'README.md';
+    const index = indexOf(page);
     assert.ok(linksOf(index).includes(page), `${index} does not link to ${page}`);
   }
 });

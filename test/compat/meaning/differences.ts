@@ -5,7 +5,7 @@ import type { Meaning } from './facts.ts';
 export const absent = 'absent';
 
 interface Documented {
-  /** One row of docs/upgrading.md has all of these. */
+  /** One row of the upgrade guides has all of these. */
   readonly documented: readonly string[];
 }
 

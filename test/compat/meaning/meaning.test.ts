@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { repository } from '../../support/repository.ts';
+import { upgradeGuides } from '../upgrade-guides.ts';
 import { contradictions, sinceLatest } from './differences.ts';
 import { brokenPromises, type Promised, promised } from './promised.ts';
 import { stories } from './stories.ts';
@@ -30,8 +29,8 @@ describe('a script sees what each release showed it', { concurrency: true }, () 
     });
 });
 
-test('docs/upgrading.md has a row for each difference, which says what to use instead', async () => {
-  const rows = (await readFile(join(repository, 'docs/upgrading.md'), 'utf8')).match(/^\|.*/gm) ?? [];
+test('the upgrade guides have a row for each difference, which says what to use instead', () => {
+  const rows = upgradeGuides.match(/^\|.*/gm) ?? [];
   assert.deepEqual(
     [...contradictions, ...sinceLatest]
       .map(({ documented }) => documented)
