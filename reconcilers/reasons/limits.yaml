@@ -150,7 +150,7 @@ reasons:
     repaired: { ground: choice }
   SettingWithheld:
     title: A setting of the spec is not applied
-    meaning: A node has another value than `spec.redis.config`, and the spec's would [cost keys, persistence or writes](../design/settings.md#settings-that-have-a-cost).
+    meaning: A node has another value than `spec.redis.config`, and the spec's would [cost keys, persistence or writes](../config-management.md#settings-that-would-cost-data).
     remedy: Put the node's value into the spec, or accept the cost with the command in the message.
     advice: judgement
     repaired:

@@ -95,7 +95,7 @@ reasons:
       ground: reach
   PrimaryRefusesWrites:
     title: The primary refuses writes
-    meaning: "As the cause of a switchover: the primary [refused all writes](../design/failover.md#a-primary-that-accepts-no-writes), and the standby would accept them. As a finding: `min-replicas-to-write` is not met."
+    meaning: "As the cause of a switchover: the primary refused all writes, and the standby would accept them. As a finding: `min-replicas-to-write` is not met."
     remedy: After a switchover, fix the disk or `maxmemory` of the old primary and run `understudy failback`. The controller resets `min-replicas-to-write` itself.
     repaired:
       partly: switches over, at most twice an hour (`repair.refusedWrites`), or resets `min-replicas-to-write`
