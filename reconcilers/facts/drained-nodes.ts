@@ -1,30 +1,26 @@
 import type { Advice } from '../reasons.ts';
 import { say } from './advice.ts';
+import type { GroupFacts } from './group-facts.ts';
 import { type InForce, inForce } from './in-force.ts';
 import { isRemoved } from './members.ts';
 import { understudy } from './operator-command.ts';
 import type { Situation } from './situation.ts';
 
-/** A node that an operator wants to switch off: the primary and the programs keep away from it. */
-export interface DrainedNode extends InForce {
-  /** It has left `spec.nodes`. */
-  readonly isRemoved?: true;
-}
-
+/** The nodes that an operator wants to switch off or has removed: the primary and the programs keep away from them. */
 export const drainedNodes = ({
   spec,
   overrides: { drains = [] },
   now,
-}: Pick<Situation, 'spec' | 'overrides' | 'now'>): DrainedNode[] =>
-  spec.nodes.flatMap((member): DrainedNode[] => {
+}: Pick<Situation, 'spec' | 'overrides' | 'now'>): InForce[] =>
+  spec.nodes.flatMap((member) => {
     const { name, drain } = member;
-    if (isRemoved(member)) return [{ name, bySpec: false, isRemoved: true }];
+    if (isRemoved(member)) return [{ name, bySpec: false }];
     const commands = drains.filter(({ node }) => node === name);
     return inForce({ name, bySpec: drain === true }, commands, now);
   });
 
 export const isDrained = (
-  { drained }: { readonly drained: readonly DrainedNode[] },
+  { drained }: { readonly drained: readonly InForce[] },
   node: { readonly name: string },
 ): boolean => drained.some(({ name }) => name === node.name);
 
@@ -39,13 +35,10 @@ export const hasNoHeir = (
 ): boolean => nodes.every(({ name }) => name === node || drained.some((one) => one.name === name));
 
 /** How its drain ends, as a sentence. */
-export function howToUndrain(
-  group: { readonly drained: readonly DrainedNode[] } & Parameters<typeof understudy>[0],
-  node: string,
-): Advice {
-  const drain = group.drained.find(({ name }) => name === node);
-  if (drain?.isRemoved) return say`To keep ${node}, put it back into spec.nodes.`;
-  return drain?.bySpec === true
+export function howToUndrain(group: GroupFacts, node: string): Advice {
+  const isNode = ({ name }: { readonly name: string }): boolean => name === node;
+  if (isRemoved(group.spec.nodes.find(isNode))) return say`To keep ${node}, put it back into spec.nodes.`;
+  return group.drained.find(isNode)?.bySpec === true
     ? say`To end that, remove "drain: true" from it in spec.nodes.`
     : say`To end that, run: ${understudy(group, 'undrain', node)}`;
 }

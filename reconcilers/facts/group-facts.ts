@@ -3,7 +3,7 @@ import type { Fence, FencingProof, LastSeen, NodeStatus } from '../../crd/status
 import type { ContentComparison } from '../lineage/content.ts';
 import type { Ledger } from '../lineage/history.ts';
 import type { Finding } from '../reasons.ts';
-import type { DrainedNode } from './drained-nodes.ts';
+import type { InForce } from './in-force.ts';
 import type { FenceMemory, NodeMemory, Progress } from './memory.ts';
 import type {
   HeartbeatView,
@@ -88,7 +88,7 @@ export interface GroupFacts
   /** The group's units that an operator keeps stopped. */
   readonly held: readonly HeldUnit[];
   /** Nodes that an operator wants to switch off. */
-  readonly drained: readonly DrainedNode[];
+  readonly drained: readonly InForce[];
   /** What hosts have just said about their checks and files, by node. */
   readonly rehearsals: Readonly<Record<string, RehearsalView>>;
   readonly fenceAnswers?: Observation['fences'];

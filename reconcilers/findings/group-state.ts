@@ -1,9 +1,11 @@
 import { say } from '../facts/advice.ts';
 import { isClosedSinceStart, isClosedToWrites } from '../facts/closed-to-writes.ts';
-import { type DrainedNode, howToUndrain } from '../facts/drained-nodes.ts';
+import { nodeOf } from '../facts/derive.ts';
+import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
+import { isRemoved } from '../facts/members.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
@@ -31,10 +33,11 @@ function heldState(group: GroupFacts, unit: string): string {
   return group.nodes.every(({ host }) => host.state === 'answers') ? ' and runs nowhere' : '';
 }
 
-function drainedState(group: GroupFacts, drain: DrainedNode): string {
-  const fact = drain.isRemoved ? 'has left spec.nodes' : `is drained${endOf(drain)}`;
+function drainedState(group: GroupFacts, drain: InForce): string {
+  const hasLeft = isRemoved(nodeOf(group, drain.name).spec);
+  const fact = hasLeft ? 'has left spec.nodes' : `is drained${endOf(drain)}`;
   if (drain.name === group.status.currentPrimary) return `${fact}, but is still the primary${because(group)}`;
-  return drain.isRemoved
+  return hasLeft
     ? `${fact}, and stays in the group until the change of primary is complete`
     : `${fact}, so it does not take over`;
 }

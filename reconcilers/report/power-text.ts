@@ -1,11 +1,13 @@
 import { wantsPowerOn } from '../../crd/spec/fence-spec.ts';
 import type { Status } from '../../crd/status.ts';
+import { isInUse } from '../facts/power-fence.ts';
 import type { Situation } from '../facts/situation.ts';
 
 /** What the fence of a former primary has done, as sentences that end with a space or a line break. Empty if it had no part. */
 export function powerText(name: string, status: Status, { spec }: Pick<Situation, 'spec'>): string {
   const fence = spec.nodes.find((node) => node.name === name)?.fence;
-  const { state, failure, order } = status.powerFences?.find(({ node }) => node === name) ?? {};
+  const powerFence = status.powerFences?.find(({ node }) => node === name);
+  const { failure, order } = powerFence ?? {};
   if (fence === undefined) return '';
   if (status.fences?.some(({ node, proof }) => node === name && proof === 'PoweredOff') === true)
     return wantsPowerOn(fence)
@@ -13,6 +15,6 @@ export function powerText(name: string, status: Status, { spec }: Pick<Situation
       : `The controller has switched ${name} off. It stays off until you switch it on. `;
   if (failure !== undefined) return `The fence has failed to power ${name} off: ${failure}\n`;
   if (order !== undefined) return `The controller has ordered ${name} off, and has no confirmation yet. `;
-  const isUnused = state === 'Wrong' || state === 'Misdirected' || state === 'Identical';
+  const isUnused = powerFence !== undefined && !isInUse({ powerFence });
   return isUnused ? `The fence of ${name} was not used, since it may point at another machine. ` : '';
 }

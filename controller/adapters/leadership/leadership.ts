@@ -3,6 +3,9 @@ export interface Leadership {
   leftMs(): number;
 }
 
+/** A write to the store takes effect within this time (ms), or never. */
+export const writeMs = 5_000;
+
 /**
  * Elapsed time, by whichever clock shows more: the monotonic clock stands still while a machine sleeps, and the wall
  * clock can be set back. An error makes the time too long, never too short.

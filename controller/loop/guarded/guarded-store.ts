@@ -1,9 +1,6 @@
-import type { Leadership } from '../../adapters/leadership/leadership.ts';
+import { type Leadership, writeMs } from '../../adapters/leadership/leadership.ts';
 import type { StorePort } from '../../ports/store.ts';
 import { barred } from './guarded-nodes.ts';
-
-/** A write takes effect within this time (ms), or never. */
-const writeMs = 5_000;
 
 /**
  * The store as a leader may use it: it writes only while the leader's lease has time left. The version alone is not

@@ -1,6 +1,7 @@
 import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
-import type { Leadership } from '../../adapters/leadership/leadership.ts';
+import { type Leadership, writeMs } from '../../adapters/leadership/leadership.ts';
 import type { KubernetesStore } from '../../adapters/stores/kubernetes/kubernetes-store.ts';
+import { barred } from '../../loop/guarded/guarded-nodes.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 
 /** How old (ms) `status.lastCheckTime` gets while passes confirm the status. */
@@ -8,8 +9,6 @@ export const checkPeriodMs = 300_000;
 /** The pause (ms) after each refresh, so that many groups take turns. */
 export const refreshPauseMs = 100;
 const retryMs = 30_000;
-/** A write takes effect within this time (ms), or never. */
-const writeMs = 5_000;
 
 type Store = Pick<KubernetesStore, 'lastCheckOf' | 'refreshCheck'>;
 
@@ -54,7 +53,7 @@ export class CheckTimes {
   async #refreshAll(): Promise<void> {
     this.#isBusy = true;
     for (const [key, checkedAt] of this.#waiting) {
-      if (this.#leadership.leftMs() < writeMs) break;
+      if (barred(this.#leadership, writeMs) !== undefined) break;
       this.#waiting.delete(key);
       this.#pauses.set(key, { from: checkedAt, ms: retryMs });
       const { kind } = await this.#store.refreshCheck(key, checkedAt);

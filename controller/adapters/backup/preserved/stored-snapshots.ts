@@ -1,6 +1,7 @@
 import { basename, dirname } from 'node:path';
 import { type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
 import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
+import { isDamagedFiles } from '../../../../reconcilers/facts/replication/kept-copies.ts';
 import { wordsOf } from '../../../ports/error-code.ts';
 import { divide, listedCopies } from '../../../ports/files/copy-index.ts';
 import type { FileStore } from '../../../ports/files/file-store.ts';
@@ -35,9 +36,9 @@ const labelOf = ({ path, bytes, replicationId, offset }: HostCopy): string =>
   `${basename(path)}_${bytes}_${replicationId}_${offset}`;
 
 function labelled(folder: string, label: string): HostCopy | undefined {
-  const [, damaged, size] = /^([\dT-]+Z-damaged)_(\d+)$/.exec(label) ?? [];
-  if (damaged !== undefined)
-    return { path: `${folder}/${damaged}`, epoch: 0, bytes: Number(size), offset: 0 };
+  const [, setAside = '', size] = /^([\dT-]+Z-[a-z]+)_(\d+)$/.exec(label) ?? [];
+  const files = { path: `${folder}/${setAside}`, epoch: 0, bytes: Number(size), offset: 0 };
+  if (isDamagedFiles(files)) return files;
   const [, name, day, hour = '', epoch, bytes, replicationId, offset] =
     /^(([\d-]+)T([\d.-]+)Z-epoch(\d+)-dump\.rdb)_(\d+)_([0-9a-f]{40})_(\d+)$/.exec(label) ?? [];
   if (replicationId === undefined) return undefined;

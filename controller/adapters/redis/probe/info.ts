@@ -343,7 +343,7 @@ function attachedReplicas(info: InfoFields): AttachedReplica[] {
 }
 
 /** The value of `name=` in a line of comma-separated parts. */
-function partOf(line: string, name: string): string | undefined {
+export function partOf(line: string, name: string): string | undefined {
   const at = `,${line}`.indexOf(`,${name}=`);
   if (at === -1) return undefined;
   const end = line.indexOf(',', at);

@@ -1,4 +1,4 @@
-import type { InfoFields } from './info.ts';
+import { type InfoFields, partOf } from './info.ts';
 
 /** How long (ms) a rise counts. The hook repeats its error several times a second, but two probes can be closer. */
 const lastsMs = 2_000;
@@ -12,7 +12,7 @@ export class StopSign {
   #roseAt = Number.NEGATIVE_INFINITY;
 
   isShownIn(info: InfoFields): boolean {
-    const count = Number(/count=(\d+)/.exec(info.get('errorstat_UNDERSTUDYSTOPPING') ?? '')?.[1] ?? 0);
+    const count = Number(partOf(info.get('errorstat_UNDERSTUDYSTOPPING') ?? '', 'count') ?? 0);
     if (count > (this.#count ?? count)) this.#roseAt = performance.now();
     // A restart ends the sign at once.
     else if (count === 0) this.#roseAt = Number.NEGATIVE_INFINITY;

@@ -2,15 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { commandLine } from '../../../../../reconcilers/facts/shell-word.ts';
 import { Reason } from '../../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../../reconcilers/report/unconnected.ts';
-import type { Leadership } from '../../../leadership/leadership.ts';
+import { type Leadership, writeMs } from '../../../leadership/leadership.ts';
 import { retryOnConflict } from '../api-fault.ts';
 import { groupsPath, readGroupObject, toStored } from '../group-object.ts';
 import { type KubeAccess, type KubeObject, PatchType } from '../kube-access.ts';
 import { type Claim, claimOn, heldBy, quietMs, released } from './claim.ts';
 import type { Shard } from './shard.ts';
 
-/** A write takes effect within this time (ms), or never. */
-export const writeMs = 5_000;
 /** The next shard's challenge usually conflicts with the first attempt. */
 const releaseAttempts = 3;
 

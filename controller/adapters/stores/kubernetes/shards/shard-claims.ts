@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Reason } from '../../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../../reconcilers/report/unconnected.ts';
-import { type Leadership, Stopwatch } from '../../../leadership/leadership.ts';
+import { type Leadership, Stopwatch, writeMs } from '../../../leadership/leadership.ts';
 import type { Log } from '../../../log/log.ts';
 import { ApiFault } from '../api-fault.ts';
 import type { KubernetesStore } from '../kubernetes-store.ts';
@@ -15,7 +15,7 @@ import {
   released,
   takeoverMs,
 } from './claim.ts';
-import { type ClaimApi, writeMs } from './claim-api.ts';
+import type { ClaimApi } from './claim-api.ts';
 import type { Shard } from './shard.ts';
 
 export interface ClaimsOptions {
