@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { fenceValues } from '../../reconcilers/facts/closed-to-writes.ts';
 import type { SimGroup } from '../support/world/sim-group.ts';
 import { settledGroup } from '../support/world/sim-steps.ts';
 import { propertyRuns } from './property-runs.ts';
@@ -40,10 +41,10 @@ test('applying the same document again, at any moment of a converged group, does
 
 test('a paused group is watched and left alone, whatever is wrong with it, once its primary takes writes without a replica', async () => {
   const group = await settledGroup(['a', 'b'], 15);
-  assert.equal(group.world.get('a').config['min-replicas-to-write'], '1');
+  assert.equal(group.world.get('a').config['min-replicas-to-write'], fenceValues.fenced);
   group.edit({ paused: true, primary: 'b' });
   await group.pass();
-  assert.equal(group.world.get('a').config['min-replicas-to-write'], '0');
+  assert.equal(group.world.get('a').config['min-replicas-to-write'], fenceValues.off);
   const before = group.meddling.effects.length;
   for (let pass = 0; pass < 20; pass += 1) {
     await group.pass();

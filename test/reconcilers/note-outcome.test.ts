@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Action, Outcome } from '../../reconcilers/action.ts';
+import { fenceValues } from '../../reconcilers/facts/closed-to-writes.ts';
 import type { Memory } from '../../reconcilers/facts/memory.ts';
 import { noteOutcome } from '../../reconcilers/note-outcome.ts';
 import { units } from '../support/world/sim-group.ts';
@@ -24,7 +25,7 @@ const copy: Action = { kind: 'preserve', node: 'ct100', step: 'copy', data };
 const open: Action = {
   kind: 'applyConfig',
   node: 'ct100',
-  settings: { 'min-replicas-to-write': '0' },
+  settings: { 'min-replicas-to-write': fenceValues.off },
   replicationLogin: false,
 };
 const endScript: Action = { kind: 'endScript', node: 'ct100' };

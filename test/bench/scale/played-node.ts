@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import { CommandTrial } from '../../../controller/adapters/redis/probe/command-trial.ts';
 import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { Channels } from './channels.ts';
 import { PlayedUsers } from './played-users.ts';
 import { array, bulk, integer, ok, refusal } from './replies.ts';
@@ -53,7 +54,7 @@ export class PlayedNode {
     ['save', '3600 1 300 100 60 10000'],
     ['repl-ping-replica-period', '10'],
     ['min-replicas-max-lag', '10'],
-    ['min-replicas-to-write', '0'],
+    ['min-replicas-to-write', fenceValues.off],
     ['replica-ignore-disk-write-errors', 'no'],
     ['tcp-keepalive', '300'],
     ['repl-backlog-ttl', '3600'],
@@ -82,7 +83,7 @@ export class PlayedNode {
   }
 
   follow(primary: PlayedNode): void {
-    this.#config.set('min-replicas-to-write', '0');
+    this.#config.set('min-replicas-to-write', fenceValues.off);
     this.of = primary.port;
     this.#history = primary.#history;
     this.#before = primary.#before;

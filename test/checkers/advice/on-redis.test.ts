@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { Redis } from 'ioredis';
 import { printed } from '../../../reconcilers/facts/advice.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { traitsOf } from '../../../reconcilers/reasons.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 import { type RedisCase, redisCases } from './redis-cases.ts';
@@ -103,7 +104,7 @@ describe('advice on real Redis', { concurrency: 3 }, () => {
     await stage.b.kill();
     await stage.a.kill();
     await stage.untilCondition('PrimaryAvailable', 'PrimaryUnreachable');
-    await stage.a.start(['--min-replicas-to-write', '1']);
+    await stage.a.start(['--min-replicas-to-write', fenceValues.fenced]);
     await stage.untilStatus('the refusal', ({ findings }) =>
       findings?.some(({ cause }) => cause === 'PrimaryUnverified/a'),
     );

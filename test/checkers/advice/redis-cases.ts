@@ -1,7 +1,9 @@
 /** Situations on real Redis, with a real controller. a is the primary, and a client writes all the time. */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { recordFile } from '../../../reconcilers/facts/programs/unit-folders.ts';
 import type { Reason } from '../../../reconcilers/reasons.ts';
 import { freePort } from '../../support/redis/free-port.ts';
@@ -98,7 +100,7 @@ export const redisCases: readonly RedisCase[] = [
     plant: async (stage) => {
       await stage.a.kill('SIGTERM');
       await stage.untilPrimary(stage.b);
-      await stage.a.start(['--min-replicas-to-write', '1']);
+      await stage.a.start(['--min-replicas-to-write', fenceValues.fenced]);
       await stage.untilReady();
     },
   },
@@ -107,7 +109,7 @@ export const redisCases: readonly RedisCase[] = [
     when: 'the standby with the newer data stays away',
     plant: async (stage) => {
       await powerLoss(stage);
-      await stage.a.start(['--min-replicas-to-write', '1']);
+      await stage.a.start(['--min-replicas-to-write', fenceValues.fenced]);
     },
     givesUp: /To give that up/,
   },
@@ -215,7 +217,7 @@ export const redisCases: readonly RedisCase[] = [
       await stage.command('pause');
       await stage.a.kill('SIGTERM');
       rmSync(join(stage.a.directory, 'dump.rdb'));
-      await stage.a.start(['--min-replicas-to-write', '1']);
+      await stage.a.start(['--min-replicas-to-write', fenceValues.fenced]);
     },
     choice: [0],
     givesUp: /the other moves to a snapshot/,
@@ -310,7 +312,11 @@ export const redisCases: readonly RedisCase[] = [
     when: 'somebody promoted the standby',
     plant: ({ b }) =>
       b.withClient((client) =>
-        client.multi().config('SET', 'min-replicas-to-write', '1').replicaof('NO', 'ONE').exec(),
+        client
+          .multi()
+          .config('SET', 'min-replicas-to-write', fenceValues.fenced)
+          .replicaof('NO', 'ONE')
+          .exec(),
       ),
     first: async (stage) => {
       await stage.until('its link', async () => (await stage.b.info('master_link_status')) === 'up');

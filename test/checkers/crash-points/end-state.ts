@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { LocalHost } from '../../../controller/adapters/hosts/local/local-host.ts';
 import { withoutMark } from '../../../controller/adapters/redis/membership/group-mark.ts';
 import type { Status } from '../../../crd/status.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { info } from '../../support/redis/info.ts';
 import { type CrashStage, type NodeName, nodeNames, redisUnit, units } from './crash-stage.ts';
 import { keptCopies } from './kept-copies.ts';
@@ -54,7 +55,7 @@ async function hostView(stage: CrashStage, node: NodeName) {
 
 /** What the group's settings are where a config file (redis.conf) says nothing of them. */
 const defaults = {
-  'min-replicas-to-write': '0',
+  'min-replicas-to-write': fenceValues.off,
   'min-replicas-max-lag': '10',
   'repl-ping-replica-period': '10',
   'repl-diskless-sync-delay': '5',

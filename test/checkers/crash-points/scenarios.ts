@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { failbackAnnotation } from '../../../crd/annotations.ts';
 import type { Status } from '../../../crd/status.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { isPending } from '../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import { type CrashStage, type NodeName, nodeNames, units } from './crash-stage.ts';
 import { settle } from './own-controller.ts';
@@ -54,7 +55,7 @@ async function crash(stage: CrashStage, write: boolean): Promise<void> {
     return;
   }
   await stage.a.withClient(async (admin) => {
-    await admin.config('SET', 'min-replicas-to-write', '0');
+    await admin.config('SET', 'min-replicas-to-write', fenceValues.off);
     process.kill(bystander, 'SIGSTOP');
     try {
       await admin.call('CLIENT', 'KILL', 'TYPE', 'replica');

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { Edit } from './document-edit.ts';
 import { drop, put } from './document-edit.ts';
 import { FieldStage } from './field-stage.ts';
@@ -24,10 +25,10 @@ test('a setting that Redis refuses keeps no primary from taking writes once its 
   for (const name of ['b', 'c']) stage.world.get(name).process = 'stopped';
   await stage.run(10_000);
   const primary = stage.world.get('a');
-  assert.equal(primary.config['min-replicas-to-write'], '0');
+  assert.equal(primary.config['min-replicas-to-write'], fenceValues.off);
   // The file is written once that has lasted.
   await stage.run(30_000);
-  assert.equal(primary.savedConfig['min-replicas-to-write'], '0');
+  assert.equal(primary.savedConfig['min-replicas-to-write'], fenceValues.off);
 });
 
 test('a setting that Redis refuses is told, and tried again with growing pauses', async () => {
@@ -112,6 +113,10 @@ test('a fence that an edit lifts leaves the config file too, wherever the contro
     stage.take(edits);
     await stage.runUntilKilled(effects);
     assert.ok(await stage.settle());
-    assert.equal(stage.world.get('a').savedConfig['min-replicas-to-write'], '0', `after ${effects}`);
+    assert.equal(
+      stage.world.get('a').savedConfig['min-replicas-to-write'],
+      fenceValues.off,
+      `after ${effects}`,
+    );
   }
 });

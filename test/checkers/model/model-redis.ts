@@ -1,4 +1,4 @@
-import { closedAtStart } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { closedAtStart, fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { freshGuard, type Linked } from '../../support/node/sim-guard.ts';
 import { intact, type SimIntegrity } from '../../support/node/sim-integrity.ts';
 
@@ -64,7 +64,7 @@ export function freshData(id: string): SimData {
 
 const defaults = {
   'repl-ping-replica-period': '10',
-  'min-replicas-to-write': '0',
+  'min-replicas-to-write': fenceValues.off,
   'min-replicas-max-lag': '10',
 };
 

@@ -1,3 +1,4 @@
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
 import type { AddressHold } from '../../support/node/held-address.ts';
 import { answersClients, freshHold, holdBeside, mayShare } from '../../support/node/held-address.ts';
@@ -247,11 +248,11 @@ export class ModelWorld {
     if (this.now < Math.max(host.leaseUntil, heard) + watchEndsWithinMs) return;
     for (const unit of host.units) if (isAtWork(unit)) unit.state = 'stopped';
     // A second primary that a controller has closed is left at that.
-    const isClosed = Number(redis.config['min-replicas-to-write']) > 1000;
+    const isClosed = Number(redis.config['min-replicas-to-write']) > Number(fenceValues.closedByWatchdog);
     if (redis.process === 'running' && redis.role === 'primary' && !isClosed)
       redis.config = {
         ...redis.config,
-        'min-replicas-to-write': '1000',
+        'min-replicas-to-write': fenceValues.closedByWatchdog,
         ...(host.wakesFence && { 'min-replicas-max-lag': '3' }),
       };
   }

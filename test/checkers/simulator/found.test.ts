@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptDataOfAnnotation, confirmFencedAnnotation } from '../../../crd/annotations.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
@@ -246,7 +247,7 @@ test('a demotion whose answer was lost is finished, though the same node was onc
 test('a primary that was told to take writes alone is not trusted to refuse them, whatever became of the order (seed 235)', () => {
   const seen = { replicationId: 'x', offset: 5, refusesAlone: true, time: '2026-11-23T00:00:00.000Z' };
   const memory: Memory = { nodes: { a: { lastSeen: seen } } };
-  const open = { 'min-replicas-to-write': '0' };
+  const open = { 'min-replicas-to-write': fenceValues.off };
   const order = {
     kind: 'applyConfig',
     node: 'a',
@@ -352,7 +353,7 @@ test('a replica with another history is not repointed by the offsets of two hist
   const [a, b, c] = [world.get('a'), world.get('b'), world.get('c')];
   world.cut('a', 'b', true);
   world.cut('a', 'c', true);
-  a.config['min-replicas-to-write'] = '0';
+  a.config['min-replicas-to-write'] = fenceValues.off;
   for (let write = 0; write < 3; write += 1) world.write();
   world.promote(c);
   world.follow(b, 'c');

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { emptyData } from '../../support/node/history.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { judgedStage } from './judged-stage.ts';
@@ -37,7 +38,7 @@ function ruleBrokenByStranger(afterLook: number): string | undefined {
   const nodes = [{ name: 'a', redis: { state: 'silent' } as const, host }];
   judge.sights.looked('@1', { nodes }, { at: stage.now, servers: stage.servers });
   judge.sights.heardAt.set('a', stage.now);
-  a.config = { ...a.config, 'min-replicas-to-write': '1', 'min-replicas-max-lag': '3' };
+  a.config = { ...a.config, 'min-replicas-to-write': fenceValues.fenced, 'min-replicas-max-lag': '3' };
   a.strangerSince = stage.now + afterLook;
   for (const other of ['b', '@1']) stage.cut('a', other, true);
   for (let second = 0; second < 20; second += 1) {

@@ -6,6 +6,7 @@ import type { RedisNodeOptions } from '../../../controller/adapters/redis/option
 import { emptyWrite } from '../../../controller/adapters/redis/probe/write-trial.ts';
 import { BulkConnection } from '../../../controller/adapters/redis/transport/bulk-connection.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 
 let a: RedisServer;
@@ -99,8 +100,8 @@ test('there is no result for another process, after an abort, or without access 
 
 test('a promoted node never counts as equal, and a rejected write leaves the primary unchanged', async (t) => {
   await a.restart();
-  t.after(() => a.call('CONFIG', 'SET', 'min-replicas-to-write', '0'));
-  await a.call('CONFIG', 'SET', 'min-replicas-to-write', '1002');
+  t.after(() => a.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.off));
+  await a.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.closedAtStart);
   await assert.rejects(a.call('SET', 'key:1', 'late'), /NOREPLICAS/);
   assert.deepEqual(await compared({ isPromoted: true }), { state: 'different', isPrimaryUnchanged: true });
 });

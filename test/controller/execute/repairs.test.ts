@@ -10,6 +10,7 @@ import { reconnectReplica, resyncReplica, saveSnapshot } from '../../../controll
 import { promote } from '../../../controller/loop/execute/roles.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { info } from '../../support/redis/info.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
@@ -90,9 +91,9 @@ test('a full resync is forced only from the checked history, and not while the p
   await primary.call('EVAL', "redis.set_repl(redis.REPL_NONE) redis.call('SET', 'local', 1)", 0);
   const terms = { epoch: 1, replicationId: (await primary.info('master_replid')) ?? '' };
   assert.equal((await resyncReplica(b, a, { ...terms, replicationId: 'another' })).kind, 'refused');
-  await primary.call('CONFIG', 'SET', 'min-replicas-to-write', 1);
+  await primary.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.fenced);
   assert.equal((await resyncReplica(b, a, terms)).kind, 'refused');
-  await primary.call('CONFIG', 'SET', 'min-replicas-to-write', 0);
+  await primary.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.off);
   assert.equal((await resyncReplica(b, a, terms)).kind, 'done');
   await replica.untilLinked();
   assert.equal(await replica.call('GET', 'local'), '1');

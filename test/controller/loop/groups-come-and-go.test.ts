@@ -5,6 +5,7 @@ import type { ControllerEvent } from '../../../controller/loop/pass/controller.t
 import { Controller } from '../../../controller/loop/pass/controller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { UnderstudyError } from '../../../controller/ports/understudy-error.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { until } from '../../support/redis/until.ts';
 import { awayNode, done, GroupsStore } from './groups-in-memory.ts';
 
@@ -103,7 +104,7 @@ test('the primary of a deleted group takes writes without a replica: nobody is p
     role: 'primary',
     runId: 'run',
     replicas: [],
-    config: { 'min-replicas-to-write': '1' },
+    config: { 'min-replicas-to-write': fenceValues.fenced },
   };
   const { controller, events } = controllerOf(store, async ({ spec }) =>
     spec.nodes.map(({ name }) => {

@@ -5,6 +5,7 @@ import { startRecordOf } from '../../../controller/adapters/redis/start-record.t
 import { updateStartRecords } from '../../../controller/loop/pass/reconcile-pass.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StartRecord } from '../../../controller/ports/host.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { emptyData } from '../../support/node/history.ts';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
@@ -135,7 +136,7 @@ test('a new primary that restarts empty before its switchover is closed is rescu
 });
 
 const b = { host: 'b', port: 6379 };
-const primary = { role: 'primary', config: { 'min-replicas-to-write': '1000' } };
+const primary = { role: 'primary', config: { 'min-replicas-to-write': fenceValues.closedByWatchdog } };
 const replica = { role: 'replica', of: b, config: {} };
 const asPrimary = {
   user: 'understudy-replica-a',

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RedisNodeOptions } from '../../../controller/adapters/redis/options.ts';
 import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { TlsAuthority } from '../../support/redis/tls-authority.ts';
@@ -63,7 +64,7 @@ test('the same holds with TLS', async (t) => {
 const harmful: Readonly<Record<string, (controller: RedisNode) => Promise<{ kind: string }>>> = {
   'role change': (controller) => controller.follow({ host: '127.0.0.1', port: 1 }),
   pause: (controller) => controller.pauseWrites(600_000),
-  'write fence': (controller) => controller.setConfig({ 'min-replicas-to-write': '1' }),
+  'write fence': (controller) => controller.setConfig({ 'min-replicas-to-write': fenceValues.fenced }),
 };
 
 for (const [name, send] of Object.entries(harmful))

@@ -8,6 +8,7 @@ import { monotonicClock } from '../../../controller/adapters/time/monotonic-cloc
 import { executeAction } from '../../../controller/loop/execute/execute-action.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
@@ -18,7 +19,7 @@ const watchAsks = [
   ['PING'],
   ['INFO', 'replication'],
   ['ROLE'],
-  ['CONFIG', 'SET', 'min-replicas-to-write', '0'],
+  ['CONFIG', 'SET', 'min-replicas-to-write', fenceValues.off],
 ];
 /** What the replica asks of its primary by itself. */
 const replicaAsks = ['psync', 'replconf'];

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { until } from '../../support/redis/until.ts';
 import { type Pod, PodNetwork } from './pod.ts';
 
@@ -13,7 +14,7 @@ async function stoppedPod(t: TestContext, appendonly: 'yes' | 'no', isBusyBox = 
   const network = await PodNetwork.create(t);
   const pod = await network.pod(0, { isBusyBox });
   await pod.start();
-  await pod.cli('config', 'set', 'min-replicas-to-write', '0');
+  await pod.cli('config', 'set', 'min-replicas-to-write', fenceValues.off);
   await pod.cli('set', 'first', '1');
   await pod.cli(
     'function',

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { TlsAuthority } from '../../support/redis/tls-authority.ts';
 import { until } from '../../support/redis/until.ts';
 import { type Pod, PodNetwork, password } from './pod.ts';
 
 const setting = async (pod: Pod, name: string) => (await pod.cli('config', 'get', name)).split('\n')[1];
-const open = (pod: Pod) => pod.cli('config', 'set', 'min-replicas-to-write', '0');
+const open = (pod: Pod) => pod.cli('config', 'set', 'min-replicas-to-write', fenceValues.off);
 const sidecarAccepts = async (pod: Pod, secret: string) =>
   (await pod.cli('-p', '6380', '-a', secret, 'ping')) === 'PONG';
 

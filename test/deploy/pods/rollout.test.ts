@@ -1,8 +1,10 @@
 /** Plays the rollouts of a StatefulSet, with the controller. */
+
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { TlsAuthority } from '../../support/redis/tls-authority.ts';
 import { until } from '../../support/redis/until.ts';
 import { repository } from '../../support/repository.ts';
@@ -104,7 +106,7 @@ for (const terms of cases)
     const writeAlone = async (pod: Pod): Promise<void> => {
       if (pod !== primary) return;
       // As in the seconds before its write fence notices that the standby is gone.
-      await pod.cli('config', 'set', 'min-replicas-to-write', '0');
+      await pod.cli('config', 'set', 'min-replicas-to-write', fenceValues.off);
       assert.equal(await pod.cli('set', 'last', '2'), 'OK');
     };
     await rollOut(pods, (pod) => pod.mountTls(after), writeAlone);

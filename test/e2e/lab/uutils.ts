@@ -1,9 +1,11 @@
 /** The node script on a host like Ubuntu 26.04, with uutils, sudo-rs and soft reboots: `npm run test:uutils`, as root. */
+
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { until } from '../../support/redis/until.ts';
 import { Lab } from './lab.ts';
 import { LabPaths } from './lab-paths.ts';
@@ -62,7 +64,7 @@ for (const tools of ['uutils alone', "GNU's timeout beside it"])
     if (tools !== 'uutils alone')
       await on('for name in timeout tail; do ln -s /usr/bin/$name /usr/local/bin/gnu$name; done');
     t.after(() => on('rm -f /usr/local/bin/gnutimeout /usr/local/bin/gnutail'));
-    await lab.redis('n27', 'CONFIG', 'SET', 'min-replicas-to-write', '0');
+    await lab.redis('n27', 'CONFIG', 'SET', 'min-replicas-to-write', fenceValues.off);
     await startWithLease(8);
     await until('the program is stopped', async () => (await botState()) !== 'active', {
       timeoutMs: 60_000,

@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import { describe, type TestContext, test } from 'node:test';
 import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { WriteBlock } from '../../../reconcilers/facts/observation.ts';
 import { info } from '../../support/redis/info.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
@@ -52,9 +53,9 @@ describe('the probe of a primary', { concurrency: true }, () => {
 
   test('reports no refusal from before the write fence was lifted', async (t) => {
     const { node, finds } = await primaryFor(t, 'allkeys');
-    await node.setConfig({ 'min-replicas-to-write': '1001' });
+    await node.setConfig({ 'min-replicas-to-write': fenceValues.closedByController });
     await finds('replicas');
-    await node.setConfig({ 'min-replicas-to-write': '0' });
+    await node.setConfig({ 'min-replicas-to-write': fenceValues.off });
     const view = await node.observe();
     assert.ok(view.state === 'answers' && view.role === 'primary');
     assert.equal(view.writeBlock, undefined);

@@ -7,6 +7,7 @@ import { compareSnapshot } from '../../../controller/adapters/backup/keys/compar
 import { FileSecrets } from '../../../controller/adapters/secrets/file-secrets.ts';
 import { connectGroups } from '../../../controller/loop/connect/connect-group.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { RealGroup } from './real-group.ts';
 
 /** Restarts both servers cleanly from their AOF. A client writes to the primary before or after its first probe. */
@@ -33,7 +34,7 @@ async function rebootUnderLoad(
       lineage.some(({ replicationId, restart }) => replicationId === id && restart !== undefined),
     );
   }
-  await a.call('CONFIG', 'SET', 'min-replicas-to-write', 0);
+  await a.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.off);
   await a.call('MSET', ...write);
   await b.start();
   if (when === 'before its probe') group.startController();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { stat, truncate } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { RealGroup } from './real-group.ts';
 
 /** A group with append-only files whose controller has recorded their sizes, and is not running. */
@@ -51,7 +52,7 @@ test('a confirmed write survives when the AOF of the primary loses its tail', as
 test('when new writes hide the lost tail of an AOF, the data of the standby is preserved', async (t) => {
   const group = await recordedGroup(t);
   await loseTail(group);
-  await group.a.call('CONFIG', 'SET', 'min-replicas-to-write', 0);
+  await group.a.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.off);
   await group.a.fill(10, { prefix: 'new', replicas: 0 });
   group.startController();
   const [snapshot] = await group.until('a snapshot', ({ preserved }) => preserved);

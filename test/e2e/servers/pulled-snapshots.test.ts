@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
 import { type GroupOptions, RealGroup } from './real-group.ts';
 
@@ -131,7 +132,7 @@ test('a snapshot with most of the data is offered beside the primary, and both o
   await group.a.fill(50, { prefix: 'old' });
   await group.killController();
   await group.a.kill();
-  await group.a.start(['--dbfilename', 'other.rdb', '--min-replicas-to-write', '0']);
+  await group.a.start(['--dbfilename', 'other.rdb', '--min-replicas-to-write', fenceValues.off]);
   await group.a.fill(5, { prefix: 'new', replicas: 0 });
   group.startController();
   const { message, remedies = [] } = await group.until('the offer', ({ findings }) =>

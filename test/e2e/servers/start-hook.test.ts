@@ -1,9 +1,11 @@
 /** The node script's hooks around real servers, called as systemd calls them. No controller runs. */
+
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { group, verdict } from '../../deploy/node-script/node-stage.ts';
 import { RedisServer, type RedisServerOptions } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
@@ -40,7 +42,7 @@ async function pair(t: TestContext, options: RedisServerOptions): Promise<[Hooke
     );
     return node;
   };
-  await a.call('CONFIG', 'SET', 'min-replicas-to-write', 1);
+  await a.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.fenced);
   return [
     await hooked(a, 'a', ['-', '1', `${a.port}`, `b=${b.host}:${b.port}`]),
     await hooked(b, 'b', [`${a.host}:${a.port}`, '0', `${b.port}`, `a=${a.host}:${a.port}`]),
@@ -163,7 +165,7 @@ test('a primary opens at once after a clean restart, and its journal shows what 
   const replicationId = await a.redis.info('master_replid');
   await a.stop();
   await a.start();
-  assert.equal(await a.fenceAfter(0), '1');
+  assert.equal(await a.fenceAfter(0), fenceValues.fenced);
   const [stop, start] = (await a.probe()).journal ?? [];
   assert.ok(stop?.event === 'stop' && start?.event === 'start');
   assert.deepEqual([stop.replicationId, stop.role, stop.isClean], [replicationId, 'primary', true]);
@@ -173,7 +175,7 @@ test('a primary opens at once after a clean restart, and its journal shows what 
   );
   assert.ok(stop.offset > 0 && Number(start.header?.offset) >= stop.offset);
   await crash(a);
-  assert.equal(await a.fenceAfter(1), '1002');
+  assert.equal(await a.fenceAfter(1), fenceValues.closedAtStart);
   const { isClean, header } = await lastStart(a);
   assert.deepEqual([isClean, header], [false, start.header]);
 });
@@ -187,7 +189,7 @@ test('a crashed primary opens after 2 s with its peer down, and names no RDB tha
     `stop ${'a'.repeat(40)} 1 primary clean\n`.repeat(8),
   );
   await crash(a);
-  assert.equal(await a.fenceAfter(2), '1');
+  assert.equal(await a.fenceAfter(2), fenceValues.fenced);
   const { isClean, header } = await lastStart(a);
   assert.deepEqual([isClean, header, (await a.probe()).journal?.length], [false, undefined, 8]);
 });
@@ -199,9 +201,9 @@ test('a primary is left to a controller, and opens if that dies first', async (t
   await controller.client('SETNAME', `understudy:${group}`);
   const probing = setInterval(() => void controller.ping().catch(() => undefined), 100);
   t.after(() => clearInterval(probing));
-  assert.equal(await a.fenceAfter(3), '1002');
+  assert.equal(await a.fenceAfter(3), fenceValues.closedAtStart);
   await a.host.put('state/at-1005', `${cli(a)} client kill type normal`);
-  assert.equal(await a.fenceAfter(5), '1');
+  assert.equal(await a.fenceAfter(5), fenceValues.fenced);
 });
 
 test('a primary stays closed once it has seen its successor, and a clean stop keeps its recorded fence', async (t) => {
@@ -209,7 +211,7 @@ test('a primary stays closed once it has seen its successor, and a clean stop ke
   await b.redis.call('REPLICAOF', 'NO', 'ONE');
   await crash(a);
   await a.host.put('state/at-1002', `${cli(b)} shutdown nosave`);
-  assert.equal(await a.fenceAfter(3), '1002');
+  assert.equal(await a.fenceAfter(3), fenceValues.closedAtStart);
   await a.stop();
   assert.match((await a.probe()).startRecord ?? '', / - 1 /);
 });
@@ -219,7 +221,7 @@ test('a primary opens beside a former primary that is fenced', async (t) => {
   await b.redis.call('REPLICAOF', 'NO', 'ONE');
   await b.stop();
   await b.start();
-  assert.equal(await b.fenceAfter(2), '0');
+  assert.equal(await b.fenceAfter(2), fenceValues.off);
 });
 
 test('an assigned standby stays closed through clean restarts, until take-over', async (t) => {
@@ -228,7 +230,7 @@ test('an assigned standby stays closed through clean restarts, until take-over',
   for (const stopped of ['open', 'closed']) {
     await a.stop();
     await a.start();
-    assert.equal(await a.fenceAfter(3), '1002', stopped);
+    assert.equal(await a.fenceAfter(3), fenceValues.closedAtStart, stopped);
   }
   const { stdout } = await a.host.run(['take-over', group], { stdin: 'yes\n' });
   assert.match(stdout, /closed or replaced.*at least \d+ s, since its files.*done: /s);

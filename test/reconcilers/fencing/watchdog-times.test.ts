@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lanFailover, pairFailover } from '../../../reconcilers/adopt/group-draft.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { worstDowntime } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { groupOf } from '../group-of.ts';
@@ -35,7 +36,10 @@ for (const [what, leaseSeconds, hasOldWatches, worst] of cases)
         for (let second = 0; second < 4; second += 1, group.world.advance(1000)) await group.pass();
       }
       await group.pass();
-      assert.equal(group.world.get('a').config['min-replicas-to-write'], isWriteFenced ? '1' : '0');
+      assert.equal(
+        group.world.get('a').config['min-replicas-to-write'],
+        isWriteFenced ? fenceValues.fenced : fenceValues.off,
+      );
       assert.equal(worstDowntime(group.spec, group.status)?.byLeaseSeconds, worst);
       const took = await secondsAfterPowerLoss(group);
       assert.ok(took <= worst, `${took} s`);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
@@ -38,7 +39,7 @@ test('a standby that has rejected a write is resynced', () => {
   ]);
 });
 
-const fenced = { config: { 'min-replicas-to-write': '1' } };
+const fenced = { config: { 'min-replicas-to-write': fenceValues.fenced } };
 
 const leftAlone: Readonly<Record<string, Case>> = {
   'it has rejected nothing': { replica: { errorReplies: 0 } },

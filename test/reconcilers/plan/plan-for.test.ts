@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { ago, crashed, type GroupTerms, groupOf, machine, primaryView, replicaOf } from '../group-of.ts';
@@ -7,7 +8,9 @@ import { actionLabel } from './action-label.ts';
 
 const twice = { ct101: { host: machine('running') } };
 const sentinel = { ct101: { ...twice.ct101, redis: replicaOf('ct100', { otherAgent: true }) } };
-const refusesAlone = { ct100: { redis: primaryView({ config: { 'min-replicas-to-write': '1' } }) } };
+const refusesAlone = {
+  ct100: { redis: primaryView({ config: { 'min-replicas-to-write': fenceValues.fenced } }) },
+};
 const nobody = {
   ct100: {
     ...crashed,
@@ -18,7 +21,9 @@ const nobody = {
 /** ct101 was closed as a second primary, and a person made it a replica. ct100 is cut off from the controller. */
 const closed = {
   ct100: { redis: { state: 'silent' as const }, host: { state: 'silent' as const } },
-  ct101: { redis: replicaOf('ct100', { config: { 'min-replicas-to-write': '1001' } }) },
+  ct101: {
+    redis: replicaOf('ct100', { config: { 'min-replicas-to-write': fenceValues.closedByController } }),
+  },
 };
 const paused = { paused: true };
 
@@ -59,13 +64,13 @@ test('a paused group opens a closed primary too, but only the lift of a write fe
     const { actions, lift } = planFor(group, decidePrimary(group));
     return { actions: actions.map(actionLabel), isLift: lift !== undefined };
   };
-  assert.deepEqual(planned('1'), { actions: ['applyConfig ct100'], isLift: true });
-  assert.deepEqual(planned('1000'), { actions: ['applyConfig ct100'], isLift: false });
+  assert.deepEqual(planned(fenceValues.fenced), { actions: ['applyConfig ct100'], isLift: true });
+  assert.deepEqual(planned(fenceValues.closedByWatchdog), { actions: ['applyConfig ct100'], isLift: false });
 });
 
 const waiting = (state: 'running' | 'stopped') => machine(state, { leaving: 'waits' });
 /** The primary takes writes without a replica. */
-const alone = primaryView({ config: { 'min-replicas-to-write': '0' } });
+const alone = primaryView({ config: { 'min-replicas-to-write': fenceValues.off } });
 
 const down = { redis: { state: 'refused' }, host: machine('stopped') } as const;
 
@@ -103,7 +108,7 @@ const stops: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
     'a standby goes once the primary takes writes without it',
     {
       nodes: {
-        ct100: { redis: primaryView({ config: { 'min-replicas-to-write': '1' } }) },
+        ct100: { redis: primaryView({ config: { 'min-replicas-to-write': fenceValues.fenced } }) },
         ct101: { host: waiting('stopped') },
       },
     },

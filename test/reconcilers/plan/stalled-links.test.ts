@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
@@ -61,7 +62,7 @@ const leftAlone: Readonly<Record<string, Case>> = {
   'the primary would answer MISCONF': { primary: { diskFailing: true } },
   'the primary has no free connection': { primary: { clients: 10, config: { maxclients: '10' } } },
   'the primary refuses writes without a replica': {
-    primary: { config: { 'min-replicas-to-write': '1', 'min-replicas-max-lag': '3' } },
+    primary: { config: { 'min-replicas-to-write': fenceValues.fenced, 'min-replicas-max-lag': '3' } },
   },
   'the controller may not run CLIENT KILL on the replica': { replica: { deniedCommands: ['client|kill'] } },
   'the controller may not run CLIENT KILL on the primary': { primary: { deniedCommands: ['client|kill'] } },

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { endProcess } from '../../support/node/server.ts';
@@ -42,6 +43,6 @@ test('the write fence is lifted beside a Sentinel too, where nothing else is cha
   assert.equal(verdict.blocked?.reason, 'OtherFailoverAgent');
   assert.deepEqual(
     plan.actions.map((action) => action.kind === 'applyConfig' && action.settings),
-    [{ 'min-replicas-to-write': '0' }],
+    [{ 'min-replicas-to-write': fenceValues.off }],
   );
 });

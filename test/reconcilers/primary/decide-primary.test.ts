@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { decidePrimary, type PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
@@ -206,12 +207,12 @@ test('an older request for a node that is drained, too, does not keep the primar
 test('whose only standby is drained goes on alone: it takes writes, and has no lease that could end', async () => {
   const group = await drained(['a', 'b'], 'b');
   await minutes(group, 1);
-  assert.equal(group.world.get('a').config['min-replicas-to-write'], '0');
+  assert.equal(group.world.get('a').config['min-replicas-to-write'], fenceValues.off);
   const { lease } = group.status.nodes?.find(({ name }) => name === 'a') ?? {};
   assert.equal(lease?.state, 'absent');
   drain(group, []);
   await minutes(group, 1);
-  assert.equal(group.world.get('a').config['min-replicas-to-write'], '1');
+  assert.equal(group.world.get('a').config['min-replicas-to-write'], fenceValues.fenced);
 });
 
 test('when every node is drained, the primary stays, and it is said which one to free', async () => {

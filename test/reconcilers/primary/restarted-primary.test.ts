@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { ContentResult } from '../../../reconcilers/lineage/content.ts';
@@ -123,9 +124,9 @@ test('the wait for a standby ends once clients write, but not by expiring keys w
     const ct100 = { ...restarted({ keys: 5, ...change }), memory: { seenBefore, run } };
     return outcome({ nodes: { ct100, ct101: away } });
   };
-  assert.equal(changed({ config: { 'min-replicas-to-write': '0' } }), 'stays');
+  assert.equal(changed({ config: { 'min-replicas-to-write': fenceValues.off } }), 'stays');
   assert.equal(
-    changed({ config: { 'min-replicas-to-write': '1', 'min-replicas-max-lag': '3' } }),
+    changed({ config: { 'min-replicas-to-write': fenceValues.fenced, 'min-replicas-max-lag': '3' } }),
     'PrimaryUnverified',
   );
 });

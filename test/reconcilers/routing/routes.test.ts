@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addressUnit } from '../../../crd/spec/address-spec.ts';
 import type { Status } from '../../../crd/status.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
@@ -59,7 +60,7 @@ const inTurn = (...steps: readonly Knowledge[]): Routes | undefined =>
 const silent = { state: 'silent' } as const;
 const refused = { state: 'refused' } as const;
 const standby = replicaOf('ct100');
-const fenced = primaryView({ config: { 'min-replicas-to-write': '1' } });
+const fenced = primaryView({ config: { 'min-replicas-to-write': fenceValues.fenced } });
 const healthy = pass({}).known;
 const withoutProbe = ({ spec, status }: Knowledge): Knowledge => ({ spec, status });
 

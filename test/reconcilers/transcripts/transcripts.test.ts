@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
 import type { UnitKind } from '../../support/node/unit.ts';
 import { isolate, swapByHand } from '../../support/world/events.ts';
@@ -259,7 +260,7 @@ const scenarios: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
       'its snapshot is written; before it is copied somebody opens ct101 again, and clients write',
       () => {
         group.world.get('ct101').pausedUntil = 0;
-        group.world.get('ct101').config['min-replicas-to-write'] = '0';
+        group.world.get('ct101').config['min-replicas-to-write'] = fenceValues.off;
         for (let write = 0; write < 3; write += 1) group.world.write();
       },
     );

@@ -1,3 +1,4 @@
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { Data } from './history.ts';
 import { continued, emptyData, isPart } from './history.ts';
 import { freshGuard, type Linked } from './sim-guard.ts';
@@ -111,7 +112,7 @@ const ordinaryShare = 0.05;
 
 const defaults = {
   'repl-ping-replica-period': '10',
-  'min-replicas-to-write': '0',
+  'min-replicas-to-write': fenceValues.off,
   'min-replicas-max-lag': '10',
   'replica-read-only': 'yes',
   'tcp-keepalive': '300',

@@ -1,4 +1,5 @@
 import type { CopyOrder } from '../../../controller/ports/host.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
 import { answersClients, holdBeside } from './held-address.ts';
 import type { Data } from './history.ts';
@@ -159,7 +160,7 @@ export class Stage {
   /** A read-only server outside the group, which serves a backup to its nodes. */
   addFeed(name: string): Server {
     const feed = freshServer(name, this.now);
-    feed.config['min-replicas-to-write'] = '1001';
+    feed.config['min-replicas-to-write'] = fenceValues.closedByController;
     feed.guard = { isOn: false, admitted: this.options.names };
     this.servers.set(name, feed);
     this.machines.set(name, freshMachine(name, { units: [], watchHaste: 0 }));

@@ -1,5 +1,5 @@
 import type { LeaseTerms } from '../../../controller/ports/host.ts';
-import { awakeFence } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { awakeFence, fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { LeaseView } from '../../../reconcilers/facts/observation.ts';
 import { endingMs, leaseTimes, replicaPatienceMs } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { Machine } from './machine.ts';
@@ -16,7 +16,7 @@ export interface Watched {
 }
 
 /** The watchdog's min-replicas-to-write. A controller closes a second primary with more. */
-export const watchdogFence = 1000;
+export const watchdogFence = Number(fenceValues.closedByWatchdog);
 
 const isPrimary = ({ process, role }: Server): boolean => process === 'running' && role === 'primary';
 
@@ -65,7 +65,7 @@ export function runWatchdog(watched: Watched): void {
   const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchHaste);
   if (now >= Math.max(leaseUntil, extendedUntil(watched)) + graceMs) fenceSelf(watched);
   else if (Number(server.config['min-replicas-to-write']) === watchdogFence && isExtended(watched))
-    server.config['min-replicas-to-write'] = '1';
+    server.config['min-replicas-to-write'] = fenceValues.fenced;
 }
 
 /** A lag above 2 s, and half a second until the next check (deploy/node/watchdog/dormant-fence.sh). */
@@ -86,7 +86,7 @@ function fenceSelf({ machine, server, now }: Watched): void {
   // A controller that reaches Redis decides for itself.
   if (!isPrimary(server) || now - server.askedAt < leaseTimes.heardMs) return;
   const isClosed = Number(server.config['min-replicas-to-write']) > watchdogFence;
-  if (!machine.refusesAll) server.config['min-replicas-to-write'] = '1';
+  if (!machine.refusesAll) server.config['min-replicas-to-write'] = fenceValues.fenced;
   else if (!isClosed)
     Object.assign(
       server.config,

@@ -1,6 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { monotonicMs } from '../../../../controller/commands/demo/traffic/monotonic.ts';
+import { fenceValues } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { Chance } from '../../simulator/chance.ts';
 import { ChaosController } from '../chaos-controller.ts';
 import {
@@ -140,7 +141,7 @@ const untilWatched = ({ stage }: Scene): Promise<unknown> =>
 const untilFenced = (scene: Scene): Promise<unknown> =>
   eventually(
     'the write fence',
-    async () => (await settingOf(scene, managed.primary, 'min-replicas-to-write')) === '1',
+    async () => (await settingOf(scene, managed.primary, 'min-replicas-to-write')) === fenceValues.fenced,
   );
 
 async function playEpisode(scene: Scene, annoyance: Annoyance): Promise<Played> {

@@ -1,6 +1,8 @@
 /** A part of the cluster is away, which every group would feel. */
+
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
+import { fenceValues } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { until } from '../../../support/redis/until.ts';
 import { whileFrozen } from '../cluster/kube.ts';
 import { placeLeader, replaceLeader, understudyInPod, withoutController } from '../controller-pods.ts';
@@ -24,7 +26,7 @@ export const recoveredKey: PodEvent = {
       client
         .pipeline()
         .replicaof('NO', 'ONE')
-        .config('SET', 'min-replicas-to-write', 0)
+        .config('SET', 'min-replicas-to-write', fenceValues.off)
         .set('order:1', 'filled')
         .exec(),
     );

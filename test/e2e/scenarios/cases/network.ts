@@ -1,5 +1,6 @@
 /** Network partitions between the nodes. two-machines.ts plays them too. */
 
+import { fenceValues } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { type ConditionType, Reason } from '../../../../reconcilers/reasons.ts';
 import type { CutKind } from '../../lab/lab-network.ts';
 import { nodeNames, units } from '../group-document.ts';
@@ -100,7 +101,8 @@ async function isolate(stage: Stage, primary: string, standby: string, commands:
     primary,
     `REDISCLI_AUTH=${password} /opt/redis-cli config get min-replicas-to-write`,
   );
-  if (!setting.endsWith('1000')) throw new Error(`with broken ${commands}, Redis was not closed: ${setting}`);
+  if (!setting.endsWith(fenceValues.closedByWatchdog))
+    throw new Error(`with broken ${commands}, Redis was not closed: ${setting}`);
   await stage.written();
   await each('umount -l');
   await stage.lab.heal(primary);

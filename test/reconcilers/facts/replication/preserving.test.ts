@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fenceValues } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import type { HostView, RedisView } from '../../../../reconcilers/facts/observation.ts';
 import type { ClosedData, Preserving } from '../../../../reconcilers/facts/replication/preserving.ts';
 import {
@@ -10,7 +11,7 @@ import {
 import { machine, now, primaryView, replicaOf } from '../../group-of.ts';
 
 const closed = (change: object = {}) =>
-  primaryView({ config: { 'min-replicas-to-write': '1001' }, ...change });
+  primaryView({ config: { 'min-replicas-to-write': fenceValues.closedByController }, ...change });
 const known: ClosedData = { runId: 'run', ids: ['id-1'], offset: 5_000, at: now - 1_000 };
 
 /** The replication ids under which a closed primary has had the same data. A wrong id takes new data for copied. */
