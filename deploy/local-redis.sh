@@ -9,7 +9,7 @@ task=$1 record=$2 lib=$2.d config=/dev/null root='' parts=${0%/*}/node guard_pre
 '
 shift 3
 [ -e "$record" ] || [ -d "$lib" ] || exit 0
-for part in "$parts/coreutils.sh" "$parts/fence.sh" "$parts/redis-config.sh" "$parts"/start/*.sh; do . "$part"; done
+for part in "$parts/coreutils.sh" "$parts/redis-config.sh" "$parts"/start/*.sh; do . "$part"; done
 set -f
 
 recorded() { sed -n "s/.*$1:\"\{0,1\}\([^\",}]*\).*/\1/p" "$record" 2>/dev/null; } # KEY_PATTERN

@@ -91,7 +91,7 @@ us_supervise() {
   shift 5
   us_stopping= us_main= us_code= us_ended= us_last= us_restarts=0 us_starts=0
   trap 'us_stopping=1' TERM
-  us_closed=$(. "${0%/*}/node/fence.sh" && echo "$closed_at_start")
+  us_closed=$(. "${0%/*}/node/start/fence.sh" && echo "$closed_at_start")
   us_unit_path=$PATH
   PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
   us_setsid=$(command -v setsid) && us_mv=$(command -v mv) && us_sleep=$(command -v sleep) || return 1

@@ -11,7 +11,7 @@ export const fenceSetting = 'min-replicas-to-write';
 
 /**
  * The values of the write fence (docs/design/fencing.md#write-fencing). A closed primary requires more replicas than any
- * node has, so it refuses all writes. The value says who closed it. The node script has the same table (deploy/node/fence.sh).
+ * node has, so it refuses all writes. The value says who closed it. The node script has the same table (deploy/node/start/fence.sh).
  */
 export const fenceValues = {
   off: '0',

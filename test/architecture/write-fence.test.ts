@@ -8,7 +8,7 @@ import { fenceNamed, fenceValues } from '../../reconcilers/facts/closed-to-write
 
 const root = join(import.meta.dirname, '..', '..');
 const typeScriptTable = 'reconcilers/facts/closed-to-writes.ts';
-const shellTable = 'deploy/node/fence.sh';
+const shellTable = 'deploy/node/start/fence.sh';
 /** A pod has only the chart's own scripts. The second file is generated from the first. */
 const podScripts = ['deploy/helm/understudy-redis/files/start.sh', 'deploy/kubernetes/statefulset/start.sh'];
 
