@@ -87,6 +87,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const others = othersThan(nodes, node);
   const isHostHeard = host.state === 'answers' || host.state === 'none';
   const isSynced = primary !== undefined && node.inSyncWith === primary;
+  const isBehind = !isSynced && others.some((other) => other.name === primary && other.primary !== undefined);
   const isAlone = others.every((other) => other.data !== undefined && other.follows !== node.name);
   const says = processEvidence(host);
   const bootId = host.state === 'answers' ? host.bootId : before.bootId;
@@ -129,6 +130,8 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     warmUps: isRestarting(group, node.name) ? undefined : before.warmUps,
     heard: heardNow(node, begunAt),
     inSyncSince: isSynced ? (before.inSyncSince ?? now) : undefined,
+    outOfSyncSince: isBehind ? (before.outOfSyncSince ?? now) : undefined,
+    diskFailingSince: node.primary?.diskFailing === true ? (before.diskFailingSince ?? now) : undefined,
     lostSyncAt: !isSynced && before.inSyncSince !== undefined ? now : before.lostSyncAt,
     failingPin: failingPinNow(group, node),
     aloneSince: isAlone ? (before.aloneSince ?? now) : undefined,

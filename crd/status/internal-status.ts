@@ -1,4 +1,31 @@
 import { z } from 'zod';
+import { utcTime } from '../field-formats.ts';
+
+export const faultReasons = [
+  'CandidateTooSmall',
+  'ConfigFileNotWritten',
+  'PodLost',
+  'PreserveImpossible',
+  'RedisCrashLooping',
+  'ResyncFailing',
+  'ResyncGuardBypassed',
+] as const;
+
+const faultSchema = z
+  .strictObject({
+    node: z.string().describe('Name of the node'),
+    reason: z.enum(faultReasons).describe('What is wrong there'),
+    until: utcTime.optional().describe('The node is well again, and the fault expires at this time'),
+    machine: z.string().optional().describe('The Kubernetes node of a lost pod'),
+    offer: z
+      .strictObject({
+        keys: z.int().min(0).describe('Keys of the replica'),
+        primaryKeys: z.int().min(0).describe('Keys of its primary'),
+      })
+      .optional()
+      .describe("The operator was offered this replica's data in place of its primary's"),
+  })
+  .describe('A fault of a node');
 
 export const internalSchema = z
   .strictObject({
@@ -27,5 +54,14 @@ export const internalSchema = z
       )
       .optional()
       .describe('The data of unreachable pods, to judge whether the group can do without their volumes'),
+    faults: z.array(faultSchema).optional().describe('The faults of nodes that a single probe cannot show'),
+    resyncGuard: z
+      .enum(['Verified', 'Unverified'])
+      .optional()
+      .describe('The resync guard was in use at the last pass, and whether it was known to work'),
+    refusedSetting: z.string().optional().describe('Redis has refused a setting of the spec, in these words'),
   })
   .describe("The controller's own bookkeeping. It is no interface, and any release may change it");
+
+export type Internal = z.infer<typeof internalSchema>;
+export type Fault = z.infer<typeof faultSchema>;

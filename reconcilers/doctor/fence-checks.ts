@@ -1,11 +1,14 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
+import { fenceFaults } from '../facts/power-fence.ts';
 import { powerOf } from '../fencing/fence-answers.ts';
 import { fenceFault } from '../findings/power-fences.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import type { Patient } from './patient.ts';
 
 /** Each of these explains an "off" for a running node. */
-const explanations: readonly string[] = [Reason.FenceWrong, Reason.FenceMisdirected, Reason.FencesIdentical];
+const explanations: readonly string[] = Object.values(fenceFaults).filter(
+  (one) => one !== Reason.FenceFailing,
+);
 
 /** Whether a finding says that a failover cannot count on a fence. */
 export const isFenceFault = ({ reason = '' }: { readonly reason?: string }): boolean =>

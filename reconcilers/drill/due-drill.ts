@@ -1,11 +1,11 @@
 import type { Drill, DrillKind, Drills } from '../../crd/spec/drill-spec.ts';
 import { canPowerOn } from '../../crd/spec/fence-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
-import type { Status } from '../../crd/status.ts';
-import { conditionOf, isStandbyReady, isTrue } from '../facts/condition-of.ts';
+import { conditionOf, isStandbyReady, isTrue, lacksOnly } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { fenceFaults } from '../facts/power-fence.ts';
 import { preferredStandby } from '../primary/choose-successor.ts';
 import { lockedOutClients } from '../primary/client-access.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
@@ -66,12 +66,13 @@ export function whyNoDrill(group: Recorded & Pick<GroupFacts, 'spec'>, kind: Dri
   const { spec, status } = group;
   const running = blocker(group, 'drill');
   if (running !== undefined) return running;
+  // Only a drill shows that a misdirected fence is right again.
+  const isTolerated =
+    kind === 'power-off' ? lacksOnly(status, [Reason.FenceMisdirected]) : isStandbyReady(spec, status);
   for (const type of ['Ready', 'FailoverReady'] as const) {
     const { reason = Reason.NoPrimaryKnown, message = 'The controller has not observed the group yet.' } =
       conditionOf(status, type) ?? {};
-    const isReady =
-      type === 'Ready' || kind === 'power-off' ? isTrue(status, type) : isStandbyReady(spec, status);
-    if (!isReady && !(kind === 'power-off' && lacksOnlyDrill(status, type)))
+    if (!(isTrue(status, type) || (type === 'FailoverReady' && isTolerated)))
       return { reason: reason as Reason, message };
   }
   if (spec.primary !== (status.lastRequestedPrimary ?? spec.primary))
@@ -86,14 +87,6 @@ export function whyNoDrill(group: Recorded & Pick<GroupFacts, 'spec'>, kind: Dri
   return kind === 'power-off' ? whyNoPowerOff(group) : undefined;
 }
 
-/** Only a drill shows that a misdirected fence is right again. */
-const lacksOnlyDrill = ({ findings = [] }: Status, type: string): boolean => {
-  const obstacles = findings.filter(({ condition }) => condition === type);
-  return obstacles.length > 0 && obstacles.every(({ reason }) => reason === Reason.FenceMisdirected);
-};
-
-const unfitFence: readonly string[] = [Reason.FenceFailing, Reason.FenceWrong, Reason.FencesIdentical];
-
 function whyNoPowerOff({ spec, status }: Pick<GroupFacts, 'spec' | 'status'>): Finding | undefined {
   const primary = spec.nodes.find(({ name }) => name === status.currentPrimary);
   if (primary?.fence === undefined || !canPowerOn(primary.fence))
@@ -101,8 +94,8 @@ function whyNoPowerOff({ spec, status }: Pick<GroupFacts, 'spec' | 'status'>): F
       reason: Reason.FencingMissing,
       message: `Nothing could switch ${primary?.name ?? 'the primary'} on again. Give it a fence with powerOn in spec.nodes.`,
     };
-  const fault = status.findings?.find(
-    ({ reason, subject }) => subject === primary.name && unfitFence.includes(reason),
-  );
-  return fault && { reason: fault.reason as Reason, message: fault.message };
+  const { state = 'Unchecked' } = status.powerFences?.find(({ node }) => node === primary.name) ?? {};
+  const reason = state === 'Misdirected' ? undefined : fenceFaults[state];
+  const listed = status.findings?.find((one) => one.reason === reason && one.subject === primary.name);
+  return reason && { reason, message: listed?.message ?? `The fence of ${primary.name} does not work.` };
 }

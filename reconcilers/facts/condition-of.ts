@@ -1,8 +1,10 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Condition, Status } from '../../crd/status.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
+import { fenceFaults } from './power-fence.ts';
 
 type Recorded = Pick<Status, 'conditions'>;
+type Report = Pick<Status, 'conditions' | 'findings'>;
 
 /** A condition as status has it. */
 export const conditionOf = ({ conditions }: Recorded, wanted: ConditionType): Condition | undefined =>
@@ -17,25 +19,19 @@ type Policy = Pick<FailoverGroupSpec, 'units' | 'failover'>;
 export const needsStopProof = ({ units, failover }: Policy): boolean =>
   units.length > 0 && failover.fencing === 'Required';
 
-const ofLostMachine: readonly string[] = [
-  Reason.FencingMissing,
-  Reason.ControllerBesidePrimary,
-  Reason.FenceFailing,
-  Reason.FenceWrong,
-  Reason.FenceMisdirected,
-  Reason.FencesIdentical,
-];
+/** Whether nothing but findings of these reasons keeps the group from being FailoverReady. */
+export function lacksOnly(status: Report, reasons: readonly string[]): boolean {
+  const obstacles = (status.findings ?? []).filter(({ condition }) => condition === 'FailoverReady');
+  return [conditionOf(status, 'FailoverReady'), ...obstacles].every((one) =>
+    reasons.includes(one?.reason ?? ''),
+  );
+}
+
+const ofLostMachine = [Reason.FencingMissing, Reason.ControllerBesidePrimary, ...Object.values(fenceFaults)];
 
 /**
  * FailoverReady, for whatever waits for it. A group that needs no such proof may be set up to survive only a crash of Redis,
  * and would wait forever.
  */
-export function isStandbyReady(spec: Policy, status: Pick<Status, 'conditions' | 'findings'>): boolean {
-  if (isTrue(status, 'FailoverReady')) return true;
-  const obstacles = (status.findings ?? []).filter(({ condition }) => condition === 'FailoverReady');
-  return (
-    !needsStopProof(spec) &&
-    ofLostMachine.includes(conditionOf(status, 'FailoverReady')?.reason ?? '') &&
-    obstacles.every(({ reason }) => ofLostMachine.includes(reason))
-  );
-}
+export const isStandbyReady = (spec: Policy, status: Report): boolean =>
+  isTrue(status, 'FailoverReady') || (!needsStopProof(spec) && lacksOnly(status, ofLostMachine));

@@ -210,6 +210,10 @@ export interface NodeMemory extends WitnessMemory {
   readonly integrity?: KnownIntegrity | undefined;
   /** Since when it has been a healthy replica in sync. */
   readonly inSyncSince?: number | undefined;
+  /** Since when (ms) it has been out of sync with a primary that answers. */
+  readonly outOfSyncSince?: number | undefined;
+  /** Since when (ms) it has been a primary that cannot save. */
+  readonly diskFailingSince?: number | undefined;
   /** When (ms) it was last seen to have lost sync. */
   readonly lostSyncAt?: number | undefined;
   /** The address at which it does not find its primary, and since when (ms). */

@@ -2,6 +2,7 @@
 import type { Status } from '../../crd/status.ts';
 import { hasPassed } from '../lineage/compare.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
+import { withInternal } from './internal.ts';
 import type { NodeMemory, PodAbsence } from './memory.ts';
 
 export interface PodName {
@@ -66,13 +67,7 @@ export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: St
       ? []
       : [{ node: node.name, replicationId: held.replicationId, offset: held.offset }];
   });
-  if (absentPods.length > 0) return { ...status, internal: { ...status.internal, absentPods } };
-  if (status.internal?.absentPods === undefined) return status;
-  const {
-    internal: { absentPods: _returned, ...internal },
-    ...others
-  } = status;
-  return Object.keys(internal).length === 0 ? others : { ...others, internal };
+  return withInternal(status, { absentPods });
 }
 
 /** Whether the primary provably carries on the data of an absent pod. One that has restarted empty or was flushed does not. */

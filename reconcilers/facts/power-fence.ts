@@ -1,12 +1,21 @@
 import type { FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
 import type { FenceSpec } from '../../crd/spec/fence-spec.ts';
 import type { FenceState, PowerFence } from '../../crd/status/power-fence-status.ts';
+import { Reason } from '../reasons.ts';
 import type { NodeFacts } from './group-facts.ts';
 import type { FenceMemory } from './memory.ts';
 import { shortHash } from './short-hash.ts';
 import type { Situation } from './situation.ts';
 
 type Known = Pick<Situation, 'spec' | 'status' | 'memory'>;
+
+/** The states in which a failover cannot count on a fence, and the reason of each. */
+export const fenceFaults: Partial<Record<FenceState, Reason>> = {
+  Failing: Reason.FenceFailing,
+  Wrong: Reason.FenceWrong,
+  Misdirected: Reason.FenceMisdirected,
+  Identical: Reason.FencesIdentical,
+};
 
 /** What is known of a node's fence. undefined: it has none. */
 export function knownFence(name: string, group: Known): FenceMemory | undefined {

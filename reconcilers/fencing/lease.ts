@@ -5,7 +5,6 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { LastRenewal, Memory, NodeMemory } from '../facts/memory.ts';
 import { longestUnseenMs, nodeMemory, roleName } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
-import { Reason } from '../reasons.ts';
 import { lastReception, lastReplicaContact } from './replica-contact.ts';
 import type { Watchdog } from './watchdog-times.ts';
 import { endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
@@ -29,7 +28,7 @@ export function renewals(
   const { leaseSeconds } = spec.failover;
   const due = new Map<string, LeaseRenewal>();
   const wanted = leaseSeconds > 0 && spec.units.length > 0;
-  const agent = status.conditions?.some(({ reason }) => reason === Reason.OtherFailoverAgent) === true;
+  const agent = Object.values(memory.nodes).some(({ previousView }) => previousView?.otherAgent === true);
   for (const { name } of spec.nodes) {
     const isWanted = wanted && !hasNoHeir(spec.nodes, status.drainedNodes ?? [], name);
     const known = status.nodes?.find((node) => node.name === name)?.lease;

@@ -116,9 +116,9 @@ export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Fo
 const subjectOf = (node: string, changed: string): string => `${node}/${changed}`;
 
 /** The operator has got what they wanted after all: the node is primary, or the program is held. */
-function isAdviceObsolete({ status, held }: GroupFacts, { subject = '', remedies = [] }: Found): boolean {
-  const primary = status.currentPrimary;
-  if (primary === undefined || !subject.startsWith(subjectOf(primary, ''))) return false;
-  const advisesSwitchover = remedies.some(({ args }) => args.includes('switchover'));
-  return advisesSwitchover || held.some(({ name }) => subject === subjectOf(primary, name));
+function isAdviceObsolete({ spec, status, held }: GroupFacts, { subject, until = '' }: Found): boolean {
+  const { currentPrimary: primary = '', lastTransition, transition = lastTransition } = status;
+  const hasMovedSince = Date.parse(transition?.startTime ?? '') > Date.parse(until) - listedMs;
+  const units = (hasMovedSince && transition?.to === primary ? spec.units : held).map(({ name }) => name);
+  return ['role', ...units].some((name) => subject === subjectOf(primary, name));
 }

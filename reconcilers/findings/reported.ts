@@ -1,6 +1,10 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { ReportedFinding, Severity } from '../../crd/finding-status.ts';
+import type { Fault } from '../../crd/status/internal-status.ts';
+import type { Status } from '../../crd/status.ts';
+import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { faultOn } from '../facts/internal.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { type Advice, type Finding, traitsOf } from '../reasons.ts';
@@ -65,6 +69,17 @@ export function reported(spec: Acknowledging, found: Found): ReportedFinding {
 
 export const isSameFinding = (one: Identity, other: Identity): boolean =>
   one.reason === other.reason && (one.subject ?? wholeGroup) === (other.subject ?? wholeGroup);
+
+/** A fault on record that this pass cannot check, in its listed words or else as `fact`. Earlier releases only listed it. */
+export function carriedOver(
+  status: Status,
+  subject: string,
+  reason: Fault['reason'],
+  fact: string,
+): Finding | undefined {
+  const words = status.findings?.find((one) => isSameFinding(one, { reason, subject }));
+  return (words ?? faultOn(status, subject, reason)) && { reason, subject, ...say`${words ?? fact}` };
+}
 
 /** The same identity as a key. It is stored, and is the public subject of some notifications. */
 export const findingId = ({ reason, subject = wholeGroup }: Identity): string => `${reason}/${subject}`;

@@ -41,7 +41,7 @@ export function summaryOf(incident: Incident, context: Context): Pick<Notice, 't
       : '';
   const isProtectedAgain =
     isTrue(status, 'FailoverReady') && incident.sinks.some(({ kind }) => kind !== 'ProgramTrouble');
-  const lines = [storyOf(incident, status), downtimeOf(incident, changes), lossOf(changes)];
+  const lines = [storyOf(incident, status, changes), downtimeOf(incident, changes), lossOf(changes)];
   return {
     title: `${isProtectedAgain ? 'Protected again' : 'The incident is over'}${caveat}`,
     text: [...lines, ...(steps.length === 0 ? [nothingToDo] : steps)].join('\n'),
@@ -49,11 +49,16 @@ export function summaryOf(incident: Incident, context: Context): Pick<Notice, 't
   };
 }
 
-function storyOf({ since, wellSince = since, happened }: Incident, { outage }: Status): string {
+function storyOf(
+  { since, wellSince = since, happened }: Incident,
+  { outage }: Status,
+  changes: readonly TransitionRecord[],
+): string {
   const length = formatSeconds(Math.max(0, Date.parse(wellSince) - Date.parse(since)) / 1000);
-  const cause = outage?.startTime === since ? causeText(outage.cause, outage.node) : undefined;
+  // The title of a change names its cause.
+  const isNamed = happened.length > 0 && changes.some(({ cause }) => cause === outage?.cause);
   const why =
-    cause === undefined || happened.some((title) => title.endsWith(cause)) ? '' : `, because ${cause}`;
+    outage?.startTime === since && !isNamed ? `, because ${causeText(outage.cause, outage.node)}` : '';
   return `${[`The incident lasted ${length}`, `It began at ${formatTime(since)}${why}`, ...happened].join('. ')}.`;
 }
 

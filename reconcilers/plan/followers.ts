@@ -95,10 +95,8 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
  * other within milliseconds of its start. As guarded replicas they keep their data, and serve none.
  */
 export function restoreGuards({ nodes, status }: GroupFacts, primary: NodeFacts): Effect[] {
-  const wasGuarded = status.conditions?.some(
-    ({ type, status: is }) => type === 'ResyncGuarded' && is !== 'False',
-  );
-  if (wasGuarded !== true || status.transition !== undefined || nodes.some(cannotAdmit)) return [];
+  const wasGuarded = status.internal?.resyncGuard !== undefined;
+  if (!wasGuarded || status.transition !== undefined || nodes.some(cannotAdmit)) return [];
   return nodes.flatMap((node): Effect[] => {
     const { name, data, follows, memory, recorded } = node;
     if (data === undefined || isGuarded(node)) return [];

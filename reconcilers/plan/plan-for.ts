@@ -3,7 +3,6 @@ import type { Effect, EffectOf } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts';
-import { conditionOf } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
@@ -177,11 +176,9 @@ function allowStop(
     .map(({ name: node }) => ({ kind: 'allowStop', node }));
 }
 
-/** No standby has been in sync for a while, so the primary would wait in vain. */
-function hasNobody({ status, now }: Pick<GroupFacts, 'status' | 'now'>): boolean {
-  const synced = conditionOf(status, 'ReplicaInSync');
-  return synced?.status === 'False' && now - Date.parse(synced.lastTransitionTime) >= mayComeBackMs;
-}
+/** A standby has been out of sync for a while, so the primary would wait in vain. */
+const hasNobody = ({ nodes, now }: GroupFacts): boolean =>
+  nodes.some(({ memory }) => now - (memory.outOfSyncSince ?? now) >= mayComeBackMs);
 
 /** A change of primary, from its record to the last repointed replica. */
 function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | undefined): Plan {

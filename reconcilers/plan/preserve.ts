@@ -12,7 +12,7 @@ import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
-import { offeredDataSets } from '../primary/stale-primary.ts';
+import { dataOffer } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { mostCompressed, pruningFor } from './snapshot-retention.ts';
 
@@ -164,11 +164,11 @@ const copying = ({ whyIdle }: GroupFacts, { name: node, host }: NodeFacts, prima
 
 function notCopied(group: GroupFacts, node: NodeFacts, primary: string, why: string): Finding {
   const { name } = node;
-  const sizes = offeredDataSets(group, node, primary);
+  const offer = dataOffer(group, node, primary);
   const ways =
-    sizes === undefined
+    offer === undefined
       ? say`To give that data up instead, run: ${acceptDataOf(group, primary)}`
-      : say`${sizes}\nTo make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}\nTo give up the data of ${name}, run: ${acceptDataOf(group, primary)}`;
+      : say`There are two data sets: ${name} has ${offer.keys} keys, and ${primary} had ${offer.primaryKeys} when that was found.\nTo make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}\nTo give up the data of ${name}, run: ${acceptDataOf(group, primary)}`;
   const advice = say`${name} has data that ${primary} does not have, and ${why} The controller tries again. ${ways}`;
   return { reason: Reason.PreserveImpossible, ...advice, asksForData: true };
 }

@@ -1,6 +1,5 @@
 import type { Status } from '../../crd/status.ts';
 import type { Repairing } from '../action.ts';
-import { conditionOf } from '../facts/condition-of.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
@@ -59,8 +58,7 @@ function couldSaveNow({ data, host }: NodeFacts): boolean {
 }
 
 /** The snapshot replaces the node's file. On a standby that is not in sync, that file may be the only copy of some writes. */
-function isSafeToSave({ status, now }: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean {
+function isSafeToSave({ now }: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean {
   if (node.name !== primary.name) return node.inSyncWith === primary.name;
-  const available = conditionOf(status, 'PrimaryAvailable');
-  return available?.status === 'False' && now - Date.parse(available.lastTransitionTime) >= switchoverFirstMs;
+  return now - (node.memory.diskFailingSince ?? now) >= switchoverFirstMs;
 }

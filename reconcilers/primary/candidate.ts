@@ -3,6 +3,7 @@ import { say } from '../facts/advice.ts';
 import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';
 import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
+import { faultOn } from '../facts/internal.ts';
 import { lastSightOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
@@ -216,9 +217,7 @@ export function tooSmallFor(
   const limit = data?.maxMemoryBytes;
   if (limit === undefined || present === undefined) return undefined;
   if (limit >= (present.maxMemoryBytes ?? Number.POSITIVE_INFINITY)) return undefined;
-  const wasTooSmall = [...(status.conditions ?? []), ...(status.findings ?? [])].some(
-    ({ reason }) => reason === Reason.CandidateTooSmall,
-  );
+  const wasTooSmall = faultOn(status, name, Reason.CandidateTooSmall) !== undefined;
   if ((data?.usedMemoryBytes ?? 0) <= limit * (wasTooSmall ? roomAgain : 1)) return undefined;
   const wanted = present.maxMemoryBytes ?? 0;
   const command = lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'maxmemory', String(wanted)]);

@@ -128,8 +128,8 @@ function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis)
   if (unverified !== undefined) return { blocked: { reason, ...say`${analysis} ${unverified}` } };
   if (reason !== Reason.PrimaryUnreachable) return { blocked: { reason, ...say`${analysis}` } };
   const remedy = redisToStart(group, current);
-  const back = wayBack(group, current, remedy);
-  const blocked = { reason, ...say`${analysis}${back.message === '' ? wayOn(group, current) : back}` };
+  const back = wayBack(group, current, remedy) ?? wayOn(group, current);
+  const blocked = { reason, ...say`${analysis}${back}` };
   return { blocked, ...(remedy === undefined ? {} : { remedy }) };
 }
 
@@ -231,7 +231,7 @@ function nobody(
 ): Answer {
   const why = joined(refusals, '\n');
   const remedy = redisToStart(group, from);
-  const advice = say`${analysis} No node can take over. ${why}${wayBack(group, from, remedy)}`;
+  const advice = say`${analysis} No node can take over. ${why}${wayBack(group, from, remedy) ?? ''}`;
   const blocked = { reason: Reason.NoEligibleCandidate, ...advice };
   return remedy === undefined ? { blocked } : { blocked, remedy };
 }

@@ -2,7 +2,6 @@ import type { Status } from '../../crd/status.ts';
 import { backoffLeftMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { redisLog } from '../facts/causes/redis-log.ts';
-import { conditionOf } from '../facts/condition-of.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { endedUnit } from '../facts/process-evidence.ts';
@@ -109,7 +108,7 @@ const isPausing = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs
  */
 function mayWipe(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
   if (primary.lastSeen?.aofBytes !== undefined) return false;
-  const hasGuard = conditionOf(status, 'ResyncGuarded')?.status === 'True';
+  const hasGuard = status.internal?.resyncGuard === 'Verified';
   return others.some(({ data, follows, redis, off, recorded }) => {
     if (hasGuard && isGuarded({ data })) return false;
     if (data !== undefined) return data.keys > 0 && follows === primary.name;
@@ -122,7 +121,7 @@ export function wayBack(
   { whyIdle, spec, status, nodes }: GroupFacts,
   primary: NodeFacts,
   remedy: Remedy | undefined,
-): Advice {
+): Advice | undefined {
   const isOurs = whyIdle === undefined;
   const isRisky = mayWipe(status, primary, othersThan(nodes, primary));
   const { redisStarts, redisHeardAt = 0 } = primary.memory;
@@ -134,7 +133,7 @@ export function wayBack(
     isRisky && hasFailed(primary)
       ? `A start may give up the writes since its last snapshot, because a replica may copy its data. `
       : '';
-  return start === undefined ? { message: '' } : say`\n${risk}${start}`;
+  return start && say`\n${risk}${start}`;
 }
 
 /** The command by which a person starts a Redis that has ended, or nothing. It may come back with an old copy of the data. */

@@ -1,9 +1,10 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { faultOn } from '../facts/internal.ts';
 import { endedHistories, pastOf, sightOnRecord } from '../facts/last-seen.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
@@ -52,25 +53,14 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   });
 }
 
-/** The finding that offers the data of this replica, if status has one. */
-const offerOnRecord = ({ findings = [] }: Status, node: string): ReportedFinding | undefined =>
-  findings.find(
-    ({ reason, subject, remedies = [] }) =>
-      reason === Reason.PreserveImpossible &&
-      subject === node &&
-      remedies.some(({ args }) => args[args.indexOf('accept-data-of') + 1] === node),
-  );
-
 /** The key counts of a held replica and its smaller primary. They stay as first seen, or every write would change status. */
-export function offeredDataSets(group: GroupFacts, node: NodeFacts, primary: string): string | undefined {
+export function dataOffer(group: GroupFacts, node: NodeFacts, primary: string | undefined): Fault['offer'] {
   const { name, replica, follows } = node;
   const source = group.nodes.find((one) => one.name === primary)?.primary;
   if (replica === undefined || source === undefined || follows !== primary) return undefined;
-  const sizes = `There are two data sets: ${name} has ${replica.keys} keys, and ${primary} had ${source.keys} when that was found.`;
-  return (
-    /There are two data sets: .*/.exec(offerOnRecord(group.status, name)?.message ?? '')?.[0] ??
-    (hasMoreKeys(replica, source) && replica.priority > 0 ? sizes : undefined)
-  );
+  const isBetter = hasMoreKeys(replica, source) && replica.priority > 0;
+  const offered = faultOn(group.status, name, Reason.PreserveImpossible)?.offer;
+  return offered ?? (isBetter ? { keys: replica.keys, primaryKeys: source.keys } : undefined);
 }
 
 /** An answer to any other question must not replace a primary that works. */
@@ -78,7 +68,7 @@ function isChosenInstead(group: GroupFacts, { name, replica }: NodeFacts): boole
   if (replica?.link !== 'down' || !isDataAccepted(group, name)) return false;
   const { transition } = group.status;
   const isBegun = transition?.to === name && transition.cause === Reason.PrimaryRestartedStale;
-  return isBegun || offerOnRecord(group.status, name) !== undefined;
+  return isBegun || faultOn(group.status, name, Reason.PreserveImpossible)?.offer !== undefined;
 }
 
 /**

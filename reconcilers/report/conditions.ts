@@ -1,4 +1,5 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { Internal } from '../../crd/status/internal-status.ts';
 import type { Condition } from '../../crd/status.ts';
 import { joined } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -19,6 +20,7 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { type ConditionType, type Finding, Reason } from '../reasons.ts';
 import { findingList, partsOfReady } from './finding-list.ts';
 import { guardDoubts } from './guard-findings.ts';
+import { passRecord } from './pass-record.ts';
 import { formatTime } from './quantities.ts';
 import { whyNotCompared } from './settings-alike.ts';
 
@@ -182,12 +184,16 @@ export function asCondition(at: Moment, type: string, { status, reason, message 
   return { type, status, reason, message, observedGeneration: at.generation, lastTransitionTime };
 }
 
-/** The findings of a pass, and the conditions that follow. `asksForData`: one asks the operator whose data may be given up. */
-export function conditionsOf(
-  group: GroupFacts,
-  verdict: PrimaryVerdict,
-  plan: Plan,
-): { readonly conditions: Condition[]; readonly findings: ReportedFinding[]; readonly asksForData: boolean } {
+interface Report {
+  readonly conditions: Condition[];
+  readonly findings: ReportedFinding[];
+  /** A finding asks the operator whose data may be given up. */
+  readonly asksForData: boolean;
+  readonly record: Internal;
+}
+
+/** The findings of a pass, and the conditions that follow. */
+export function conditionsOf(group: GroupFacts, verdict: PrimaryVerdict, plan: Plan): Report {
   const primary = verdict.current === undefined ? undefined : nodeOf(group, verdict.current);
   const pass = { group, verdict, primary, plan };
   const types = viewTypes.filter((type) => views[type].applies?.(group) ?? true);
@@ -200,5 +206,6 @@ export function conditionsOf(
     conditions: all.map(([type, state]) => asCondition(group, type, state)),
     findings: listed(group.spec, found),
     asksForData: all.some(([, state]) => state.asksForData === true),
+    record: passRecord(pass, found, states.get('ResyncGuarded')?.status),
   };
 }

@@ -13,7 +13,7 @@ import { hostTrouble } from '../facts/why-silent.ts';
 import { pendingPowerOff } from '../fencing/fence-orders.ts';
 import { isWatched } from '../fencing/lease.ts';
 import { withoutEchoes } from '../findings/causes.ts';
-import { whyNotWritten } from '../plan/settings/config-files.ts';
+import { whyNotWritten } from '../findings/settings.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { tooSmallFor, whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
 import { passingGuards, policyGuards } from '../primary/guards.ts';

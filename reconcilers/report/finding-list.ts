@@ -21,10 +21,10 @@ import { fenceFindings } from '../findings/power-fences.ts';
 import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
 import { type Found, type Pass, severityOf } from '../findings/reported.ts';
 import { setbackFindings } from '../findings/setbacks.ts';
+import { withheldSettings } from '../findings/settings.ts';
 import { unguardedUnits } from '../findings/unguarded-units.ts';
 import { unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
-import { withheldSettings } from '../plan/settings/costly-settings.ts';
 import { leftOverSettings } from '../plan/settings/removed-settings.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
@@ -133,7 +133,7 @@ function primaryFaults(pass: Pass): Found | Found[] {
   const fault = { reason, subject: primary.name, isUncertain, ...say`${analysis}` };
   if (blocked === undefined || blocked.reason === reason) return { ...fault, ...blocked };
   if (blocked.reason !== Reason.NoEligibleCandidate) return [fault, { ...blocked, isUncertain }];
-  const summary = say`No node can take over from ${primary.name}.${wayBack(group, primary, verdict.remedy)}`;
+  const summary = say`No node can take over from ${primary.name}.${wayBack(group, primary, verdict.remedy) ?? ''}`;
   return [fault, { ...blocked, summary }];
 }
 

@@ -2,8 +2,9 @@ import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit, guardUserPrefix } from '../facts/replication/resync-guard.ts';
+import { carriedOver } from '../findings/reported.ts';
+import { whyNotWritten } from '../findings/settings.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
-import { whyNotWritten } from '../plan/settings/config-files.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** What keeps the resync guard from working. What the plan repairs in the same pass does not count. */
@@ -47,9 +48,10 @@ function savedAdmission({ spec, status }: GroupFacts, node: NodeFacts): Finding 
   const file = hasAclSaveFailed === true ? aclFile : lasting;
   if (file === undefined) {
     // Until its files have been read again, the last verdict stands.
-    const recorded = status.findings?.find((one) => one.reason === reason && one.subject === name);
     const isOpen = data === undefined || admittingFiles === 'pending';
-    return recorded !== undefined && isOpen ? { reason, subject: name, ...say`${recorded}` } : undefined;
+    return isOpen
+      ? carriedOver(status, name, reason, `A file on ${name} bypasses the resync guard.`)
+      : undefined;
   }
   const load =
     file === aclFile ? say` Then run on ${name}: ${redisCommand(spec, node, ['ACL', 'LOAD'])}` : '';

@@ -13,6 +13,7 @@ import { isSightDue } from './primary-sight.ts';
 export function isWorthWriting(before: Status, after: Status): boolean {
   return (
     !sameFields(before, after, notCompared) ||
+    !sameFields(lasting(before), lasting(after)) ||
     !sameNodes(before.nodes ?? [], after.nodes ?? []) ||
     // A write would delay the change of primary, whose end is recorded anyway. No later pass could report discarded data.
     ((after.transition === undefined ||
@@ -27,6 +28,7 @@ const notCompared: ReadonlySet<string> = new Set<keyof Status>([
   'primaryLastSeen',
   'lineage',
   'findings',
+  'internal',
 ]);
 const moving: ReadonlySet<string> = new Set<keyof NodeStatus>([
   'lagBytes',
@@ -34,6 +36,12 @@ const moving: ReadonlySet<string> = new Set<keyof NodeStatus>([
   'usedMemoryBytes',
   'logFile',
 ]);
+
+/** The removal of a fault that has its expiry on record can wait for another write. */
+const lasting = ({ internal = {} }: Status): object => ({
+  ...internal,
+  faults: (internal.faults ?? []).filter(({ until }) => until === undefined),
+});
 
 /** A past event has its expiry on record, so its removal can wait for another write. */
 function sameFindings({ findings: before = [] }: Status, { findings: after = [] }: Status): boolean {

@@ -8,8 +8,12 @@ import { proofsElsewhere } from '../fencing/proofs.ts';
  * Records the nodes that the group cannot do without, so that no edit takes them away (facts/members.ts): the primary, both
  * ends of a change, and a former primary until it is demoted and its programs have stopped.
  */
-export function neededOnRecord(group: GroupFacts, demoting: readonly string[]): Pick<Status, 'internal'> {
-  const { currentPrimary, transition, failedAttempt, internal } = group.status;
+export function neededOnRecord(
+  group: GroupFacts,
+  internal: Status['internal'],
+  demoting: readonly string[],
+): Pick<Status, 'internal'> {
+  const { currentPrimary, transition, failedAttempt } = group.status;
   if (currentPrimary === undefined) return {};
   const involved = [currentPrimary, transition?.from, transition?.to, failedAttempt?.back];
   const isUnfinished = (node: NodeFacts): boolean =>

@@ -11,6 +11,7 @@ import { isDrained } from '../facts/drained-nodes.ts';
 import { expiredOverrides } from '../facts/expired-overrides.ts';
 import { askedEpoch, type GroupFacts, type NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
+import { withInternal } from '../facts/internal.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { pastOf } from '../facts/last-seen.ts';
 import { processEvidence } from '../facts/process-evidence.ts';
@@ -52,7 +53,7 @@ interface Decided {
 
 /** Status as it should read now: the record, with everything that this pass found and plans. */
 export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decided): Status {
-  const { conditions, findings, asksForData } = conditionsOf(group, verdict, plan);
+  const { conditions, findings, asksForData, record } = conditionsOf(group, verdict, plan);
   const {
     fences: _before,
     powerFences: _devices,
@@ -72,7 +73,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
     loadedCode: _loaded,
     failedAttempt,
     ...status
-  } = group.status;
+  } = withInternal(group.status, record);
   const { held, drained } = group;
   const fences = currentFences(group);
   const demoting = demotionsUnderWay(group, plan.actions);
@@ -87,7 +88,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
   return {
     ...status,
     ...groupIdOnRecord(group),
-    ...neededOnRecord(group, demoting),
+    ...neededOnRecord(group, status.internal, demoting),
     ...withWatchStops(group),
     ...pendingAttempt(group, failedAttempt),
     ...passwordRotation(group),

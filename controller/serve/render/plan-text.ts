@@ -1,7 +1,8 @@
 import { say } from '../../../reconcilers/facts/advice.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { understudy } from '../../../reconcilers/facts/operator-command.ts';
-import { editCosts, withheldSettings } from '../../../reconcilers/plan/settings/costly-settings.ts';
+import { withheldSettings } from '../../../reconcilers/findings/settings.ts';
+import { editCosts } from '../../../reconcilers/plan/settings/costly-settings.ts';
 import type { Advice, Finding } from '../../../reconcilers/reasons.ts';
 import { formatSeconds } from '../../../reconcilers/report/quantities.ts';
 import { actionText } from '../../../reconcilers/report/timeline/action-text.ts';

@@ -4779,4 +4779,60 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
+                    faults:
+                      description: The faults of nodes that a single probe cannot show
+                      type: array
+                      items:
+                        description: A fault of a node
+                        type: object
+                        required:
+                          - node
+                          - reason
+                        properties:
+                          node:
+                            description: Name of the node
+                            type: string
+                          reason:
+                            description: What is wrong there
+                            type: string
+                            enum:
+                              - CandidateTooSmall
+                              - ConfigFileNotWritten
+                              - PodLost
+                              - PreserveImpossible
+                              - RedisCrashLooping
+                              - ResyncFailing
+                              - ResyncGuardBypassed
+                          until:
+                            description: The node is well again, and the fault expires at this time
+                            type: string
+                          machine:
+                            description: The Kubernetes node of a lost pod
+                            type: string
+                          offer:
+                            description: The operator was offered this replica's data in place of its primary's
+                            type: object
+                            required:
+                              - keys
+                              - primaryKeys
+                            properties:
+                              keys:
+                                description: Keys of the replica
+                                type: integer
+                                format: int64
+                                minimum: 0
+                              primaryKeys:
+                                description: Keys of its primary
+                                type: integer
+                                format: int64
+                                minimum: 0
+                    resyncGuard:
+                      description: The resync guard was in use at the last pass, and whether it was known to work
+                      type: string
+                      enum:
+                        - Verified
+                        - Unverified
+                    refusedSetting:
+                      description: Redis has refused a setting of the spec, in these words
+                      type: string
               x-kubernetes-map-type: atomic

@@ -1,7 +1,9 @@
 /** Counts what sets a node back again and again. Each single probe shows it as progress. */
+import type { Fault } from '../../../crd/status/internal-status.ts';
 import { Reason } from '../../reasons.ts';
 import { isDrained } from '../drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+import { faultOn } from '../internal.ts';
 import type { Crashes, Episode, Setbacks } from '../memory.ts';
 import { episodeMs, failedRepairs } from '../repairs.ts';
 
@@ -28,9 +30,9 @@ export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
 
 type Probed = Omit<Setbacks, 'crashes' | 'resyncs'>;
 
-/** A new controller continues the episode that status reports. */
-function onRecord({ status, now }: GroupFacts, node: string, reason: Reason): Episode | undefined {
-  const found = status.findings?.find((one) => one.reason === reason && one.subject === node);
+/** A new controller continues the episode that status records. */
+function onRecord({ status, now }: GroupFacts, node: string, reason: Fault['reason']): Episode | undefined {
+  const found = faultOn(status, node, reason);
   const until = found?.until === undefined ? undefined : Date.parse(found.until);
   return found === undefined || (until ?? now) < now ? undefined : { count: reportedFrom, until };
 }

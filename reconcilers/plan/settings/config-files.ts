@@ -1,10 +1,7 @@
 import type { Action, Effect, Outcome } from '../../action.ts';
 import { backoffMs } from '../../backoff.ts';
-import { runOn, say } from '../../facts/advice.ts';
-import { writeRemedy } from '../../facts/causes/file-errors.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type Memory, type NodeMemory, nodeMemory } from '../../facts/memory.ts';
-import { type Advice, type Finding, Reason } from '../../reasons.ts';
 import { hasTrait } from '../action-order.ts';
 
 /** Actions that set something on a node and then have its config file written. A controller may die between the two. */
@@ -123,40 +120,4 @@ export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: 
     saved: false,
     unwritable: { message: String(message), ...cause, ...included, ...skipped, count, at },
   });
-}
-
-/** Why the node would come back in an old role after a restart, or nothing. */
-export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Finding | undefined {
-  const { unwritable, saved } = node.memory;
-  if (unwritable !== undefined)
-    return { reason: Reason.ConfigFileNotWritten, ...say`${notWritten(node, unwritable)}` };
-  // A controller that has just started has not tried yet, so the previous controller's finding still counts.
-  const listed = status.findings?.find(
-    ({ reason, subject }) => reason === Reason.ConfigFileNotWritten && subject === node.name,
-  );
-  const recorded = listed ?? status.conditions?.find(({ type }) => type === 'FailoverReady');
-  const isKnown =
-    recorded?.reason === Reason.ConfigFileNotWritten && status.configNotSaved?.[0] === node.name;
-  if (!isKnown || saved === true) return undefined;
-  return { reason: Reason.ConfigFileNotWritten, ...say`${recorded}` };
-}
-
-const triesAgain = 'The controller tries again by itself, at least every 5 minutes.';
-
-function notWritten(
-  { name: node, data, spec }: NodeFacts,
-  { message, errno, includedFile, isSkipped }: NonNullable<NodeMemory['unwritable']>,
-): Advice | string {
-  if (isSkipped === true)
-    return `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings. ${message} ${triesAgain}`;
-  const file = data?.configFile;
-  if (includedFile !== undefined)
-    return `${node}'s Redis reads '${message}' from ${includedFile}, which its config file includes: after a restart it would have that role again, and newer data could be overwritten. Delete that line: the config file itself keeps the role. ${triesAgain}`;
-  const folder = file?.slice(0, Math.max(1, file.lastIndexOf('/')));
-  // Only a packaged Redis is known to run as the user redis.
-  const ifDenied =
-    file === undefined || spec?.local !== undefined
-      ? 'Let Redis write that file and its folder.'
-      : say`To let Redis write it, run on ${node}: ${runOn(node, 'chown', 'redis:', folder ?? '/', file)}`;
-  return say`${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${triesAgain} ${writeRemedy(errno, ifDenied)}`;
 }

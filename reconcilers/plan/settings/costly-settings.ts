@@ -1,11 +1,8 @@
 /** A value of spec.redis.config that has a cost is applied only for an edit of that value, and only once. */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import { say } from '../../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import type { ServerView } from '../../facts/observation.ts';
-import { redisCommand } from '../../facts/redis-command.ts';
-import { type Finding, Reason } from '../../reasons.ts';
 import { canonical, isManaged } from './redis-config.ts';
 import { type Cost, costOf, loadOf, mayCost } from './setting-costs.ts';
 
@@ -92,28 +89,11 @@ function isFree(
   }
 }
 
-const withheldOn = (group: Group, node: NodeFacts): CostlyChange[] =>
+export const withheldOn = (group: Group, node: NodeFacts): CostlyChange[] =>
   costlyChanges(group, node).filter(({ isEdited }) => !isEdited);
 
 export const isWithheld = (group: Group, node: NodeFacts, setting: string): boolean =>
   mayCost(setting) && withheldOn(group, node).some(({ name }) => name === setting);
-
-export function withheldSettings(group: GroupFacts): Finding[] {
-  const { spec, status, nodes } = group;
-  const reason = Reason.SettingWithheld;
-  return nodes.flatMap((node): Finding[] => {
-    // An outage does not resolve it.
-    if (node.data === undefined)
-      return (status.findings ?? [])
-        .filter((one) => one.reason === reason && one.subject?.startsWith(`${node.name}/`))
-        .map((one) => ({ ...one, reason }));
-    return withheldOn(group, node).map(({ name, shown, wanted, cost }) => ({
-      reason,
-      subject: `${node.name}/${name}`,
-      ...say`${name} is "${shown}" on ${node.name}. The controller does not apply the spec's "${wanted}", because Redis would ${cost.effect}. To keep the value, set spec.redis.config.${name} to it. To accept the cost instead, run on ${node.name}: ${redisCommand(spec, node, ['CONFIG', 'SET', name, wanted])}`,
-    }));
-  });
-}
 
 export interface SettingCost {
   readonly node: string;

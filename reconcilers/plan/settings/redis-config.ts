@@ -5,7 +5,6 @@ import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { logSettings } from '../../facts/causes/redis-log.ts';
 import { awakeFence, fenceSetting, fenceValues, isDormant } from '../../facts/closed-to-writes.ts';
-import { conditionOf } from '../../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '../../facts/memory.ts';
 import { type Finding, Reason } from '../../reasons.ts';
@@ -230,16 +229,15 @@ export function refusedSetting(group: GroupFacts): Finding | undefined {
 
 /** What the controller was told. Who has not tried itself, such as `understudy status`, sees only that the setting is not there. */
 function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Finding | undefined {
-  const recorded = conditionOf(status, 'Ready');
-  if (recorded?.reason !== Reason.SettingRefused || status.observedGeneration !== generation)
-    return undefined;
+  const message = status.internal?.refusedSetting;
+  if (message === undefined || status.observedGeneration !== generation) return undefined;
   const isOpen = nodes.some(
     ({ data, memory }) =>
       data !== undefined &&
       memory.acceptedConfig === undefined &&
       Object.entries(spec.redis.config).some(([name, wanted]) => !isSame(data.config[name] ?? '', wanted)),
   );
-  return isOpen ? { reason: Reason.SettingRefused, message: recorded.message } : undefined;
+  return isOpen ? { reason: Reason.SettingRefused, message } : undefined;
 }
 
 function whyNotSet(

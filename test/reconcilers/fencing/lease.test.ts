@@ -189,18 +189,10 @@ const neverArmed = {
   ct100: { memory: heard, recorded: unwatched },
   ct101: { memory: standby, recorded: unwatched },
 };
-const sentinel = {
-  conditions: [
-    {
-      type: 'Ready',
-      status: 'False',
-      reason: 'OtherFailoverAgent',
-      message: '',
-      observedGeneration: 1,
-      lastTransitionTime: '',
-    },
-  ],
-} as const;
+const withSentinel = {
+  memory: { ...heard, previousView: primaryView({ otherAgent: true }) },
+  recorded: unwatched,
+};
 
 /** How long (s) the lease is that the next look gives each node. 0 ends the watch. */
 const renewed: readonly (readonly [string, GroupTerms, object])[] = [
@@ -226,11 +218,7 @@ const renewed: readonly (readonly [string, GroupTerms, object])[] = [
   ['no watch runs yet', { nodes: neverArmed }, { ct100: 15, ct101: 15 }],
   ['the group is paused', { nodes: both, spec: { paused: true } }, { ct100: 15, ct101: 15 }],
   ['the group is paused, and no watch runs', { nodes: neverArmed, spec: { paused: true } }, {}],
-  [
-    'a Sentinel watches, too, and no watch runs',
-    { nodes: neverArmed, status: { ...sentinel, conditions: [...sentinel.conditions] } },
-    {},
-  ],
+  ['a Sentinel watches, too, and no watch runs', { nodes: { ...neverArmed, ct100: withSentinel } }, {}],
   ['leaseSeconds was set to 0', { nodes: both, failover: { leaseSeconds: 0 } }, { ct100: 0, ct101: 0 }],
   [
     'the last program was taken out of the spec',

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { errnoOfErrorReply } from '../../../controller/adapters/redis/transport/classify-fault.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { operatorRequests } from '../../../reconcilers/findings/group-state.ts';
-import { whyNotWritten } from '../../../reconcilers/plan/settings/config-files.ts';
+import { whyNotWritten } from '../../../reconcilers/findings/settings.ts';
 import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { simSpec } from '../../support/world/sim-group.ts';

@@ -74,18 +74,7 @@ const alone = primaryView({ config: { 'min-replicas-to-write': fenceValues.off }
 
 const down = { redis: { state: 'refused' }, host: machine('stopped') } as const;
 
-const notInSync = (seconds: number) => ({
-  conditions: [
-    {
-      type: 'ReplicaInSync',
-      status: 'False' as const,
-      reason: 'NoReplica',
-      message: '',
-      observedGeneration: 1,
-      lastTransitionTime: ago(seconds),
-    },
-  ],
-});
+const downFor = (seconds: number) => ({ ...down, memory: { outOfSyncSince: Date.parse(ago(seconds)) } });
 
 const stops: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
   [
@@ -116,12 +105,12 @@ const stops: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
   ],
   [
     'the primary waits for a standby that may be restarting',
-    { nodes: { ct100: { host: waiting('running') }, ct101: down }, status: notInSync(20) },
+    { nodes: { ct100: { host: waiting('running') }, ct101: downFor(20) } },
     [],
   ],
   [
     'it does not wait for one that has been away for longer than a reboot takes',
-    { nodes: { ct100: { host: waiting('running') }, ct101: down }, status: notInSync(70) },
+    { nodes: { ct100: { host: waiting('running') }, ct101: downFor(70) } },
     ['allowStop ct100'],
   ],
   [

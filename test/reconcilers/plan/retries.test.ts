@@ -85,21 +85,13 @@ for (const [name, terms] of Object.entries(leftAlone))
   test(`no BGSAVE is sent to a standby ${name}`, () => assert.deepEqual(saved(terms), []));
 
 test('a primary that no switchover has relieved saves again after 30 s', () => {
-  const failingFor = (seconds: number): Status => ({
-    conditions: [
-      {
-        type: 'PrimaryAvailable',
-        status: 'False',
-        reason: 'PrimaryDiskFailing',
-        message: 'It cannot save.',
-        observedGeneration: 1,
-        lastTransitionTime: ago(seconds),
-      },
-    ],
+  const failingFor = (seconds: number) => ({
+    redis: primaryView({ diskFailing: true }),
+    host: machine('running', room),
+    memory: { diskFailingSince: Date.parse(ago(seconds)) },
   });
-  const nodes = { ct100: { redis: primaryView({ diskFailing: true }), host: machine('running', room) } };
   assert.deepEqual(
-    [29, 30].map((seconds) => saved({ nodes, failover: { mode: 'Manual' }, status: failingFor(seconds) })),
+    [29, 30].map((seconds) => saved({ nodes: { ct100: failingFor(seconds) }, failover: { mode: 'Manual' } })),
     [[], ['ct100']],
   );
 });

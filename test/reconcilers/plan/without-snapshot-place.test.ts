@@ -12,7 +12,8 @@ function pass(terms: GroupTerms) {
   const group = groupOf({ ...terms, spec: { units: [], ...terms.spec } });
   const verdict = decidePrimary(group);
   const plan = planFor(group, verdict);
-  return { ...plan, findings: conditionsOf(group, verdict, plan).findings };
+  const { findings, record } = conditionsOf(group, verdict, plan);
+  return { ...plan, findings, internal: record };
 }
 
 test('a standby is promoted at once when the old primary is back as a guarded replica with unknown data', () => {
@@ -41,19 +42,27 @@ const lateStandby = (keys = 3_668) => ({
 });
 
 test('a standby that returns with more data is offered beside the primary, in words that writes do not change', () => {
-  const { blocked, findings } = pass({ nodes: lateStandby() });
+  const { blocked, internal } = pass({ nodes: lateStandby() });
   assert.match(
     blocked?.message ?? '',
     /ct101 has 38360 keys, and ct100 had 3668.*accept-data-of ct101.*accept-data-of ct100/s,
   );
-  assert.deepEqual(pass({ nodes: lateStandby(3_700), status: { findings } }).blocked, blocked);
+  assert.deepEqual(pass({ nodes: lateStandby(3_700), status: { internal } }).blocked, blocked);
 });
 
 test('accepting the data of that standby promotes it, but only after it was offered', () => {
-  const { findings } = pass({ nodes: lateStandby() });
+  const { internal } = pass({ nodes: lateStandby() });
   const answered = { nodes: lateStandby(), overrides: { acceptDataOf: { node: 'ct101', epoch: 3 } } };
   assert.equal(pass(answered).opened, undefined);
-  assert.equal(pass({ ...answered, status: { findings } }).opened?.transition?.to, 'ct101');
+  assert.equal(pass({ ...answered, status: { internal } }).opened?.transition?.to, 'ct101');
+});
+
+test('an offer that an earlier release only worded promotes nothing, until one pass has made it anew', () => {
+  const status = { findings: pass({ nodes: lateStandby() }).findings };
+  const answered = { nodes: lateStandby(), overrides: { acceptDataOf: { node: 'ct101', epoch: 3 } } };
+  const { opened, actions, internal } = pass({ ...answered, status });
+  assert.deepEqual([opened, actions], [undefined, []]);
+  assert.equal(pass({ ...answered, status: { internal } }).opened?.transition?.to, 'ct101');
 });
 
 test('the policy Discard admits such a standby and reports it, except in a paused group', () => {

@@ -12,14 +12,7 @@ import { ago, type GroupTerms, groupOf, type NodeTerms, primaryView, replicaOf }
 const file = { node: 'ct101', runId: 'before', offset: 5_000, aofBytes: 4_000, aofBaseBytes: 0 };
 const position = { replicationId: 'id-1', offset: 5_000, syncedOffset: 5_000, idleFrom: 5_000 };
 const primaryLastSeen = { ...position, keys: 10, aofBytes: 4_000, replicaFiles: [file], time: ago(30) };
-const guarded = {
-  type: 'ResyncGuarded',
-  status: 'True',
-  reason: '',
-  message: '',
-  observedGeneration: 1,
-} as const;
-const status: Status = { primaryLastSeen, conditions: [{ ...guarded, lastTransitionTime: ago(90) }] };
+const status: Status = { primaryLastSeen, internal: { resyncGuard: 'Verified' } };
 
 const loaded = (replicationId: string, aofBytes: number, isOn = true) =>
   ({ replicationId, offset: 0, keys: 10, aofBytes, guard: { isOn, admitted: [] } }) as const;

@@ -108,11 +108,11 @@ test('the message says who starts Redis again, with the command where that is a 
   const node = nodeOf(group, 'ct100');
   const remedy = { kind: 'startRedis', node: 'ct100' } as const;
   const command = /run there: systemctl start redis-server\.service$/;
-  assert.match(wayBack(group, node, remedy).message, /controller starts Redis on ct100 again/);
-  assert.match(wayBack(group, node, undefined).message, command);
-  assert.match(wayBack({ ...group, whyIdle: 'the group is paused' }, node, remedy).message, command);
+  assert.match(wayBack(group, node, remedy)?.message ?? '', /controller starts Redis on ct100 again/);
+  assert.match(wayBack(group, node, undefined)?.message ?? '', command);
+  assert.match(wayBack({ ...group, whyIdle: 'the group is paused' }, node, remedy)?.message ?? '', command);
   const silent = groupOf({ nodes: { ct100: silentFor(5) } });
-  assert.equal(wayBack(silent, nodeOf(silent, 'ct100'), undefined).message, '');
+  assert.equal(wayBack(silent, nodeOf(silent, 'ct100'), undefined), undefined);
 });
 
 test('a unit that ended in a timeout was stopped by a person, unless the controller has just started it', () => {

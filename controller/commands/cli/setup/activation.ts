@@ -2,10 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { gitOriginOf } from '../../../../crd/git-source.ts';
-import type { Status } from '../../../../crd/status.ts';
-import { isFenceFault } from '../../../../reconcilers/doctor/fence-checks.ts';
-import { isStandbyReady, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
+import { isStandbyReady, isTrue, lacksOnly } from '../../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { fenceFaults } from '../../../../reconcilers/facts/power-fence.ts';
 import { hasTrait } from '../../../../reconcilers/plan/action-order.ts';
 import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -143,12 +142,6 @@ async function resumeAfterPlan(
   return undefined;
 }
 
-/** Without a lease, only a fence can complete the protection, and its key may be authorized after the setup. */
-function lacksOnlyFence({ failover }: FailoverGroup['spec'], { findings = [] }: Status): boolean {
-  const obstacles = findings.filter(({ condition }) => condition === 'FailoverReady');
-  return failover.leaseSeconds === 0 && obstacles.length > 0 && obstacles.every(isFenceFault);
-}
-
 /** Waits until a failover would succeed. */
 async function awaitProtection({ terminal }: Session, access: GroupAccess): Promise<CommandOutcome> {
   const { metadata, spec } = await access.read();
@@ -173,7 +166,9 @@ async function awaitProtection({ terminal }: Session, access: GroupAccess): Prom
       isCurrent &&
       !isTrue(status, 'Paused') &&
       isTrue(status, 'Ready') &&
-      (isStandbyReady(spec, status) || lacksOnlyFence(spec, status))
+      (isStandbyReady(spec, status) ||
+        // Without a lease, only a fence can complete the protection, and its key may be authorized after the setup.
+        (spec.failover.leaseSeconds === 0 && lacksOnly(status, Object.values(fenceFaults))))
     );
   });
   if (!isDone) {

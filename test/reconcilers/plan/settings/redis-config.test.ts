@@ -126,14 +126,8 @@ test('a refused setting is reported by who has not tried it, too, until the spec
   group.edit({ redis: { ...group.spec.redis, config: { maxmemory: '1gb' } } });
   const seen = await group.situation();
   const lacks = { config: { ...group.world.get('a').config, maxmemory: '0' } };
-  const told = {
-    type: 'Ready',
-    status: 'False',
-    reason: 'SettingRefused',
-    message: 'a refuses maxmemory',
-  } as const;
-  const time = { observedGeneration: seen.generation, lastTransitionTime: '' };
-  const status = { ...seen.status, conditions: [{ ...told, ...time }], observedGeneration: seen.generation };
+  const internal = { refusedSetting: 'a refuses maxmemory' };
+  const status = { ...seen.status, internal, observedGeneration: seen.generation };
   const ready = (generation: number) => {
     const fresh = { ...seen, generation, status, memory: emptyMemory };
     const found = reconcile(withRedis(fresh, { a: lacks, b: lacks })).status.conditions;

@@ -1,0 +1,61 @@
+/** Findings about settings that a node has not saved, or is not given. */
+import { runOn, say } from '../facts/advice.ts';
+import { writeRemedy } from '../facts/causes/file-errors.ts';
+import { conditionOf } from '../facts/condition-of.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { NodeMemory } from '../facts/memory.ts';
+import { redisCommand } from '../facts/redis-command.ts';
+import { withheldOn } from '../plan/settings/costly-settings.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
+import { carriedOver } from './reported.ts';
+
+/** Why the node would come back in an old role after a restart, or nothing. */
+export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Finding | undefined {
+  const { unwritable, saved } = node.memory;
+  if (unwritable !== undefined)
+    return { reason: Reason.ConfigFileNotWritten, ...say`${notWritten(node, unwritable)}` };
+  // A controller that has just started has not tried yet, so the previous controller's finding still counts.
+  if (saved === true || status.configNotSaved?.[0] !== node.name) return undefined;
+  const reason = Reason.ConfigFileNotWritten;
+  const found = carriedOver(status, node.name, reason, `${node.name}'s config file is not written.`);
+  // Releases without findings have only the condition.
+  const ready = conditionOf(status, 'FailoverReady');
+  return found ?? (ready?.reason === reason ? { reason, message: ready.message } : undefined);
+}
+
+const triesAgain = 'The controller tries again by itself, at least every 5 minutes.';
+
+function notWritten(
+  { name: node, data, spec }: NodeFacts,
+  { message, errno, includedFile, isSkipped }: NonNullable<NodeMemory['unwritable']>,
+): Advice | string {
+  if (isSkipped === true)
+    return `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings. ${message} ${triesAgain}`;
+  const file = data?.configFile;
+  if (includedFile !== undefined)
+    return `${node}'s Redis reads '${message}' from ${includedFile}, which its config file includes: after a restart it would have that role again, and newer data could be overwritten. Delete that line: the config file itself keeps the role. ${triesAgain}`;
+  const folder = file?.slice(0, Math.max(1, file.lastIndexOf('/')));
+  // Only a packaged Redis is known to run as the user redis.
+  const ifDenied =
+    file === undefined || spec?.local !== undefined
+      ? 'Let Redis write that file and its folder.'
+      : say`To let Redis write it, run on ${node}: ${runOn(node, 'chown', 'redis:', folder ?? '/', file)}`;
+  return say`${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${triesAgain} ${writeRemedy(errno, ifDenied)}`;
+}
+
+export function withheldSettings(group: GroupFacts): Finding[] {
+  const { spec, status, nodes } = group;
+  const reason = Reason.SettingWithheld;
+  return nodes.flatMap((node): Finding[] => {
+    // An outage does not resolve it.
+    if (node.data === undefined)
+      return (status.findings ?? [])
+        .filter((one) => one.reason === reason && one.subject?.startsWith(`${node.name}/`))
+        .map((one) => ({ ...one, reason }));
+    return withheldOn(group, node).map(({ name, shown, wanted, cost }) => ({
+      reason,
+      subject: `${node.name}/${name}`,
+      ...say`${name} is "${shown}" on ${node.name}. The controller does not apply the spec's "${wanted}", because Redis would ${cost.effect}. To keep the value, set spec.redis.config.${name} to it. To accept the cost instead, run on ${node.name}: ${redisCommand(spec, node, ['CONFIG', 'SET', name, wanted])}`,
+    }));
+  });
+}

@@ -1,0 +1,32 @@
+/** What later decisions need of this pass. They read these fields of `status.internal`, and never the report. */
+import { type Fault, faultReasons, type Internal } from '../../crd/status/internal-status.ts';
+import type { Condition } from '../../crd/status.ts';
+import { podLoss } from '../findings/pods.ts';
+import { type Found, isSameFinding, type Pass } from '../findings/reported.ts';
+import { dataOffer } from '../primary/stale-primary.ts';
+import { Reason } from '../reasons.ts';
+
+const guardStates = { True: 'Verified', Unknown: 'Unverified', False: undefined } as const;
+
+/** `guarded`: the state of the condition ResyncGuarded. */
+export function passRecord(pass: Pass, found: readonly Found[], guarded?: Condition['status']): Internal {
+  const { blocked } = pass.plan;
+  return {
+    faults: faultsIn(pass, found),
+    resyncGuard: guardStates[guarded ?? 'False'],
+    refusedSetting: blocked?.reason === Reason.SettingRefused ? blocked.message : undefined,
+  };
+}
+
+const faultsIn = ({ group, verdict }: Pass, found: readonly Found[]): Fault[] =>
+  group.nodes.flatMap((node) =>
+    faultReasons.flatMap((reason): Fault[] => {
+      // Of several alike, only the first is shown to the operator.
+      const shown = found.find((one) => isSameFinding(one, { reason, subject: node.name }));
+      if (shown === undefined) return [];
+      const { until, asksForData } = shown;
+      const offer = asksForData === true ? dataOffer(group, node, verdict.current) : undefined;
+      const pod = reason === Reason.PodLost ? podLoss(group, node) : undefined;
+      return [{ ...pod, node: node.name, reason, ...(until && { until }), ...(offer && { offer }) }];
+    }),
+  );
