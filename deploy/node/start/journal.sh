@@ -65,7 +65,18 @@ note_start() {
   with_record_lock append_entry "start $position $state $process${header:+ $header}" || :
 }
 has_only_its_files() { # $info: INFO all
-  ! field cmdstat_replicaof && ! field cmdstat_slaveof || return 1
-  field master_sync_in_progress || return 0
+  # CONFIG RESETSTAT erases the counts of the others.
+  ! has_run replicaof && ! has_run slaveof && ! has_run failover && ! has_run 'config|resetstat' || return 1
+  # The target of a FAILOVER is promoted without any of these.
+  field master_sync_in_progress || { [ "$primary" = - ]; return; }
   [ "$value" = 0 ] && field master_link_down_since_seconds && [ "$value" = -1 ]
+}
+
+# Whether a command may have taken effect. INFO also lists those that were refused, like a controller's test of its rights.
+has_run() { # COMMAND; $info: INFO all
+  local calls failed
+  field "cmdstat_$1" || return 1
+  calls=${value#calls=} failed=${value##*failed_calls=}
+  # A change of role that sends this error to a blocked client counts as failed too.
+  [ "${calls%%,*}" != "${failed%%,*}" ] || field errorstat_UNBLOCKED
 }

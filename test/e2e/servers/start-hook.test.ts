@@ -5,6 +5,7 @@ import { hash } from 'node:crypto';
 import { rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { CommandTrial } from '../../../controller/adapters/redis/probe/command-trial.ts';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { group, verdict } from '../../deploy/node-script/node-stage.ts';
 import { RedisServer, type RedisServerOptions } from '../../support/redis/redis-server.ts';
@@ -257,6 +258,64 @@ test('the start of a replica that has already linked proves nothing about its fi
   await b.start();
   await b.redis.untilLinked();
   await a.redis.kill();
+  await b.runFor(0);
+  const { isClean, header } = await lastStart(b);
+  assert.deepEqual([isClean, header], [false, undefined]);
+});
+
+test("a restart is clean although a controller has tested its rights before the node's first probe", async (t) => {
+  const [a] = await pair(t, rdb);
+  await a.stop();
+  await a.start();
+  for (const [command, ...args] of CommandTrial.questions)
+    await assert.rejects(a.redis.call(command, ...args), /ERR/);
+  // Redis rejects this one before it runs it, as it does while it loads.
+  await assert.rejects(a.redis.call('REPLICAOF'), /wrong number/);
+  await a.runFor(0);
+  const { isClean, header } = await lastStart(a);
+  assert.deepEqual([isClean, header !== undefined], [true, true]);
+});
+
+type RoleChange = readonly [string, (redis: RedisServer, peer: RedisServer) => Promise<unknown>];
+const roleChanges: readonly RoleChange[] = [
+  [
+    'REPLICAOF among failed ones',
+    async (redis, peer) => {
+      await assert.rejects(redis.call('REPLICAOF', peer.host, 'no-port'));
+      await redis.call('REPLICAOF', peer.host, peer.port);
+    },
+  ],
+  ['SLAVEOF', (redis, peer) => redis.call('SLAVEOF', peer.host, peer.port)],
+  [
+    'a REPLICAOF that Redis counts as failed, because it unblocks a client',
+    async (redis, peer) => {
+      const blocked = redis.admin().then((client) => client.xread('BLOCK', 0, 'STREAMS', 'none', '$'));
+      const unblocked = assert.rejects(blocked, /UNBLOCKED/);
+      await until('a blocked client', async () => (await redis.info('blocked_clients')) === '1');
+      await redis.call('REPLICAOF', peer.host, peer.port);
+      await unblocked;
+    },
+  ],
+];
+for (const [what, change] of roleChanges)
+  test(`a start is not clean after ${what}`, async (t) => {
+    const [a, b] = await pair(t, rdb);
+    await a.stop();
+    await b.redis.kill();
+    await a.start();
+    await change(a.redis, b.redis);
+    await a.runFor(0);
+    const { isClean, header } = await lastStart(a);
+    assert.deepEqual([isClean, header], [false, undefined]);
+  });
+
+test('the start of a replica is not clean after a promotion that the statistics do not show', async (t) => {
+  const [a, b] = await pair(t, rdb);
+  await b.stop();
+  await a.redis.kill();
+  await b.start();
+  await b.redis.call('REPLICAOF', 'NO', 'ONE');
+  await b.redis.call('CONFIG', 'RESETSTAT');
   await b.runFor(0);
   const { isClean, header } = await lastStart(b);
   assert.deepEqual([isClean, header], [false, undefined]);
