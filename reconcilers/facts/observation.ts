@@ -85,6 +85,8 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly unsavedChanges?: number;
   /** A snapshot (BGSAVE) is being written. */
   readonly isSaving?: boolean;
+  /** A module runs a child process, so no save can begin. */
+  readonly isModuleForking?: boolean;
   /** For how long a child process has held the clients' sockets, so that CLIENT KILL closes nothing. Only before Redis 7.2. */
   readonly socketsHeldSeconds?: number;
   /** Whether the last write to disk failed (`rdb_last_bgsave_status`, `aof_last_write_status`, MISCONF). */

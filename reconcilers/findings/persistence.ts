@@ -1,14 +1,17 @@
 /** A disk that falls behind while Redis goes on accepting writes (docs/design/info-fields.md). */
 import { failedRewrite } from '../facts/causes/failed-save.ts';
+import { awaitsResync, syncingFrom } from '../facts/causes/resync-wait.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isRecent } from './redis-limits.ts';
 
 /** A save gets two minutes, and a second for each MB. One that feeds a replica is as slow as the network. */
-function stuckSave({ name, data, primary, replica }: NodeFacts): Finding | undefined {
+function stuckSave(group: GroupFacts, node: NodeFacts): Finding | undefined {
+  const { name, data } = node;
   if (data?.childSeconds === undefined || data.childSeconds < 120 + data.usedMemoryBytes / 1e6)
     return undefined;
-  if ((primary?.replicas ?? replica?.chained)?.some(({ state }) => state === 'syncing')) return undefined;
+  const waiting = group.nodes.filter((other) => awaitsResync(group, other, node));
+  if (data.isSaving === true && syncingFrom(node).length > waiting.length) return undefined;
   const message = `${data.isSaving === true ? 'A snapshot' : 'An AOF rewrite'} on ${name} takes far too long. Until it ends, Redis there begins no other save and serves no full resync. Check its disk and its swap.`;
   return { reason: Reason.SaveStuck, subject: name, message };
 }
@@ -19,7 +22,7 @@ function slowFsync({ name, memory }: NodeFacts, now: number): Finding | undefine
   return { reason: Reason.AofFsyncSlow, subject: name, message };
 }
 
-export const persistenceFindings = ({ spec, nodes, now }: GroupFacts): Finding[] =>
-  nodes
-    .flatMap((node) => [failedRewrite(spec, node), stuckSave(node), slowFsync(node, now)])
+export const persistenceFindings = (group: GroupFacts): Finding[] =>
+  group.nodes
+    .flatMap((node) => [failedRewrite(group.spec, node), stuckSave(group, node), slowFsync(node, group.now)])
     .filter((finding) => finding !== undefined);

@@ -1,6 +1,7 @@
 import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';
+import { whyNoResync } from '../facts/causes/resync-wait.ts';
 import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
@@ -120,6 +121,8 @@ const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
     const message = `The resync guard keeps ${node.name} from connecting to ${from.name} until a controller has compared their data. ${node.name} may have data that ${from.name} has lost: do not restart it or change its replication login.`;
     return { reason: Reason.CandidateLinkDown, message };
   }
+  const wait = whyNoResync(group, node, from);
+  if (wait !== undefined) return { reason: Reason.CandidateLinkDown, ...wait };
   const message = `${node.name} is connecting to its primary. That takes a few seconds after a start. If it lasts, look at the log of its Redis: masterauth or the address may be wrong, or it may be an older Redis than the primary's.`;
   return { reason: Reason.CandidateLinkDown, message };
 };

@@ -36,7 +36,7 @@ reasons:
       fully: repoints it, after preserving data that only it has
   CandidateLinkDown:
     meaning: The standby's replication link is down, which blocks a switchover.
-    remedy: "If it lasts, read its Redis log: `masterauth` or the address may be wrong, or its Redis older than the primary's."
+    remedy: "If it waits for a full resync, the message names the save on the primary that holds it up. Otherwise read its Redis log: `masterauth` or the address may be wrong, or its Redis older than the primary's."
     advice: safe
     repaired:
       partly: corrects `masterauth`, and admits the standby through the resync guard

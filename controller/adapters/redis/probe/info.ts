@@ -62,6 +62,7 @@ const listed = [
   'aof_rewrite_scheduled',
   'rdb_current_bgsave_time_sec',
   'aof_current_rewrite_time_sec',
+  'module_fork_in_progress',
 ] as const;
 
 export type InfoField = (typeof listed)[number] | `slave${number}` | `db${number}`;
@@ -174,6 +175,7 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   const unsavedChanges = natural(info, 'rdb_changes_since_last_save');
   if (unsavedChanges !== undefined) data.unsavedChanges = unsavedChanges;
   if (info.get('rdb_bgsave_in_progress') === '1') data.isSaving = true;
+  if (info.get('module_fork_in_progress') === '1') data.isModuleForking = true;
   const childSeconds = childSecondsIn(info);
   if (childSeconds) data.childSeconds = childSeconds;
   if (childSeconds !== undefined && childHoldsSockets(version(info).version))

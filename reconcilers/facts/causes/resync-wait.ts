@@ -1,0 +1,51 @@
+/** A replica shows its link as down until its full resync begins. Only the primary's INFO shows that it has logged in. */
+import type { Advice } from '../../reasons.ts';
+import { say } from '../advice.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
+import type { AttachedReplica, ServerView } from '../observation.ts';
+import { redisCommand } from '../redis-command.ts';
+import { redisLog } from './redis-log.ts';
+
+/** A wait for a child process that is older than this (s) is unusual. */
+const longSeconds = 60;
+
+const isAt = ({ host, port }: AttachedReplica, { spec, data }: NodeFacts): boolean =>
+  port === spec?.redis.port && (host === spec.redis.host || host === data?.ip);
+
+/** Its replicas that are in a full resync, or wait for one. */
+export const syncingFrom = ({ primary, replica }: NodeFacts): AttachedReplica[] =>
+  (primary?.replicas ?? replica?.chained ?? []).filter(({ state }) => state === 'syncing');
+
+/** Whether `node` has asked `source` for a full resync, which has not begun. */
+export function awaitsResync({ nodes }: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
+  const { replica, follows } = node;
+  if (replica?.link !== 'down' || follows !== source.name) return false;
+  // Behind NAT it is listed under another address. A backup announces no port.
+  const mayBeIt = (one: AttachedReplica): boolean =>
+    replica.isInHandshake === true &&
+    one.port !== 0 &&
+    !othersThan(nodes, node).some((other) => isAt(one, other));
+  return syncingFrom(source).some((one) => isAt(one, node) || mayBeIt(one));
+}
+
+function childOf({ isSaving, isModuleForking, isAofRewriting }: ServerView): string | undefined {
+  if (isSaving === true) return 'a snapshot';
+  // A rewrite that is only scheduled waits for the module too.
+  if (isModuleForking === true) return "a module's fork";
+  return isAofRewriting === true ? 'an AOF rewrite' : undefined;
+}
+
+/** Why the link of a replica is down although it has logged in. undefined: nothing shows that it has. */
+export function whyNoResync(group: GroupFacts, node: NodeFacts, source: NodeFacts): Advice | undefined {
+  const { data, name } = source;
+  if (data === undefined || !awaitsResync(group, node, source))
+    return node.replica?.resyncFailed === true
+      ? say`${node.name} has logged in to its primary, but its full resync was cut short. It tries again. If this lasts, check its disk, and that its Redis is no older than the primary's. ${redisLog(group.spec, node)}`
+      : undefined;
+  const waits = `${node.name} has logged in to ${name}, and waits for a full resync.`;
+  const child = childOf(data);
+  if (child === undefined)
+    return say`${waits} ${name} begins it after repl-diskless-sync-delay. To see that delay, run on ${name}: ${redisCommand(group.spec, source, ['CONFIG', 'GET', 'repl-diskless-sync-delay'])}`;
+  const age = (data.childSeconds ?? 0) > longSeconds ? ', which has run for over a minute' : '';
+  return say`${waits} Redis runs one child process at a time, and ${name} is busy with ${child}${age}. If that hangs, check the disk and the swap of ${name}. To see its progress, run on ${name}: ${redisCommand(group.spec, source, ['INFO', 'persistence'])}`;
+}
