@@ -3,6 +3,7 @@ import { leftoverFindings, rewriteNotes } from '../doctor/config-leftovers.ts';
 import { theController } from '../facts/advice.ts';
 import { commandLine, shellWord } from '../facts/shell-word.ts';
 import { severityOf } from '../findings/reported.ts';
+import { hasUnfencedScripts, unfencedScripts } from '../findings/script-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { programObstacles } from './program-obstacles.ts';
 import {
@@ -94,6 +95,9 @@ const tooOld: Obstacle = ({ name, redis }) => {
     command: 'apt-get install --only-upgrade -y redis-server',
   };
 };
+
+const scriptsBypassFence: Obstacle = ({ name, redis }) =>
+  hasUnfencedScripts(redis?.info?.version) ? unfencedScripts(name) : undefined;
 
 const followsStranger: Obstacle = (host, hosts, again) => {
   const source = host.redis?.info?.follows;
@@ -193,6 +197,7 @@ const cutOff: Obstacle = ({ name, cutOffFrom }, hosts) => {
 
 const obstacles: readonly Obstacle[] = [
   tooOld,
+  scriptsBypassFence,
   twoPrimaries,
   hidden,
   openDoor,

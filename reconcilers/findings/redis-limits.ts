@@ -12,7 +12,7 @@ import type { Found } from './reported.ts';
 /** Memory use hovers around the limit while writes are refused, so the finding outlasts a refusal by this long (ms). */
 const oomLingerMs = 60_000;
 
-const wasListed = ({ findings = [] }: GroupFacts['status'], reason: Reason, node: string): boolean =>
+export const wasListed = ({ findings = [] }: GroupFacts['status'], reason: Reason, node: string): boolean =>
   findings.some((one) => one.reason === reason && one.subject === node);
 
 const memoryShare = ({ usedMemoryBytes, uncountedMemoryBytes = 0, maxMemoryBytes }: ServerView): number =>

@@ -7,7 +7,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
-import { type Advice, type Finding, traitsOf } from '../reasons.ts';
+import { type Advice, type Finding, Reason, traitsOf } from '../reasons.ts';
 
 /** What every check sees: the facts, the verdict and the plan of this pass. */
 export interface Pass {
@@ -37,6 +37,10 @@ const vital: readonly (string | undefined)[] = ['PrimaryAvailable', 'UnitsPlaced
 
 export const severityOf = ({ reason, severity, condition }: Found): Severity =>
   severity ?? traitsOf(reason).severity ?? (vital.includes(condition) ? 'critical' : 'warning');
+
+/** Critical, though the group may well work: open connections outlive a certificate, and a fence matters only in a failure. */
+export const isLatent = ({ reason }: Identity): boolean =>
+  reason === Reason.CertificateExpiring || reason === Reason.ScriptsBypassFence;
 
 export const isAcknowledged = (
   { acknowledge = [] }: Acknowledging,

@@ -2,7 +2,7 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { findingId, underCauses, wholeGroup } from '../findings/reported.ts';
+import { findingId, isLatent, underCauses, wholeGroup } from '../findings/reported.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
 import type { Recipient } from './recipients.ts';
@@ -228,7 +228,7 @@ function continues(
   // After a failover, no request is waiting.
   if (acknowledged === true || reason === Reason.FailedOver) return false;
   const topic = topicOf(finding);
-  const isCritical = severity === 'critical';
+  const isCritical = severity === 'critical' && !isLatent(finding);
   // Without connections or a primary, nothing else can be checked.
   if (topic.subject === 'primary' || (topic.subject === 'settings' && isCritical)) return true;
   if (topic.subject === trouble.subject || findingId(finding) === trouble.subject) return true;

@@ -134,6 +134,7 @@ export const catalogue = {
   "SettingIgnored": {"title":"A setting has a mistake"},
   "CertificateExpiring": {"title":"A TLS certificate needs renewal"},
   "NoPersistence": {"title":"Redis has no persistence","advice":"safe","inDoctor":{"subject":"save","urgency":2}},
+  "ScriptsBypassFence": {"title":"Scripts bypass the write fence","severity":"critical","setup":"warns"},
   "KeysCollapsed": {"title":"The primary lost most of its keys","advice":"judgement"},
   "ReplicaNotInSpec": {"title":"Redis has an unknown replica","advice":"judgement"},
   "ControllerDiskLow": {"title":"The controller's disk is nearly full","advice":"judgement"},

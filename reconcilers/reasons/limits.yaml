@@ -65,6 +65,13 @@ reasons:
     repaired:
       ground: choice
       detail: snapshots, an AOF, or neither
+  ScriptsBypassFence:
+    title: Scripts bypass the write fence
+    severity: critical
+    setup: warns
+    meaning: Before Redis 6.2.7, and in 7.0 RC1, `min-replicas-to-write` does not stop a write inside a script. A replaced primary may acknowledge such writes. `Ready` stays True, and failover and switchover still work.
+    remedy: Upgrade Redis on the standbys, switch over, and upgrade the former primary.
+    repaired: { ground: reach }
   KeysCollapsed:
     title: The primary lost most of its keys
     meaning: The primary [lost more than half of its keys](../troubleshooting.md#most-keys-are-gone) without a restart, failover or restore. Clears after a full restore, when 90% of the count is back, or after 24 hours.

@@ -19,7 +19,8 @@ import { persistenceFindings } from '../findings/persistence.ts';
 import { podFindings } from '../findings/pods.ts';
 import { fenceFindings } from '../findings/power-fences.ts';
 import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
-import { type Found, type Pass, severityOf } from '../findings/reported.ts';
+import { type Found, isLatent, type Pass, severityOf } from '../findings/reported.ts';
+import { scriptFindings } from '../findings/script-writes.ts';
 import { setbackFindings } from '../findings/setbacks.ts';
 import { withheldSettings } from '../findings/settings.ts';
 import { unguardedUnits } from '../findings/unguarded-units.ts';
@@ -84,6 +85,7 @@ const checks: readonly Check[] = [
   { find: discardedData },
   { find: ({ group, plan }) => undoneChanges(group, plan.actions) },
   { find: ({ group }) => ineffectiveActions(group) },
+  { find: ({ group }) => scriptFindings(group) },
   { keeps: 'Ready', find: ({ group, primary }) => primary && whyNotReached(group, primary) },
   { keeps: 'Ready', find: (pass, earlier) => (earlier.some(keepsReady) ? [] : changeInProgress(pass)) },
   { keeps: 'Ready', find: ({ group: { problem } }) => (isOldCrd(problem) ? problem : []) },
@@ -110,11 +112,9 @@ export const partsOfReady = ['PrimaryAvailable', 'UnitsPlaced', 'ReplicaInSync',
 const keepsReady = ({ condition, isUncertain }: Found): boolean =>
   condition === 'Ready' || (isUncertain !== true && partsOfReady.some((part) => part === condition));
 
-/** A critical finding affects writes or programs now. A past event does not, and open connections outlive a certificate. */
+/** A critical finding affects writes or programs now. A past event does not, nor does a latent fault. */
 const isOutage = (found: Found): boolean =>
-  severityOf(found) === 'critical' &&
-  found.until === undefined &&
-  found.reason !== Reason.CertificateExpiring;
+  severityOf(found) === 'critical' && found.until === undefined && !isLatent(found);
 
 const overriding = (found: Found | undefined): Found | undefined => found && { ...found, overrides: true };
 

@@ -76,6 +76,7 @@ for (const [what, subject, hosts] of [
   ['two of them', 'several-redis', onB({ redis: undefined, ports: [6379, 6380] })],
   ['an unknown password', 'redis-refuses', onA({ answer: 'NOAUTH Authentication required.' })],
   ['a cluster', 'redis-mode', onA({ info: { ...info, mode: 'cluster' } })],
+  ['Redis 6.2.6', 'ScriptsBypassFence', onA({ info: { ...info, version: 'Redis 6.2.6' } })],
   ['Redis 6.0', 'old-redis', onA({ info: { ...info, version: 'Redis 6.0.16' } })],
   [
     'a primary that was not named',

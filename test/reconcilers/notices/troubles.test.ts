@@ -74,6 +74,14 @@ test('an older warning about the same node delays no recovery, but the recovery 
   assert.match(sent[0]?.text ?? '', /Other problems remain.*understudy status$/);
 });
 
+test('a latent fault of the same node delays no recovery, although it is critical', () => {
+  const run = timeline();
+  const latent = finding('critical', 'ScriptsBypassFence/b');
+  run(100, [latent]);
+  run(100, [latent, maxClients]);
+  assert.deepEqual(summary(run(40, [latent])), ['resolved MaxClientsNear/b']);
+});
+
 test('the primary recovers after a failover, though the old one stays down for minutes', () => {
   const run = timeline();
   run(40, [primaryDead]);

@@ -1,0 +1,23 @@
+/** Servers whose scripts ignore min-replicas-to-write (https://github.com/redis/redis/pull/10160). */
+import type { GroupFacts } from '../facts/group-facts.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import { wasListed } from './redis-limits.ts';
+
+/** Fixed in 6.2.7 and 7.0 RC2. 7.0 RC1 calls itself 6.9.240. */
+export const hasUnfencedScripts = (version = ''): boolean => /^Redis 6\.(2\.[0-6]|9\.240)$/.test(version);
+
+export const unfencedScripts = (node: string): Finding => ({
+  reason: Reason.ScriptsBypassFence,
+  subject: node,
+  message: `No write fence holds on ${node}: before Redis 6.2.7, and in 7.0 RC1, min-replicas-to-write does not stop a write inside a script. After a failover, the old primary may acknowledge such writes, which the new one lacks. Upgrade Redis on the standbys, switch over, and upgrade the former primary.`,
+});
+
+/** An outage does not resolve it. */
+export const scriptFindings = ({ nodes, status }: GroupFacts): Finding[] =>
+  nodes
+    .filter(({ name, data }) =>
+      data === undefined
+        ? wasListed(status, Reason.ScriptsBypassFence, name)
+        : hasUnfencedScripts(data.version),
+    )
+    .map(({ name }) => unfencedScripts(name));
