@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startProcess } from '../support/node/server.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
+import { settledGroup } from '../support/world/sim-steps.ts';
 
 /** As systemd does it: the programs end at once, and Redis waits until another node is primary. */
 async function reboot(group: SimGroup, name: string): Promise<void> {
@@ -30,4 +31,19 @@ test('hosts that are rebooted again and again hand over each time: programs that
     assert.deepEqual([group.status.currentPrimary, group.status.failedAttempt], [standby, undefined]);
   }
   assert.deepEqual(group.world.violations, []);
+});
+
+test('a primary waits a minute for a standby that is away, and then its host may go', async () => {
+  const group = await settledGroup(['a', 'b']);
+  group.world.power('b', false);
+  const host = group.world.host('a');
+  host.leaving = 'waits';
+  const isAllowed = () =>
+    group.events.some(
+      (one) => one.kind === 'decided' && one.decision.actions.some(({ kind }) => kind === 'allowStop'),
+    );
+  const begunAt = group.world.now;
+  for (await group.pass(); !isAllowed() && group.world.now < begunAt + 120_000; await group.pass())
+    group.world.advance(1000);
+  assert.equal(Math.round((group.world.now - begunAt) / 20_000), 3);
 });

@@ -298,7 +298,11 @@ test('advice to switch over to a node ends once that node is primary', () => {
       until: ago(-60),
     }),
   );
-  assert.deepEqual(listed(groupOf({ status: { findings } })), [
-    'warning ManualChangeUndone ct101/bot-a.service',
-  ]);
+  const afterChange = (time: string) => {
+    const change = { kind: 'Switchover', to: 'ct100', epoch: 3, cause: 'Requested' } as const;
+    const lastTransition = { ...change, startTime: time, completionTime: time };
+    return listed(groupOf({ status: { findings, lastTransition } }));
+  };
+  assert.deepEqual(afterChange(ago(100)), ['warning ManualChangeUndone ct101/bot-a.service']);
+  assert.equal(afterChange(ago(900)).length, 2, 'what was undone on a primary stays');
 });

@@ -111,6 +111,16 @@ for (const [why, edit, full] of unmoved)
     assert.equal(group.condition('Ready')?.reason, 'PrimaryDiskFailing');
   });
 
+test('a primary that stays and cannot save is asked to save again, but not in the first 30 s', async () => {
+  const group = await healthy({ failover: { ...failover, mode: 'Manual' } });
+  fill(group, 'a');
+  const hasRetried = () => group.status.repairs?.some(({ kind }) => kind === 'failedSaves') === true;
+  await runPasses(group, 25);
+  assert.ok(!hasRetried());
+  await runPasses(group, 15);
+  assert.ok(hasRetried());
+});
+
 test('nodes that fail only as the primary exchange it twice in an hour, not more', async () => {
   const group = await healthy();
   for (let round = 0; round < 4; round += 1) {

@@ -1,10 +1,10 @@
 import type { NodeAtEpoch } from '../../crd/annotations.ts';
 import { acceptDataOfAnnotation, confirmFencedAnnotation, formatNodeAtEpoch } from '../../crd/annotations.ts';
 import type { Status } from '../../crd/status.ts';
+import { isTrue } from '../facts/condition-of.ts';
+import type { NodeFacts } from '../facts/group-facts.ts';
+import type { Overrides, Situation } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
-import { isTrue } from './condition-of.ts';
-import type { NodeFacts } from './group-facts.ts';
-import type { Overrides, Situation } from './situation.ts';
 
 /**
  * The situation without expired answers. Example: an operator confirms that a node is off, and the node comes back before

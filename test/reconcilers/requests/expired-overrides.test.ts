@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
-import { expiredOverrides, withoutExpired } from '../../../reconcilers/facts/expired-overrides.ts';
+import { expiredOverrides, withoutExpired } from '../../../reconcilers/requests/expired-overrides.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 
 test('that a replica may lead without the last writes of a dead primary is over once that is back, though no replica is in sync (seed 3237)', async () => {
