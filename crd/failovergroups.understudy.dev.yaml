@@ -4757,6 +4757,48 @@ spec:
                           node:
                             description: How it is reached, as JSON
                             type: string
+                    earlierSettings:
+                      description: The Redis settings that a node gets back when it is no longer managed
+                      type: array
+                      items:
+                        description: One node
+                        type: object
+                        required:
+                          - node
+                          - values
+                        properties:
+                          node:
+                            description: Name of the node
+                            type: string
+                          values:
+                            description: By name of the setting
+                            type: object
+                            additionalProperties:
+                              type: string
+                    temporarySettings:
+                      description: The Redis settings that the controller has changed for a while
+                      type: array
+                      items:
+                        description: One setting on one node
+                        type: object
+                        required:
+                          - node
+                          - name
+                          - earlier
+                          - value
+                        properties:
+                          node:
+                            description: Name of the node
+                            type: string
+                          name:
+                            description: Name of the Redis setting
+                            type: string
+                          earlier:
+                            description: The value to restore
+                            type: string
+                          value:
+                            description: The value until then
+                            type: string
                     absentPods:
                       description: The data of unreachable pods, to judge whether the group can do without their volumes
                       type: array

@@ -209,8 +209,6 @@ export type Effect =
       readonly mayPass?: boolean;
       /** The setting is for the running process only, and is never saved. */
       readonly isTransient?: boolean;
-      /** The `tcp-keepalive` of the node's config file, if its host can tell, replaces the one in `settings`. */
-      readonly restoresKeepalive?: boolean;
     }
   /** Lets only these nodes replicate from the process `runId`: their data has been compared with its own. */
   | {

@@ -14,9 +14,8 @@ import { afterDeliveries, withNotices } from './notices/with-notices.ts';
 import type { Plan } from './plan/plan.ts';
 import { planFor } from './plan/plan-for.ts';
 import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
+import { withOverrides } from './plan/settings/apply-overrides.ts';
 import { withNewPassword } from './plan/settings/password-rotation.ts';
-import { withRaisedBacklogs } from './plan/settings/raised-backlog.ts';
-import { withRaisedBuffer } from './plan/settings/resync-buffer.ts';
 import { isRiskyLift } from './plan/settings/write-fence.ts';
 import { decidePrimary, type PrimaryVerdict } from './primary/decide-primary.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
@@ -57,11 +56,10 @@ export interface Decision {
 const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withoutFailedChange,
   withKeyCollapse,
-  withRaisedBuffer,
   withBackup,
   withRestore,
   withRequestedRestore,
-  withRaisedBacklogs,
+  withOverrides,
   withNewPassword,
   withDrill,
   withRollout,

@@ -42,6 +42,30 @@ export const internalSchema = z
       .describe(
         'The nodes that the group cannot do without. They stay in the group even if they leave spec.nodes',
       ),
+    earlierSettings: z
+      .array(
+        z
+          .strictObject({
+            node: z.string().describe('Name of the node'),
+            values: z.record(z.string(), z.string()).describe('By name of the setting'),
+          })
+          .describe('One node'),
+      )
+      .optional()
+      .describe('The Redis settings that a node gets back when it is no longer managed'),
+    temporarySettings: z
+      .array(
+        z
+          .strictObject({
+            node: z.string().describe('Name of the node'),
+            name: z.string().describe('Name of the Redis setting'),
+            earlier: z.string().describe('The value to restore'),
+            value: z.string().describe('The value until then'),
+          })
+          .describe('One setting on one node'),
+      )
+      .optional()
+      .describe('The Redis settings that the controller has changed for a while'),
     absentPods: z
       .array(
         z

@@ -1,6 +1,6 @@
 import { runOn } from '../facts/advice.ts';
 import { commandLine, rewriteHazard } from '../plan/settings/config-rewrite.ts';
-import { implicitSettings } from '../plan/settings/redis-config.ts';
+import { implicitSettings } from '../plan/settings/overrides.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import type { WithFix } from './ailment.ts';
 import type { ConfigLine, ConfigState, ExaminedNode, Leftover, Patient } from './patient.ts';

@@ -6,6 +6,7 @@ import {
   rewriteHazard,
   type StartupConfig,
 } from '../plan/settings/config-rewrite.ts';
+import { replicaBuffer } from '../plan/settings/resync-buffer.ts';
 import type { Finding, Reason } from '../reasons.ts';
 import type { WithFix } from './ailment.ts';
 import type { ExaminedNode, Patient } from './patient.ts';
@@ -29,9 +30,6 @@ function backlogFor({ group }: Patient): number {
   return Math.max(mega, Math.ceil((rate * cutSeconds) / mega) * mega);
 }
 
-/** The hard limit of the third kind of clients: `normal 0 0 0 slave 268435456 67108864 60 pubsub …`. */
-const replicaBuffer = (value: string): number => Number(value.split(/\s+/)[5] ?? 0);
-
 const traps: readonly Trap[] = [
   {
     setting: 'appendfsync',
@@ -53,7 +51,7 @@ const traps: readonly Trap[] = [
   },
   {
     setting: 'client-output-buffer-limit',
-    isTrap: (value) => replicaBuffer(value) > 0 && replicaBuffer(value) < 64 * mega,
+    isTrap: (value) => (replicaBuffer(value)?.hard || Number.POSITIVE_INFINITY) < 64 * mega,
     why: 'drops a replica that is a few megabytes behind (client-output-buffer-limit): it may never get in sync',
     better: 'replica 268435456 67108864 60',
   },

@@ -61,6 +61,7 @@ export interface NodeFacts {
   readonly hasOutsideReplica: boolean;
   /** Its config files have just been read, and would give it another role at the next start. undefined: nothing was read. */
   readonly startsInOldRole: boolean | undefined;
+  readonly ownKeepalive: string | undefined;
   /** The group's units that are active there, and not behind their gates; undefined: its host does not say. */
   readonly activeUnits: readonly string[] | undefined;
   readonly memory: NodeMemory;

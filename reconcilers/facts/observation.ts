@@ -372,6 +372,8 @@ export interface NodeObservation {
    * host was asked, about once a minute.
    */
   readonly startsAs?: string;
+  /** The `tcp-keepalive` of its config files, once its host was asked. */
+  readonly ownKeepalive?: string;
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary?: boolean;
   /** No name server answers for its host name. */

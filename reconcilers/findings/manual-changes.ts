@@ -10,6 +10,7 @@ import { understudy } from '../facts/operator-command.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { runAfter } from '../facts/programs/unit-run.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
+import { temporaryValues } from '../plan/settings/override-record.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Found } from './reported.ts';
 
@@ -26,9 +27,7 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
   if (activeRestore(status) !== undefined) return undefined;
   const changes = unitChanges(group, node);
   if (before.role === 'replica' && data.role === 'primary') changes.push({ kind: 'promote', name: 'role' });
-  const isRaised = [status.raisedBuffer, ...(status.raisedBacklogs ?? [])].some(
-    (one) => one?.node === node.name,
-  );
+  const isRaised = temporaryValues(status).some((one) => one.node === node.name);
   // A brief probe reuses the object.
   if (before.config !== data.config && !isRaised)
     for (const name in data.config)

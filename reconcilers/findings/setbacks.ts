@@ -4,7 +4,7 @@ import { isRepeated } from '../facts/causes/setbacks.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import type { Episode } from '../facts/memory.ts';
-import { bufferLimit } from '../plan/settings/resync-buffer.ts';
+import { bufferLimit } from '../plan/settings/override-record.ts';
 import { Reason } from '../reasons.ts';
 import type { Found } from './reported.ts';
 

@@ -22,6 +22,7 @@ import { endUnits } from './programs/unit-stop.ts';
 import { crashedRedisStarts } from './redis-starts.ts';
 import { withSafeResyncs } from './resync-gate.ts';
 import { closeRivals } from './rival-primaries.ts';
+import { temporaryChanges } from './settings/apply-overrides.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
 import { withBacklogFor } from './settings/raised-backlog.ts';
 import {
@@ -107,8 +108,8 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | unde
 
 function pausedPlan(group: GroupFacts, current: string | undefined, lift: Effect | undefined): Plan {
   const guard = guardWhilePaused(group);
-  if (lift !== undefined) return guard;
-  return { ...guard, actions: [...guard.actions, ...whilePaused(group, current)] };
+  const opening = lift === undefined ? whilePaused(group, current) : [];
+  return { ...guard, actions: [...guard.actions, ...opening, ...temporaryChanges(group).actions] };
 }
 
 /**

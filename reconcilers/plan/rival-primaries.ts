@@ -1,7 +1,7 @@
 import type { Effect } from '../action.ts';
 import { closedToWrites, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
-import { isManaged } from './settings/redis-config.ts';
+import { isManaged } from './settings/overrides.ts';
 
 /**
  * While no primary is settled, closes all open primaries but the one that is most in use. Servers that have never been a

@@ -20,13 +20,11 @@ import { endUnits } from './programs/unit-stop.ts';
 import { warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
 import { assignments, redisStarts } from './redis-starts.ts';
 import { backupRetries, saveRetries } from './retries.ts';
+import { temporaryChanges } from './settings/apply-overrides.ts';
 import { unsavedWrites } from './settings/config-files.ts';
 import { isWithheld } from './settings/costly-settings.ts';
 import { newPasswordActions, rotationActions } from './settings/password-rotation.ts';
-import { backlogChanges } from './settings/raised-backlog.ts';
 import { configActions, refusedSetting } from './settings/redis-config.ts';
-import { bufferChanges } from './settings/resync-buffer.ts';
-import { endSyncDelay } from './settings/sync-delay.ts';
 import { reconnectStalled } from './stalled-links.ts';
 import { switchOn } from './switched-off.ts';
 
@@ -79,11 +77,11 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   const outdated = outdatedRestarts(group, primary);
   const saves = saveRetries(group, primary);
   const checks = rehearsals(group, primary);
-  const buffer = bufferChanges(group);
+  const temporary = temporaryChanges(group);
   const resync = forcedResync(group, primary);
   const repairs = [
     ...resync.repairs,
-    ...buffer.repairs,
+    ...temporary.repairs,
     ...saves.repairs,
     ...checks.repairs,
     ...backupRetries(group, primary),
@@ -103,9 +101,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
       ...warmStandbys(group, primary),
       ...checks.actions,
       ...saves.actions,
-      ...buffer.actions,
-      ...endSyncDelay(group, primary),
-      ...backlogChanges(group),
+      ...temporary.actions,
       ...resync.actions,
     ],
     notFollowing: replicas.notFollowing,

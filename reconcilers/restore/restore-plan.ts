@@ -9,7 +9,7 @@ import { isLarge } from '../facts/replication/restoring.ts';
 import { admitOnly } from '../plan/admission.ts';
 import type { Plan } from '../plan/plan.ts';
 import { endUnits } from '../plan/programs/unit-stop.ts';
-import { endSyncDelay } from '../plan/settings/sync-delay.ts';
+import { temporaryChanges } from '../plan/settings/apply-overrides.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { redisToStart } from '../primary/remedy.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -100,7 +100,7 @@ function replicate(group: GroupFacts, restore: Restore): Effect[] {
   return [
     ...(isSaved ? [] : [{ kind: 'persistRole', node: to } as const]),
     ...admitOnly(holder, members),
-    ...endSyncDelay(group, holder),
+    ...temporaryChanges(group).actions,
     ...othersThan(members, holder)
       .filter(({ data, follows }) => data !== undefined && follows !== to)
       .map(

@@ -2,7 +2,6 @@ import { type Action, type EffectOf, type Outcome, refused, unknown } from '../.
 import { fenceOff, hasWriteFence, isClosedSinceStart } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { historyOf, isMovedByPings, noOffset } from '../../../reconcilers/lineage/history.ts';
-import { keepalive } from '../../../reconcilers/plan/settings/imposed-keepalive.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { RedisReason } from '../../adapters/redis/refusals.ts';
 import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
@@ -178,26 +177,18 @@ async function hasAcceptedNoWrite({ redis }: GroupNode): Promise<boolean> {
   return view.state === 'answers' && view.role === 'primary' && isClosedSinceStart(view);
 }
 
-export async function applyConfig(
+export function applyConfig(
   node: GroupNode,
   terms: Omit<EffectOf<'applyConfig'>, 'kind' | 'node'>,
   epoch: number,
 ): Promise<Outcome> {
   const { redis } = node;
-  const own = terms.restoresKeepalive === true ? await ownKeepalive(node) : undefined;
-  const settings = own === undefined ? terms.settings : { ...terms.settings, [keepalive]: own };
   return inOrder([
     () => redis.claim(epoch),
     ...(terms.replicationLogin ? [() => redis.setReplicationLogin()] : []),
-    () => setEach(node, settings),
+    () => setEach(node, terms.settings),
     ...(terms.mayPass === true || terms.isTransient === true ? [] : [() => persist(node, epoch)]),
   ]);
-}
-
-async function ownKeepalive({ redis, host }: GroupNode): Promise<string | undefined> {
-  const view = await redis.observe();
-  const file = view.state === 'answers' ? view.configFile : undefined;
-  return file === undefined ? undefined : (await host?.roleAtStart?.(file))?.keepalive;
 }
 
 /** A server stops at the first value that it refuses. The settings are then sent one by one, so that the others apply. */

@@ -21,7 +21,8 @@ import { FailingActions } from './failing-actions.ts';
 import { Observer } from './observe.ts';
 import { PathProbes } from './path-probes.ts';
 import { phaseOf } from './probe-phase.ts';
-import { dismissGuard, dismissWatch, nodesTakenOut } from './retire.ts';
+import { releaseNode } from './release-nodes.ts';
+import { dismissWatch, nodesTakenOut } from './retire.ts';
 import { SlowActions } from './slow-actions.ts';
 import { BackupWatch } from './watches/backup-watch.ts';
 import { ContentWatch } from './watches/content-watch.ts';
@@ -178,7 +179,7 @@ export class ConnectedGroups {
     const nodes = await this.#options.connect(group, stored.status);
     const leaving = known === undefined ? [] : nodesTakenOut(known.group, group);
     this.release(key, leaving);
-    for (const name of leaving) this.#dismiss(known?.nodes.get(name), stored.status);
+    if (known !== undefined) for (const name of leaving) this.#dismiss(name, known, stored.status);
     const held: ConnectedGroup = {
       group,
       wiring,
@@ -236,9 +237,11 @@ export class ConnectedGroups {
   }
 
   /** Runs in the background: a node is often taken out of a group because it is dead. */
-  #dismiss(node: GroupNode | undefined, { epoch = 0 }: Status): void {
-    if (node !== undefined)
-      void Promise.all([dismissWatch(node, epoch), dismissGuard(node, epoch)]).finally(() => closeNode(node));
+  #dismiss(name: string, { nodes, group }: ConnectedGroup, status: Status): void {
+    const node = nodes.get(name);
+    if (node === undefined) return;
+    const released = releaseNode(node, { group, status }, this.#options.clock.now());
+    void Promise.all([dismissWatch(node, status.epoch ?? 0), released]).finally(() => closeNode(node));
   }
 }
 

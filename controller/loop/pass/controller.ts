@@ -79,6 +79,8 @@ export type ControllerEvent =
     }
   /** The group was deleted, and its leases are removed, except on the `unreached` nodes. */
   | { readonly kind: 'retired'; readonly key: string; readonly unreached: readonly string[] }
+  /** A node of a deleted group may keep the controller's settings. */
+  | { readonly kind: 'settingsLeft'; readonly key: string; readonly message: string }
   | { readonly kind: 'gone'; readonly key: string };
 
 const retireAgainMs = 500;

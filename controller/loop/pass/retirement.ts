@@ -3,9 +3,10 @@ import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
 import type { Timers } from '../../ports/clock.ts';
 import { closeNode } from '../../ports/group-nodes.ts';
 import type { StoredGroup } from '../../ports/store.ts';
-import type { ConnectedGroups, Connecting } from './connected-groups.ts';
+import type { ConnectedGroup, ConnectedGroups, Connecting } from './connected-groups.ts';
 import type { GroupOwners } from './ownership.ts';
-import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases } from './retire.ts';
+import { releaseNodes } from './release-nodes.ts';
+import { endWatch, hasSameRedis, withoutLeases } from './retire.ts';
 
 /** How long an unreachable node may delay the deletion of its group (ms). */
 const longestRetirementMs = 60_000;
@@ -13,15 +14,19 @@ const longestRetirementMs = 60_000;
 /** How long unreachable nodes or the store may delay the controller's exit (ms). */
 const longestReleaseMs = 5_000;
 
+interface Options extends Pick<Connecting, 'store' | 'clock'> {
+  readonly tell: (event: { kind: 'settingsLeft'; key: string; message: string }) => void;
+}
+
 /** Releases the nodes of groups that were deleted, and of paused groups whose controller exits. */
 export class Retirement {
-  readonly #options: Pick<Connecting, 'store' | 'clock'>;
+  readonly #options: Options;
   readonly #groups: ConnectedGroups;
   readonly #owners: GroupOwners;
   /** When the release of each group began (ms). */
   readonly #begunAt = new Map<string, number>();
 
-  constructor(options: Pick<Connecting, 'store' | 'clock'>, groups: ConnectedGroups, owners: GroupOwners) {
+  constructor(options: Options, groups: ConnectedGroups, owners: GroupOwners) {
     this.#options = options;
     this.#groups = groups;
     this.#owners = owners;
@@ -46,9 +51,7 @@ export class Retirement {
       reached === undefined ? touched : await withoutLeases(reached.held.nodes.values(), status.epoch ?? 0);
     if (unreached.length > 0 && clock.now() - since < longestRetirementMs) return undefined;
     if (isWaiting) return unreached;
-    await takeWritesAlone(reached?.held.nodes.get(status.currentPrimary ?? ''), status.epoch ?? 0);
-    if (reached !== undefined)
-      await releaseGuards({ ...reached.held, status, memory: emptyMemory }, 'deleted', clock.now());
+    if (reached !== undefined) await this.#release(key, { ...reached.held, status });
     return unreached;
   }
 
@@ -57,12 +60,11 @@ export class Retirement {
    * those under the old one would stop its programs some day.
    */
   async leave(key: string): Promise<void> {
-    const { store, clock } = this.#options;
+    const { store } = this.#options;
     const held = this.#groups.get(key);
     const groups = store.keys().flatMap((other) => store.get(other)?.group ?? []);
     if (held === undefined) return;
-    if (!groups.some((group) => hasSameRedis(held.group, group)))
-      return releaseGuards({ ...held, memory: emptyMemory }, 'deleted', clock.now());
+    if (!groups.some((group) => hasSameRedis(held.group, group))) return this.#release(key, held);
     this.#groups.release(key, [...held.nodes.keys()]);
     for (const node of held.nodes.values()) void endWatch(node).finally(() => closeNode(node));
   }
@@ -80,7 +82,7 @@ export class Retirement {
       const last = statusAtExit(status, held.memory);
       return [
         ...(last === undefined ? [] : [store.writeStatus(key, last, version)]),
-        ...(group.spec.paused ? [releaseGuards({ ...held, status }, 'paused', clock.now())] : []),
+        ...(group.spec.paused ? [releaseNodes({ ...held, status }, 'paused', clock.now())] : []),
       ];
     });
     if (releases.length === 0) return;
@@ -88,6 +90,12 @@ export class Retirement {
     const cancel = timers.after(longestReleaseMs, resolve);
     await Promise.race([Promise.allSettled(releases), timeout]);
     cancel();
+  }
+
+  async #release(key: string, held: ConnectedGroup): Promise<void> {
+    const { clock, tell } = this.#options;
+    for (const message of await releaseNodes({ ...held, memory: emptyMemory }, 'deleted', clock.now()))
+      tell({ kind: 'settingsLeft', key, message });
   }
 
   forget(key: string): void {

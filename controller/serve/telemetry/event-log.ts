@@ -78,6 +78,9 @@ export class EventLog {
       case 'retired':
         this.#retired(group, event.unreached);
         break;
+      case 'settingsLeft':
+        this.#log.write('warn', 'settings not restored', { group, detail: event.message });
+        break;
       case 'gone':
         this.#reported.delete(group);
         this.#log.write('info', 'group gone', { group });

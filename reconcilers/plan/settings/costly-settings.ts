@@ -3,7 +3,8 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import type { ServerView } from '../../facts/observation.ts';
-import { canonical, isManaged } from './redis-config.ts';
+import { isManaged } from './overrides.ts';
+import { canonical } from './redis-config.ts';
 import { type Cost, costOf, loadOf, mayCost } from './setting-costs.ts';
 
 type Setting = NonNullable<Status['settings']>[number];

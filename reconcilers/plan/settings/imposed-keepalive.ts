@@ -1,25 +1,28 @@
 /** Takes back the `tcp-keepalive 3` that earlier releases set on every node (docs/design/settings.md#tcp-keepalive). */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { NodeFacts } from '../../facts/group-facts.ts';
 
 export const keepalive = 'tcp-keepalive';
 export const defaultKeepalive = '300';
 
 /**
- * Earlier releases set all of these together. This one sets another repl-backlog-ttl, so a 3 that the user sets later does
+ * Earlier releases set these together with it. This one sets another repl-backlog-ttl, so a 3 that the user sets later does
  * not match. `own_keepalive` (deploy/node/redis-declarations.sh) recognises a config file by the same values.
  */
-const imposed: readonly (readonly [string, string])[] = Object.entries({
-  [keepalive]: '3',
+const marks: readonly (readonly [string, string])[] = Object.entries({
   'repl-backlog-ttl': '0',
   'repl-ping-replica-period': '1',
   'min-replicas-max-lag': '3',
 });
 
-export function hasImposedKeepalive(
-  spec: FailoverGroupSpec,
-  config: Readonly<Record<string, string>>,
-): boolean {
-  return (
-    spec.redis.config[keepalive] === undefined && imposed.every(([name, value]) => config[name] === value)
-  );
+export const isOfEarlierRelease = (config: Readonly<Record<string, string>>): boolean =>
+  marks.every(([name, value]) => config[name] === value);
+
+/** What such a node needs. It keeps its marks until its host has read the config file, or has failed to. */
+export function withoutOldKeepalive(spec: FailoverGroupSpec, node: NodeFacts): Record<string, string> {
+  const { data, ownKeepalive } = node;
+  if (data?.config[keepalive] !== '3' || keepalive in spec.redis.config || !isOfEarlierRelease(data.config))
+    return {};
+  const isAwaited = ownKeepalive === undefined && data.configFile !== undefined;
+  return isAwaited ? Object.fromEntries(marks) : { [keepalive]: ownKeepalive ?? defaultKeepalive };
 }

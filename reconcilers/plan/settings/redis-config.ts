@@ -9,11 +9,10 @@ import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '../../facts/memory.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
-import { defaultKeepalive, hasImposedKeepalive, keepalive } from './imposed-keepalive.ts';
+import { keepalive, withoutOldKeepalive } from './imposed-keepalive.ts';
+import { backlogSize, bufferLimit, temporaryOn } from './override-record.ts';
+import { lastingValues, overrides, ownSettings } from './overrides.ts';
 import { mayLogInAnew } from './password-rotation.ts';
-import { backlogSize, raisedOn } from './raised-backlog.ts';
-import { bufferLimit } from './resync-buffer.ts';
-import { syncDelay, waitsInVain } from './sync-delay.ts';
 import { canBeReplaced, dormancyChange, wantedAlone } from './write-fence.ts';
 
 /** Settings that change what clients meet, or what survives a crash, when another node becomes the primary. */
@@ -27,50 +26,12 @@ export const comparedSettings: readonly string[] = [
   'maxclients',
 ];
 
-/**
- * Settings of every node, whatever the spec says. A ping every second shows within seconds that a replica has lost its
- * primary (redis.conf: repl-ping-replica-period, 10 s by default). Another setting says how soon a primary notices that no
- * replica acknowledges.
- */
-const ownSettings: Readonly<Record<string, string>> = {
-  'repl-ping-replica-period': '1',
-  ...awakeFence,
-  // Redis 7 ends a replica whose disk is full (redis.conf); the standby must go on, and FailoverReady reports it.
-  'replica-ignore-disk-write-errors': 'yes',
-  // A writable replica acknowledges writes that its next resync drops.
-  'replica-read-only': 'yes',
-  // A primary that has had no replica for an hour takes another replication id, names no former one, and stops counting
-  // what it writes. A standby that comes back then seems to hold what the primary has lost.
-  // This is 68 years. 0 would do the same, but marks a node of an earlier release (imposed-keepalive.ts).
-  'repl-backlog-ttl': '2147483647' /* safeguard: keep-backlog */,
-};
-
-/**
- * Settings of every node unless the spec says otherwise. Example: a primary is killed and restarts at once without its data,
- * and its replica is about to copy the empty data set. With a delay of 5 s, the replica still has the data for that long and
- * can be promoted. With 0 it is wiped within a second, often before the controller has looked.
- */
-const defaultSettings: Readonly<Record<string, string>> = { [syncDelay]: '5' };
-
-/** Where the spec's ports speak TLS, a replica that does not would never get a link (redis.conf: tls-replication). */
-const withTls: Readonly<Record<string, string>> = { 'tls-replication': 'yes' };
-
 /** Our settings come first, and win over the spec's. */
 function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
-  const defaults = { ...defaultSettings, ...(spec.redis.tls === undefined ? {} : withTls) };
+  const defaults = lastingValues(overrides.filter(({ isDefaultFor }) => isDefaultFor?.(spec)));
   // safeguard: imposed-settings
   return { ...ownSettings, ...defaults, ...spec.redis.config, ...ownSettings };
 }
-
-/** Whether a controller has configured this server, whatever status says. */
-export const isManaged = ({ data }: NodeFacts): boolean =>
-  data?.config['repl-backlog-ttl'] === ownSettings['repl-backlog-ttl'];
-
-/** The settings that the controller changes although the spec does not name them. */
-export const implicitSettings: readonly string[] = [
-  ...Object.keys({ ...ownSettings, ...defaultSettings }),
-  fenceSetting,
-];
 
 /** The names of all settings that the controller keeps or compares: what a look must report. */
 export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Status = {}): string[] {
@@ -137,7 +98,7 @@ export function configActions(
   isWithheld: (node: NodeFacts, setting: string) => boolean,
 ): Effect[] {
   const { nodes, spec, now } = group;
-  const everywhere = Object.entries(wantedEverywhere(spec));
+  const everywhere = wantedEverywhere(spec);
   const canRefuse = canBeReplaced(group, primary);
   const isLifted = lift !== undefined;
   const isMoving = (name: string): boolean =>
@@ -147,35 +108,18 @@ export function configActions(
     // A node that changes its role in this plan gets its settings in the next one, for its new role.
     if (data === undefined || isMoving(name)) return [];
     const fence =
-      isLifted && name === primary.name
-        ? []
-        : [[fenceSetting, wantedAlone(node, primary, canRefuse)] as const];
-    const wanted = [...fence, ...everywhere].filter(
+      isLifted && name === primary.name ? {} : { [fenceSetting]: wantedAlone(node, primary, canRefuse) };
+    // The keepalive comes before repl-backlog-ttl, so that an interrupted change is repeated.
+    const old = withoutOldKeepalive(spec, node);
+    const wanted = Object.entries({ ...fence, ...old, ...everywhere, ...old }).filter(
       ([key]) =>
-        !isOverridden(group, node, key) &&
+        temporaryOn(group.status, name, key) === undefined &&
         !isWithheld(node, key) &&
         !(key in awakeFence && name === primary.name && isDormant(data)),
     );
     const settings = Object.fromEntries(wanted.filter(([key, value]) => isToBeSet(node, key, value, now)));
     const isComplete = Object.keys(settings).length === 0;
     const replicationLogin = data.replicationLogin === 'wrong' && mayLogInAnew(nodes, primary);
-    if (hasImposedKeepalive(spec, data.config)) {
-      // The restore asks the host first, which must not delay the write fence.
-      if (settings[fenceSetting] !== undefined)
-        return [
-          {
-            kind: 'applyConfig',
-            node: name,
-            settings: { [fenceSetting]: settings[fenceSetting] },
-            replicationLogin,
-          },
-        ];
-      // It comes before repl-backlog-ttl, so that an interrupted restore is repeated.
-      const restored = { [keepalive]: defaultKeepalive, ...settings };
-      return [
-        { kind: 'applyConfig', node: name, settings: restored, replicationLogin, restoresKeepalive: true },
-      ];
-    }
     if (isComplete && !replicationLogin) return [];
     const mayPass =
       !replicationLogin &&
@@ -187,12 +131,6 @@ export function configActions(
   });
   return [...lasting, ...(isMoving(primary.name) ? [] : dormancyChange(primary, canRefuse))];
 }
-
-/** Whether the controller keeps another value there for the moment. */
-const isOverridden = (group: Group, node: NodeFacts, setting: string): boolean =>
-  setting === backlogSize
-    ? raisedOn(group.status, node.name) !== undefined
-    : setting === syncDelay && waitsInVain(group, node);
 
 function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number): boolean {
   const shown = node.data?.config[setting];

@@ -9,7 +9,8 @@ import { wholeSecond } from '../../facts/iso-time.ts';
 import { lastingRedisCommand } from '../../facts/redis-command.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { editOnRecord } from './costly-settings.ts';
-import { canonical, implicitSettings } from './redis-config.ts';
+import { implicitSettings } from './overrides.ts';
+import { canonical } from './redis-config.ts';
 
 type Setting = NonNullable<Status['settings']>[number];
 

@@ -1,5 +1,4 @@
-/** Ends Redis's wait before a full resync of a large data set. The ordinary plan puts the setting back once it has begun. */
-import type { Effect } from '../../action.ts';
+/** When Redis's wait before a full resync of a large data set is ended. */
 import { isRepeated } from '../../facts/causes/setbacks.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { isLarge } from '../../facts/replication/restoring.ts';
@@ -21,10 +20,4 @@ export function waitsInVain({ spec, nodes }: Pick<GroupFacts, 'spec' | 'nodes'>,
     others.every(isChecked) &&
     others.some(({ replica, memory }) => replica?.link === 'down' && !isRepeated(memory.setbacks?.resyncs))
   );
-}
-
-export function endSyncDelay(group: GroupFacts, source: NodeFacts): Effect[] {
-  if (!waitsInVain(group, source) || (source.data?.config[syncDelay] ?? '0') === '0') return [];
-  const settings = { [syncDelay]: '0' };
-  return [{ kind: 'applyConfig', node: source.name, settings, replicationLogin: false, mayPass: true }];
 }

@@ -3,6 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Command } from 'commander';
 import { repository } from './extract/source-tree.ts';
+import { changesPage } from './pages/changes.ts';
 import { commandsPage } from './pages/commands.ts';
 import { conditionsPage } from './pages/conditions.ts';
 import { limitsPage } from './pages/limits.ts';
@@ -15,6 +16,7 @@ const pages = {
   conditions: conditionsPage,
   metrics: metricsPage,
   limits: limitsPage,
+  changes: changesPage,
 };
 const { check } = new Command().option('--check', 'fail if a page is stale').parse().opts<{ check?: true }>();
 

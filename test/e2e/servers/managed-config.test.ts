@@ -10,6 +10,7 @@ import { startRecordOf } from '../../../controller/adapters/redis/start-record.t
 import { rotatePassword } from '../../../controller/loop/execute/passwords.ts';
 import { persist } from '../../../controller/loop/execute/persist.ts';
 import { applyConfig, setGuard } from '../../../controller/loop/execute/roles.ts';
+import { ConfigFileRoles } from '../../../controller/loop/pass/config-file-roles.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
@@ -125,9 +126,16 @@ for (const [name, lines, own] of [
     const { server, machine, restart, setting } = await hooked(t, lines);
     await server.call('CONFIG', 'SET', 'tcp-keepalive', '3');
     const node = connect(t, machine);
-    const settings = { 'tcp-keepalive': '300' };
     const withFiles = { ...node, host: { ...node.host, roleAtStart } } as GroupNode;
-    const terms = { settings, replicationLogin: false, restoresKeepalive: true };
+    const [files, redis] = [
+      new ConfigFileRoles({ now: Date.now, sleep: async () => undefined }),
+      await node.redis.observe(),
+    ];
+    const observed = await until(
+      'the host answers',
+      async () => files.take(withFiles, { redis }).ownKeepalive,
+    );
+    const terms = { settings: { 'tcp-keepalive': observed }, replicationLogin: false };
     assert.deepEqual(await applyConfig(withFiles, terms, 1), done);
     assert.equal(await setting('tcp-keepalive'), own);
     await restart();

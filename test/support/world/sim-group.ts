@@ -142,7 +142,7 @@ export class SimGroup {
   }
 
   /** A node without `ssh` or `local` has no host. */
-  #nodes(): Map<string, GroupNode> {
+  nodes(): Map<string, GroupNode> {
     const nodes = simNodes(this.world, this.meddling);
     for (const { name, ssh, local, fence } of this.#stored().group.spec.nodes) {
       const node = nodes.get(name);
@@ -161,7 +161,7 @@ export class SimGroup {
   async pass(): Promise<PassResult['result'] | 'killed'> {
     this.events.length = 0;
     const { world } = this;
-    const nodes = this.#nodes();
+    const nodes = this.nodes();
     const contentOf = (name: string) => ({
       log: world.writesOn(name),
       offset: toldOffset(world.get(name).data),

@@ -35,6 +35,8 @@ export interface Change {
   readonly on: string;
   readonly summary: string;
   readonly details?: readonly string[];
+  /** For the manual (docs/reference/changes.md). */
+  readonly undo?: string;
   /** It may move the primary or stop a program. */
   readonly isDisruptive?: boolean;
   apply(report: (line: string) => void): Promise<unknown>;

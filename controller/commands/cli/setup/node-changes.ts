@@ -183,11 +183,8 @@ export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Install
 }
 
 /** The Redis settings that a node gets back when it is no longer managed. */
-export const originalSettings = ({ settings }: SetupRecord, node: string): [string, string][] =>
-  Object.entries({ ...fenceOff, ...settings[node] });
-
-export const resetArguments = (record: SetupRecord, node: string): string[] =>
-  originalSettings(record, node).map(([name, value]) => `reset=${name}:${value}`);
+export const resetArguments = ({ settings }: SetupRecord, node: string): string[] =>
+  Object.entries({ ...fenceOff, ...settings[node] }).map(([name, value]) => `reset=${name}:${value}`);
 
 export function restartDropInRemoval(
   group: FailoverGroup,
@@ -227,6 +224,7 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
       on,
       summary: `Set Restart=no for ${group.spec.redis.unit}, so that it cannot come back with old data`,
       details: [restartDropIn(group)],
+      undo: 'A teardown deletes the file',
       apply: () =>
         asRoot(
           login,
@@ -247,6 +245,7 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
         ? 'Update the node script and guards where they differ'
         : 'Install the node script and guards',
       details: [...installedParts(group, node), ...lastingParts(group)],
+      undo: 'A teardown removes them. It keeps the sysctl file, since Redis may listen on the virtual IP, and the preserved snapshots',
       apply: async (report) =>
         report((await runInstaller(choiceOf(found), node)).join('\n      ') || 'up to date'),
     });
@@ -255,6 +254,7 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
       on,
       summary: 'Disable the programs at boot, since the controller starts them',
       details: enabledUnits,
+      undo: 'A teardown enables them on the primary only, so that they cannot run twice',
       apply: () => asRoot(login, `systemctl disable -- ${enabledUnits.map(shellWord).join(' ')}`),
     });
   return changes;

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { SecretSource } from '../../../../crd/failover-group.ts';
-import { implicitSettings } from '../../../../reconcilers/plan/settings/redis-config.ts';
+import { implicitSettings, overrides } from '../../../../reconcilers/plan/settings/overrides.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type SurveyTerms, settingsAt } from '../../operations/survey/survey.ts';
 import type { ExitCode } from '../exit-code.ts';
@@ -192,11 +192,7 @@ async function catchUp(first: Session, group: string, made: readonly Listed[]): 
 const resumption = {
   on: 'every node',
   summary: "Show the controller's plan for Redis, and resume the group",
-  details: [
-    'set up replication, with ACL users understudy-replica-NODE',
-    'apply spec.redis.config',
-    `manage ${implicitSettings.join(', ')}`,
-  ],
+  details: overrides.map(({ name, when, lasting }) => `${name}: ${when ?? lasting}`),
 };
 
 async function nextRecord(

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
+import { implicitSettings } from '../../../../reconcilers/plan/settings/overrides.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { usesDatabase } from '../../access/database/choose-database.ts';
 import { forgetState } from '../../access/file/file-access.ts';
@@ -28,12 +29,12 @@ import {
   inspectNodes,
   installedParts,
   type NodeState,
-  originalSettings,
   resetArguments,
   restartDropInRemoval,
   runInstaller,
 } from './node-changes.ts';
 import { nodeRemovals } from './removed-nodes.ts';
+import { restoreRedis } from './restore-redis.ts';
 import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';
 import {
   checkSettled,
@@ -165,13 +166,15 @@ async function findRemoval(given: ChangeFlags): Promise<Omit<Removal, 'record'> 
 
 /** Only a stopped controller is certain not to act on the nodes while they are cleaned up. */
 function release({ file, group, stateDir, record, primary, others }: Removal): Change {
-  const apply = async (): Promise<void> => {
+  const apply: Change['apply'] = async (report) => {
     await stopService();
     try {
       if (existsSync(file)) {
         if ((await primaryOrWork({ file, stateDir })) !== primary)
           throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
-        await writeRecord(group.metadata.name, { ...record, lastPrimary: primary });
+        const { resets, left } = await restoreRedis({ file, stateDir }, record.settings);
+        for (const message of left) report(message);
+        await writeRecord(group.metadata.name, { ...record, settings: resets, lastPrimary: primary });
         await rename(file, file + removingSuffix);
       }
       await forgetState(file, group.metadata.name, stateDir);
@@ -184,6 +187,7 @@ function release({ file, group, stateDir, record, primary, others }: Removal): C
     summary: others.length === 0 ? `Stop ${service}` : `Restart ${service} without this group`,
     details: [
       'clients of its Sentinel port, proxy checks or virtual IP lose the primary',
+      `Redis gets its earlier ${implicitSettings.join(', ')}, and loses any temporary setting`,
       'its status and requests are deleted',
     ],
     apply,
@@ -206,17 +210,12 @@ function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState)
         ...installedParts(group, node),
         ...node.otherGroups.map((name) => `the same for the group ${name}, which has the same Redis unit`),
         'the Redis users understudy-replica-NODE',
-        ...originalSettings(record, on).map(([name, value]) => `CONFIG SET ${name} ${value}`),
         'edit redis.conf if Redis would start from it with another role, password, replication login or appendonly',
         'other settings of spec.redis.config last until Redis restarts, unless redis.conf has them',
       ],
       apply: async (report) => {
-        for (const line of await runInstaller(
-          { file: file + removingSuffix },
-          node,
-          resetArguments(record, on),
-        ))
-          report(line);
+        const resets = resetArguments((await readRecord(group.metadata.name)) ?? record, on);
+        for (const line of await runInstaller({ file: file + removingSuffix }, node, resets)) report(line);
       },
     },
     ...restartDropInRemoval(group, node),

@@ -77,13 +77,15 @@ test('a primary lets its replicas wait before a full sync, unless the group asks
 async function setOver(
   settings: Readonly<Record<string, string>>,
   redis: Partial<FailoverGroupSpec['redis']> = {},
+  fromHost: { ownKeepalive?: string } = {},
 ): Promise<unknown> {
   const group = await settledGroup(['a', 'b']);
   const shown = (node: 'a' | 'b') => ({ config: { ...group.world.get(node).config, ...settings } });
   const seen = withRedis(await group.situation(), { a: shown('a'), b: shown('b') });
   const spec = { ...seen.spec, redis: { ...seen.spec.redis, ...redis } };
-  return reconcile({ ...seen, spec }).actions.flatMap((action) =>
-    action.kind === 'applyConfig' ? [[action.node, action.settings]] : [],
+  const nodes = seen.observation.nodes.map((node) => ({ ...node, ...fromHost }));
+  return reconcile({ ...seen, spec, observation: { ...seen.observation, nodes } }).actions.flatMap(
+    (action) => (action.kind === 'applyConfig' ? [[action.node, action.settings]] : []),
   );
 }
 const onBoth = (settings: Readonly<Record<string, string>>) => [
@@ -107,7 +109,11 @@ test("the user's tcp-keepalive is left alone, even if it is 3", async () => {
 });
 
 test("an earlier release's tcp-keepalive is taken back, unless the spec names one", async () => {
-  assert.deepEqual(await setOver(ofEarlierRelease), onBoth({ 'tcp-keepalive': '300', ...forever }));
+  assert.deepEqual(await setOver(ofEarlierRelease), [], 'the host has yet to read the config file');
+  assert.deepEqual(
+    await setOver(ofEarlierRelease, {}, { ownKeepalive: '77' }),
+    onBoth({ 'tcp-keepalive': '77', ...forever }),
+  );
   assert.deepEqual(await setOver(ofEarlierRelease, { config: { 'tcp-keepalive': '3' } }), onBoth(forever));
 });
 

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
+import { withStatus } from '../../../../reconcilers/facts/derive.ts';
 import type { PrimaryView, ReplicaView } from '../../../../reconcilers/facts/observation.ts';
-import { endSyncDelay, syncDelay } from '../../../../reconcilers/plan/settings/sync-delay.ts';
+import { temporaryChanges, withOverrides } from '../../../../reconcilers/plan/settings/apply-overrides.ts';
+import { syncDelay } from '../../../../reconcilers/plan/settings/sync-delay.ts';
 import { groupOf, primaryView, replicaOf } from '../../group-of.ts';
 
 const cases: readonly (readonly [string, Partial<PrimaryView>, Partial<ReplicaView>, number])[] = [
@@ -24,5 +25,5 @@ for (const [name, primary, replica, actions] of cases)
     });
     const asking = replicaOf('ct100', { link: 'down', guard: { isOn: true, admitted: [] }, ...replica });
     const group = groupOf({ nodes: { ct100: { redis: waiting }, ct101: { redis: asking } } });
-    assert.equal(endSyncDelay(group, nodeOf(group, 'ct100')).length, actions);
+    assert.equal(temporaryChanges(withStatus(group, withOverrides(group))).actions.length, actions);
   });

@@ -1,0 +1,38 @@
+import { restoredSettings } from '../../../../reconcilers/plan/settings/apply-overrides.ts';
+import { earlierOn, withEarlier } from '../../../../reconcilers/plan/settings/override-record.ts';
+import { probeForRelease, restoreSettings } from '../../../loop/pass/release-nodes.ts';
+import type { GroupChoice } from '../../../ports/group-access.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { withNodes } from '../../operations/connect-nodes.ts';
+import type { SetupRecord } from './setup-record.ts';
+
+type Settings = SetupRecord['settings'];
+
+/**
+ * Restores the settings of a group whose controller has stopped. `found`: what setup found on each node, in case status
+ * does not know. `resets`: the earlier values that the uninstaller repeats, and corrects in a rewritten redis.conf.
+ */
+export function restoreRedis(
+  choice: GroupChoice,
+  found: Settings,
+): Promise<{ resets: Settings; left: string[] }> {
+  return withGroup(choice, async (access) => {
+    let { status } = await access.record();
+    for (const [node, values] of Object.entries(found))
+      status = withEarlier(status, node, { ...values, ...earlierOn(status, node) });
+    return withNodes(access, async (connected) => {
+      const nodes = new Map(connected.map((node) => [node.name, node]));
+      const group = await probeForRelease({ group: access.group, nodes, status }, Date.now());
+      const resets = group.nodes.map((node) => {
+        const after = { ...node.data?.config, ...restoredSettings(group, node, 'released') };
+        const earlier = Object.entries(earlierOn(status, node.name) ?? {});
+        return [
+          node.name,
+          Object.fromEntries(earlier.filter(([name, value]) => (after[name] ?? value) === value)),
+        ];
+      });
+      const left = await restoreSettings(group, nodes, 'released');
+      return { resets: { ...found, ...Object.fromEntries(resets) }, left };
+    });
+  });
+}

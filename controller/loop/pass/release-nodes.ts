@@ -1,0 +1,96 @@
+/** Takes back what the controller has changed in Redis, where no further pass will. */
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import type { Status } from '../../../crd/status.ts';
+import { say } from '../../../reconcilers/facts/advice.ts';
+import { fenceSetting } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { derive } from '../../../reconcilers/facts/derive.ts';
+import type { GroupFacts } from '../../../reconcilers/facts/group-facts.ts';
+import { emptyMemory, type Memory } from '../../../reconcilers/facts/memory.ts';
+import { redisCommands } from '../../../reconcilers/facts/redis-command.ts';
+import { releaseGuard } from '../../../reconcilers/plan/admission.ts';
+import { restoredSettings } from '../../../reconcilers/plan/settings/apply-overrides.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import { admitReplicas, applyConfig, setGuard } from '../execute/roles.ts';
+
+interface Released {
+  readonly group: Pick<FailoverGroup, 'spec'>;
+  readonly nodes: ReadonlyMap<string, GroupNode>;
+  readonly status: Status;
+  readonly memory?: Memory;
+}
+
+export async function probeForRelease(released: Released, now: number): Promise<GroupFacts> {
+  const { group, nodes, status, memory = emptyMemory } = released;
+  const seen = await Promise.all(
+    [...nodes].map(async ([name, { redis }]) => ({
+      name,
+      redis: await redis.observe(),
+      host: { state: 'none' } as const,
+    })),
+  );
+  const observation = { nodes: seen };
+  return derive({ spec: group.spec, status, now, generation: 0, overrides: {}, observation, memory });
+}
+
+/** Resolves with a message for each node that may still have our values. */
+export async function restoreSettings(
+  group: GroupFacts,
+  nodes: Released['nodes'],
+  state: 'managed' | 'released',
+): Promise<string[]> {
+  const { currentPrimary, configNotSaved = [], epoch = 0 } = group.status;
+  // A group that never had a primary has changed nothing.
+  if (currentPrimary === undefined) return [];
+  const left = group.nodes.map(async (facts): Promise<string[]> => {
+    const [node, settings] = [nodes.get(facts.name), restoredSettings(group, facts, state)];
+    if (node === undefined) return [];
+    const isDue =
+      Object.keys(settings).length > 0 || (state === 'released' && configNotSaved.includes(node.name));
+    if (!isDue) return [];
+    const outcome = facts.data && (await applyConfig(node, { settings, replicationLogin: false }, epoch));
+    // No printed command may open a node that could be a second primary by then.
+    const commands = Object.entries(settings).flatMap(([name, value]) =>
+      name === fenceSetting ? [] : `CONFIG SET ${name} "${value}"`,
+    );
+    if (outcome?.kind === 'done' || commands.length === 0) return [];
+    const why = outcome === undefined ? 'is unreachable' : 'did not confirm the change';
+    const advice = say`Redis on ${node.name} ${why}, so it may keep the controller's settings. Check them in redis.conf. To restore the earlier ones${redisCommands(group.spec, facts, commands)}`;
+    return [advice.message];
+  });
+  return (await Promise.all(left)).flat();
+}
+
+/**
+ * Returns a group to ordinary replication. A paused one keeps its lasting settings. Resolves with what is left to the
+ * operator. For a Redis that is unreachable, the verb `release` of the node's script lifts the write fence and the guard.
+ */
+export async function releaseNodes(
+  released: Released,
+  why: 'paused' | 'deleted',
+  now: number,
+): Promise<string[]> {
+  const { nodes, status } = released;
+  if (status.currentPrimary === undefined) return [];
+  const group = await probeForRelease(released, now);
+  const left = await restoreSettings(group, nodes, why === 'paused' ? 'managed' : 'released');
+  const { epoch = 0 } = status;
+  for (const action of releaseGuard(group, why)) {
+    const node = nodes.get(action.node);
+    if (node === undefined) continue;
+    await (action.kind === 'setGuard' ? setGuard(node, action, epoch) : admitReplicas(node, action, epoch));
+  }
+  return left;
+}
+
+/** A node that has left the group is admitted nowhere, so it gets the ordinary replication login back too. */
+export async function releaseNode(
+  node: GroupNode,
+  { group, status }: Pick<Released, 'group' | 'status'>,
+  now: number,
+): Promise<void> {
+  const nodes = new Map([[node.name, node]]);
+  const facts = await probeForRelease({ group, status, nodes }, now);
+  await restoreSettings(facts, nodes, 'released');
+  if (facts.nodes.some(({ data }) => data?.guard?.isOn === true))
+    await setGuard(node, { on: false }, status.epoch ?? 0);
+}

@@ -1,0 +1,143 @@
+/** Records the earlier value of each override before the plan changes it, sets the temporary ones, and restores. */
+import type { Status } from '../../../crd/status.ts';
+import type { Effect, Repairing } from '../../action.ts';
+import { fenceNamed, fenceSetting, fenceValues, hasWriteFence } from '../../facts/closed-to-writes.ts';
+import { nodeOf } from '../../facts/derive.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import { mayRepair, type Repair } from '../../facts/repairs.ts';
+import { isOfEarlierRelease } from './imposed-keepalive.ts';
+import {
+  bufferLimit,
+  earlierOn,
+  type TemporaryValue,
+  temporaryOn,
+  temporaryValues,
+  withEarlier,
+  withTemporaryValues,
+} from './override-record.ts';
+import { ignoresDiskErrors, isManaged, isOurs, maxLag, overrides, restorable } from './overrides.ts';
+import { replicaBuffer } from './resync-buffer.ts';
+
+const temporaries = new Map(
+  overrides.flatMap(({ name, temporary }) => (temporary === undefined ? [] : [[name, temporary] as const])),
+);
+
+/** In the form in which it is set. */
+function shownOn({ data }: NodeFacts, name: string): string | undefined {
+  const shown = data?.config[name];
+  return name === bufferLimit ? replicaBuffer(shown)?.setting : shown;
+}
+
+const isWanted = (group: GroupFacts, node: NodeFacts, name: string): boolean =>
+  !group.spec.paused && temporaries.get(name)?.isWanted(group, node) === true;
+
+function repairsOf({ node, name }: Pick<TemporaryValue, 'node' | 'name'>): Repair[] {
+  const kind = temporaries.get(name)?.repair;
+  return kind === undefined ? [] : [{ kind, node }];
+}
+
+const mayBegin = (group: GroupFacts, one: TemporaryValue): boolean =>
+  repairsOf(one).every((repair) => mayRepair(group, repair));
+
+/** Status is written before the plan runs, so it has every value that the plan overwrites. */
+export function withOverrides(group: GroupFacts): Status {
+  let { status } = group;
+  for (const { node } of status.internal?.earlierSettings ?? [])
+    if (nodeOf(group, node).spec === undefined) status = withEarlier(status, node, {});
+  for (const node of group.nodes)
+    if (node.data !== undefined && !isManaged(node) && !isOfEarlierRelease(node.data.config))
+      status = withEarlier(status, node.name, earlierValues(status, node));
+  const known = temporaryValues(status).filter(({ node: on, name, value }) => {
+    const node = nodeOf(group, on);
+    return (
+      node.spec !== undefined && ((shownOn(node, name) ?? value) === value || isWanted(group, node, name))
+    );
+  });
+  for (const node of group.nodes)
+    for (const [name, { valueFor }] of temporaries) {
+      if (!isWanted(group, node, name) || temporaryOn(status, node.name, name) !== undefined) continue;
+      const [earlier, value] = [shownOn(node, name), valueFor(group, node)];
+      if (earlier === undefined || value === undefined || value === earlier) continue;
+      const one = { node: node.name, name, earlier, value };
+      if (mayBegin(group, one)) known.push(one);
+    }
+  return withTemporaryValues(status, known);
+}
+
+/** A node may have only some of our values yet, so none of them replaces a value on record. */
+function earlierValues(status: Status, node: NodeFacts): Record<string, string> {
+  const values = { ...earlierOn(status, node.name) };
+  for (const row of restorable) {
+    const shown = temporaryOn(status, node.name, row.name)?.earlier ?? shownOn(node, row.name);
+    if (shown === undefined || (row.name in values && isOurs(row, shown))) continue;
+    values[row.name] = row.name === fenceSetting && isOurFence(status, node, shown) ? fenceValues.off : shown;
+  }
+  return values;
+}
+
+/** The Redis chart starts every pod with the fence set, and a recorded primary may have it from an earlier release. */
+function isOurFence({ currentPrimary }: Status, { name, host }: NodeFacts, value: string): boolean {
+  const fence = fenceNamed(value);
+  return fence === 'fenced' ? host.state === 'none' || name === currentPrimary : fence !== undefined;
+}
+
+/**
+ * The settings that a node gets back now: the temporary ones that are over, and all of them once it is `released` from its
+ * group. A value that somebody else has set is left alone. An unreachable node is taken to have our values.
+ */
+export function restoredSettings(
+  group: GroupFacts,
+  node: NodeFacts,
+  state: 'managed' | 'released',
+): Record<string, string> {
+  const settings: Record<string, string> = {};
+  for (const { node: on, name, earlier, value } of temporaryValues(group.status)) {
+    const isOver = on === node.name && (state === 'released' || !isWanted(group, node, name));
+    if (isOver && (shownOn(node, name) ?? value) === value) settings[name] = earlier;
+  }
+  if (state === 'managed') return settings;
+  const earlier = earlierOn(group.status, node.name);
+  for (const row of restorable) {
+    const { name, lasting } = row;
+    const shown = settings[name] ?? (node.data === undefined ? lasting : shownOn(node, name));
+    if (shown === undefined || !isOurs(row, shown)) continue;
+    if (row.isDefaultFor !== undefined && Object.hasOwn(group.spec.redis.config, name)) continue;
+    const value = harmless(group, node, name, earlier?.[name] ?? lasting ?? fenceValues.off);
+    if (value !== undefined && value !== shown) settings[name] = value;
+  }
+  return settings;
+}
+
+/** What replaces an earlier value that would take Redis from its clients, or open a second primary. undefined: ours stays. */
+function harmless(group: GroupFacts, node: NodeFacts, name: string, earlier: string): string | undefined {
+  const { primary, replica } = node;
+  if (name === ignoresDiskErrors && replica?.diskFailing === true) return undefined;
+  if (primary === undefined || (name !== fenceSetting && name !== maxLag)) return earlier;
+  const isRightOne =
+    node.name === group.status.currentPrimary ||
+    group.spec.nodes.every((one) => one.name === node.name || nodeOf(group, one.name).replica !== undefined);
+  if (hasWriteFence(primary) && !isRightOne) return undefined;
+  const acknowledging = primary.replicas.filter(
+    ({ state, lagSeconds }) => state === 'online' && lagSeconds <= 1,
+  );
+  return name === fenceSetting && acknowledging.length < Number(earlier) ? fenceValues.off : earlier;
+}
+
+/** Sets the temporary values that are wanted, for the running process only, and takes back the others. */
+export function temporaryChanges(group: GroupFacts): Repairing {
+  const values = temporaryValues(group.status);
+  const begun = values.filter((one) => {
+    const node = nodeOf(group, one.node);
+    return shownOn(node, one.name) === one.earlier && isWanted(group, node, one.name) && mayBegin(group, one);
+  });
+  const change = { kind: 'applyConfig', replicationLogin: false } as const;
+  const restores = group.nodes.flatMap((node): Effect[] => {
+    const settings = restoredSettings(group, node, 'managed');
+    const isDue = node.data !== undefined && Object.keys(settings).length > 0;
+    return isDue ? [{ ...change, node: node.name, settings }] : [];
+  });
+  const sets = begun.map(
+    ({ node, name, value }): Effect => ({ ...change, node, settings: { [name]: value }, isTransient: true }),
+  );
+  return { actions: [...sets, ...restores], repairs: begun.flatMap(repairsOf) };
+}

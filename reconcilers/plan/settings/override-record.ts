@@ -1,0 +1,59 @@
+/** Where status keeps the values that the controller has replaced. */
+import type { Status } from '../../../crd/status.ts';
+import { withInternal } from '../../facts/internal.ts';
+import { isSame } from '../../facts/is-same.ts';
+
+export const backlogSize = 'repl-backlog-size';
+export const bufferLimit = 'client-output-buffer-limit';
+
+export type TemporaryValue = NonNullable<NonNullable<Status['internal']>['temporarySettings']>[number];
+
+export const earlierOn = ({ internal }: Status, name: string): Record<string, string> | undefined =>
+  internal?.earlierSettings?.find(({ node }) => node === name)?.values;
+
+export function withEarlier(status: Status, node: string, values: Record<string, string>): Status {
+  if (isSame(earlierOn(status, node) ?? {}, values)) return status;
+  const others = status.internal?.earlierSettings?.filter((one) => one.node !== node) ?? [];
+  return withInternal(status, {
+    earlierSettings: [...others, ...(isSame(values, {}) ? [] : [{ node, values }])],
+  });
+}
+
+/** Releases up to 0.3.0 write only the two views. */
+export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }: Status): TemporaryValue[] {
+  const viewed = (
+    name: string,
+    prefix: string,
+    one: { node: string; previous: unknown; raised: unknown },
+  ) => ({
+    node: one.node,
+    name,
+    earlier: `${prefix}${one.previous}`,
+    value: `${prefix}${one.raised}`,
+  });
+  return (
+    internal?.temporarySettings ?? [
+      ...(raisedBuffer === undefined ? [] : [viewed(bufferLimit, 'replica ', raisedBuffer)]),
+      ...raisedBacklogs.map((one) => viewed(backlogSize, '', one)),
+    ]
+  );
+}
+
+export const temporaryOn = (status: Status, node: string, name: string): TemporaryValue | undefined =>
+  temporaryValues(status).find((one) => one.node === node && one.name === name);
+
+export function withTemporaryValues(status: Status, values: TemporaryValue[]): Status {
+  if (isSame(temporaryValues(status), values)) return status;
+  const { raisedBuffer: _buffer, raisedBacklogs: _backlogs, ...rest } = status;
+  const view = <T>(setting: string, read: (value: string) => T) =>
+    values.flatMap(({ node, name, earlier, value }) =>
+      name === setting ? { node, previous: read(earlier), raised: read(value) } : [],
+    );
+  const [raisedBuffer] = view(bufferLimit, (value) => value.replace('replica ', ''));
+  const raisedBacklogs = view(backlogSize, Number);
+  return {
+    ...withInternal(rest, { temporarySettings: values }),
+    ...(raisedBuffer && { raisedBuffer }),
+    ...(raisedBacklogs.length > 0 && { raisedBacklogs }),
+  };
+}
