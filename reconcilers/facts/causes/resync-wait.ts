@@ -47,5 +47,5 @@ export function whyNoResync(group: GroupFacts, node: NodeFacts, source: NodeFact
   if (child === undefined)
     return say`${waits} ${name} begins it after repl-diskless-sync-delay. To see that delay, run on ${name}: ${redisCommand(group.spec, source, ['CONFIG', 'GET', 'repl-diskless-sync-delay'])}`;
   const age = (data.childSeconds ?? 0) > longSeconds ? ', which has run for over a minute' : '';
-  return say`${waits} Redis runs one child process at a time, and ${name} is busy with ${child}${age}. If that hangs, check the disk and the swap of ${name}. To see its progress, run on ${name}: ${redisCommand(group.spec, source, ['INFO', 'persistence'])}`;
+  return say`${waits} Redis runs one fork at a time, and ${name} is busy with ${child}${age}. If that hangs, check the disk and the swap of ${name}. To see its progress, run on ${name}: ${redisCommand(group.spec, source, ['INFO', 'persistence'])}`;
 }
