@@ -372,7 +372,7 @@ export interface NodeObservation {
    * host was asked, about once a minute.
    */
   readonly startsAs?: string;
-  /** The `tcp-keepalive` of its config files, once its host was asked. */
+  /** On a node of an earlier release: the `tcp-keepalive` of its config files, or `pending` until its host answers. */
   readonly ownKeepalive?: string;
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary?: boolean;

@@ -52,12 +52,11 @@ test('after any history of faults, a release leaves every node with the settings
 
       for (const [at, { server, before }] of servers.entries()) {
         const view = seen[at];
+        const shown = view?.state === 'answers' ? view.config : {};
         const isFenced = view?.state === 'answers' && view.role === 'primary' && hasWriteFence(view);
         const isRival: boolean = isFenced && primaries.length > 1 && server.name !== status.currentPrimary;
         const fence = ['min-replicas-to-write', 'min-replicas-max-lag'];
-        const closed: object = isRival
-          ? Object.fromEntries(fence.map((name) => [name, view.config[name]]))
-          : {};
+        const closed: object = isRival ? Object.fromEntries(fence.map((name) => [name, shown[name]])) : {};
         assert.deepEqual({ ...server.config }, { ...before, ...closed }, server.name);
         if (isRival) continue;
         assert.deepEqual({ ...server.savedConfig }, { ...before }, `the config file of ${server.name}`);

@@ -1,6 +1,6 @@
 import type { NodeObservation, RedisView, ServerView } from '../../../reconcilers/facts/observation.ts';
 import { type GuardView, guardUserPrefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
-import { defaultKeepalive } from '../../../reconcilers/plan/settings/imposed-keepalive.ts';
+import { isOfEarlierRelease } from '../../../reconcilers/plan/settings/imposed-keepalive.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RoleAtStart } from '../../ports/host.ts';
@@ -18,7 +18,7 @@ export class ConfigFileRoles {
   readonly #admissions: SavedAdmissions;
   readonly #askedAt = new Map<string, number>();
   readonly #answers = new Map<string, Pick<NodeObservation, 'startsAs'>>();
-  readonly #keepalives = new Map<string, Pick<NodeObservation, 'ownKeepalive'>>();
+  readonly #keepalives = new Map<string, string | undefined>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -33,18 +33,18 @@ export class ConfigFileRoles {
     const { name, host } = node;
     const now = this.#clock.now();
     const isDue = now - (this.#askedAt.get(name) ?? Number.NEGATIVE_INFINITY) >= askAgainMs;
-    const answer = { ...this.#answers.get(name), ...this.#keepalives.get(name) };
+    const answer = this.#answers.get(name) ?? {};
     this.#answers.delete(name);
     const file = isDue && redis.state === 'answers' ? redis.configFile : undefined;
     if (file !== undefined) this.#askedAt.set(name, now);
     const reading = file === undefined ? undefined : host?.roleAtStart?.(file);
     void reading?.then((start) => start && this.#answers.set(name, { startsAs: start.replicaOf }));
-    if (file !== undefined)
-      void Promise.resolve(reading).then((start) =>
-        this.#keepalives.set(name, { ownKeepalive: start?.keepalive ?? defaultKeepalive }),
-      );
+    if (reading !== undefined && !this.#keepalives.has(name)) this.#keepalives.set(name, 'pending');
+    void reading?.then((start) => this.#keepalives.set(name, start?.keepalive));
+    const isOld = redis.state === 'answers' && isOfEarlierRelease(redis.config);
+    const ownKeepalive = isOld ? this.#keepalives.get(name) : undefined;
     const view = this.#admissions.take(node, redis, reading);
-    return view === redis ? answer : { ...answer, redis: view };
+    return { ...answer, ...(ownKeepalive && { ownKeepalive }), ...(view !== redis && { redis: view }) };
   }
 }
 

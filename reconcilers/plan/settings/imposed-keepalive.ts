@@ -3,7 +3,7 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 
 export const keepalive = 'tcp-keepalive';
-export const defaultKeepalive = '300';
+const defaultKeepalive = '300';
 
 /**
  * Earlier releases set these together with it. This one sets another repl-backlog-ttl, so a 3 that the user sets later does
@@ -20,9 +20,8 @@ export const isOfEarlierRelease = (config: Readonly<Record<string, string>>): bo
 
 /** What such a node needs. It keeps its marks until its host has read the config file, or has failed to. */
 export function withoutOldKeepalive(spec: FailoverGroupSpec, node: NodeFacts): Record<string, string> {
-  const { data, ownKeepalive } = node;
+  const { data, ownKeepalive = defaultKeepalive } = node;
   if (data?.config[keepalive] !== '3' || keepalive in spec.redis.config || !isOfEarlierRelease(data.config))
     return {};
-  const isAwaited = ownKeepalive === undefined && data.configFile !== undefined;
-  return isAwaited ? Object.fromEntries(marks) : { [keepalive]: ownKeepalive ?? defaultKeepalive };
+  return ownKeepalive === 'pending' ? Object.fromEntries(marks) : { [keepalive]: ownKeepalive };
 }

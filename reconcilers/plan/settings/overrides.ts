@@ -9,7 +9,7 @@ import { isBacklogNeeded, restoreBacklog } from './raised-backlog.ts';
 import { isResyncFailing, widenedBuffer } from './resync-buffer.ts';
 import { syncDelay, waitsInVain } from './sync-delay.ts';
 
-export interface Temporary {
+interface Temporary {
   readonly isWanted: (group: GroupFacts, node: NodeFacts) => boolean;
   /** undefined: the present value will do. */
   readonly valueFor: (group: GroupFacts, node: NodeFacts) => string | undefined;
@@ -35,7 +35,7 @@ export interface Override {
   readonly undo?: string;
 }
 
-export const backlogTtl = 'repl-backlog-ttl';
+const backlogTtl = 'repl-backlog-ttl';
 export const ignoresDiskErrors = 'replica-ignore-disk-write-errors';
 export const maxLag = 'min-replicas-max-lag';
 

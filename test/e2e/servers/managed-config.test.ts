@@ -124,18 +124,16 @@ for (const [name, lines, own] of [
 ])
   test(`a node with the tcp-keepalive of an earlier release gets ${name}, also after a restart`, async (t) => {
     const { server, machine, restart, setting } = await hooked(t, lines);
-    await server.call('CONFIG', 'SET', 'tcp-keepalive', '3');
+    for (const line of ofEarlierRelease.split('\n')) await server.call('CONFIG', 'SET', ...line.split(' '));
     const node = connect(t, machine);
     const withFiles = { ...node, host: { ...node.host, roleAtStart } } as GroupNode;
     const [files, redis] = [
       new ConfigFileRoles({ now: Date.now, sleep: async () => undefined }),
       await node.redis.observe(),
     ];
-    const observed = await until(
-      'the host answers',
-      async () => files.take(withFiles, { redis }).ownKeepalive,
-    );
-    const terms = { settings: { 'tcp-keepalive': observed }, replicationLogin: false };
+    const observed = () => files.take(withFiles, { redis }).ownKeepalive;
+    await until('the host answers', async () => observed() !== 'pending');
+    const terms = { settings: { 'tcp-keepalive': observed() ?? '' }, replicationLogin: false };
     assert.deepEqual(await applyConfig(withFiles, terms, 1), done);
     assert.equal(await setting('tcp-keepalive'), own);
     await restart();

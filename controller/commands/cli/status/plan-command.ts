@@ -2,6 +2,7 @@ import { withFormerNames } from '../../../../crd/former-names.ts';
 import type { Action } from '../../../../reconcilers/action.ts';
 import { derive } from '../../../../reconcilers/facts/derive.ts';
 import { editCosts } from '../../../../reconcilers/plan/settings/costly-settings.ts';
+import { keepalive } from '../../../../reconcilers/plan/settings/imposed-keepalive.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
 import type { Look } from '../../../serve/render/look.ts';
@@ -39,7 +40,7 @@ function planDocument({ document, controllerRunning, situation, decision }: Look
     paused: situation.spec.paused,
     lead: verdict,
     epoch,
-    actions: actions.map((action) => actionDocument(action, epoch)),
+    actions: actions.map((action) => actionDocument(action, epoch, situation.spec.redis.config)),
     ...(costs.length > 0 && { costs }),
     blocked: plan.blocked,
     unitsBlocked: plan.unitsBlocked,
@@ -48,13 +49,18 @@ function planDocument({ document, controllerRunning, situation, decision }: Look
 }
 
 /** An action as `plan --json` prints it. Renamed fields also appear under the names that c05b4ec released. */
-export function actionDocument(action: Action, epoch: number): object {
+export function actionDocument(action: Action, epoch: number, config: object = {}): object {
   switch (action.kind) {
     case 'record':
       return { ...action, status: withFormerNames({ ...action.status, events: undefined }) };
     case 'applyConfig':
-      // Names only: the value of a setting may be a secret.
-      return { ...action, epoch, settings: Object.keys(action.settings) };
+      return {
+        ...action,
+        epoch,
+        // Names only: the value of a setting may be a secret.
+        settings: Object.keys(action.settings),
+        restoresKeepalive: (keepalive in action.settings && !(keepalive in config)) || undefined,
+      };
     case 'promote':
       return {
         ...action,

@@ -109,7 +109,8 @@ test("the user's tcp-keepalive is left alone, even if it is 3", async () => {
 });
 
 test("an earlier release's tcp-keepalive is taken back, unless the spec names one", async () => {
-  assert.deepEqual(await setOver(ofEarlierRelease), [], 'the host has yet to read the config file');
+  assert.deepEqual(await setOver(ofEarlierRelease), onBoth({ 'tcp-keepalive': '300', ...forever }));
+  assert.deepEqual(await setOver(ofEarlierRelease, {}, { ownKeepalive: 'pending' }), []);
   assert.deepEqual(
     await setOver(ofEarlierRelease, {}, { ownKeepalive: '77' }),
     onBoth({ 'tcp-keepalive': '77', ...forever }),
