@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { releaseNodes } from '../../controller/loop/pass/release-nodes.ts';
 import { hasWriteFence } from '../../reconcilers/facts/closed-to-writes.ts';
 import { startProcess } from '../support/node/server.ts';
-import { anything, happen, healEverything } from '../support/world/events.ts';
+import { anything, happen, healEverything, type WorldEvent } from '../support/world/events.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
 import { propertyRuns } from './property-runs.ts';
 
@@ -27,18 +27,20 @@ const history = fc.record({
   configs: fc.tuple(ownConfig, ownConfig, ownConfig),
   isSettled: fc.boolean(),
   events: fc.array(anything, { maxLength: 40 }),
+  // A temporary setting lasts only a moment, so some histories end in the middle of a switchover.
+  ending: fc.constantFrom<WorldEvent[]>([], [{ kind: 'request', node: 1 }, { kind: 'pass' }]),
 });
 
 test('after any history of faults, a release leaves every node with the settings that it had before', async () => {
   await fc.assert(
-    fc.asyncProperty(history, async ({ names, leaseSeconds, configs, isSettled, events }) => {
+    fc.asyncProperty(history, async ({ names, leaseSeconds, configs, isSettled, events, ending }) => {
       const group = new SimGroup(names, leaseSeconds);
       const { world } = group;
       const servers = names.map((name, at) => ({ server: world.get(name), before: { ...configs[at] } }));
       for (const { server, before } of servers)
         Object.assign(server, { config: { ...before }, savedConfig: { ...before } });
       if (isSettled) assert.ok(await group.settle());
-      for (const event of events) await happen(group, event);
+      for (const event of [...events, ...ending]) await happen(group, event);
       // The faults end, but the controller makes no further pass.
       healEverything(group);
       for (const { server } of servers) startProcess(server, world.now);
