@@ -47,7 +47,9 @@ export const internalSchema = z
         z
           .strictObject({
             node: z.string().describe('Name of the node'),
-            values: z.record(z.string(), z.string()).describe('By name of the setting'),
+            values: z
+              .record(z.string(), z.string().describe('The earlier value'))
+              .describe('By name of the setting'),
           })
           .describe('One node'),
       )

@@ -4774,6 +4774,7 @@ spec:
                             description: By name of the setting
                             type: object
                             additionalProperties:
+                              description: The earlier value
                               type: string
                     temporarySettings:
                       description: The Redis settings that the controller has changed for a while
