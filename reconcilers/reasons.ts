@@ -65,3 +65,7 @@ export type ConditionType =
   | 'BackupsGood'
   | 'NotificationsDelivered'
   | 'Paused';
+
+/** Whether PrimaryAsRequested is False only because the primary has moved. No request is waiting then. */
+export const hasMoved = (reason: string): boolean =>
+  reason === Reason.FailedOver || reason === Reason.Restored;

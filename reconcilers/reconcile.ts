@@ -5,14 +5,12 @@ import { derive, withMemory, withStatus } from './facts/derive.ts';
 import type { GroupFacts } from './facts/group-facts.ts';
 import type { Memory } from './facts/memory.ts';
 import { withAbsentPods } from './facts/pods.ts';
-import { activeRestore } from './facts/replication/restoring.ts';
 import { epochOf, type Situation } from './facts/situation.ts';
 import { fencesAfter } from './fencing/fence-orders.ts';
 import { withKeyCollapse } from './findings/key-collapse.ts';
 import { noteLook } from './note-look.ts';
 import { afterDeliveries, withNotices } from './notices/with-notices.ts';
 import type { Plan } from './plan/plan.ts';
-import { planFor } from './plan/plan-for.ts';
 import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
 import { withOverrides } from './plan/settings/apply-overrides.ts';
 import { withNewPassword } from './plan/settings/password-rotation.ts';
@@ -25,9 +23,10 @@ import { nextLook } from './report/next-look.ts';
 import { withBackup } from './report/schedule-findings.ts';
 import { nodeStatuses, reportStatus } from './report/status-report.ts';
 import { withoutExpired } from './requests/expired-overrides.ts';
+import { planOf, verdictOf } from './restore/around-restore.ts';
 import { withRequestedRestore } from './restore/open-restore.ts';
-import { restorePlan, restoreVerdict } from './restore/restore-plan.ts';
 import { withRestore } from './restore/restore-progress.ts';
+import { withReleasedNodes } from './restore/sidelined.ts';
 import { withRollout } from './rollout/rollout.ts';
 import { closeTransition, isFinished } from './transition/close-transition.ts';
 import { takenOver } from './transition/open-transition.ts';
@@ -57,6 +56,7 @@ const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withoutFailedChange,
   withKeyCollapse,
   withBackup,
+  withReleasedNodes,
   withRestore,
   withRequestedRestore,
   withOverrides,
@@ -68,10 +68,9 @@ const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
 /** One pass. Pure. */
 export function reconcile(situation: Situation): Decision {
   const facts = advanceRecordedWork(gatherFacts(situation));
-  const restore = activeRestore(facts.status);
-  const verdict = restore === undefined ? decidePrimary(facts) : restoreVerdict(facts, restore);
+  const verdict = verdictOf(facts);
   const group = recordVerdict(facts, verdict, nodeStatuses(facts, verdict.current));
-  const plan = restore === undefined ? planFor(group, verdict) : restorePlan(group, restore);
+  const plan = planOf(group, verdict);
   const outcome = plan.opened ?? statusAfter(situation, { group, verdict, plan });
   const ordered = withMemory(group, fencesAfter(group, plan.actions, situation.status));
   const planned = { group: withRepetitions(ordered, plan, outcome), verdict, plan, outcome };

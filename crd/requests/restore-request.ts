@@ -55,7 +55,7 @@ export function parseRestoreRequest(value: string): Parsed<RestoreRequest> {
   }
 }
 
-export const restoreSteps = ['Prepare', 'StopPrograms', 'SaveCurrent', 'Load', 'Replicate'] as const;
+export const restoreSteps = ['Prepare', 'Load', 'StopPrograms', 'SaveCurrent', 'Replicate'] as const;
 
 const holderSchema = z.strictObject({
   node: z.string().describe('Name of a node'),
@@ -113,6 +113,32 @@ export const restoresStatus = z
   })
   .describe('Full restores');
 
+const onlyCopySchema = holderSchema
+  .extend({
+    backup: z.string().describe('The backup that it has loaded'),
+    before: z.string().describe('The backup of the replaced data'),
+    directory: z.string().optional().describe('Where they are, if not in spec.backup.to'),
+  })
+  .describe('The process that holds restored data which no replica has yet');
+
+const sidelinedSchema = z
+  .strictObject({
+    node: z.string().describe('Name of the node'),
+    keeps: z.string().optional().describe('Data with this replication ID is in no backup'),
+  })
+  .describe('One node');
+
+/** What a restore leaves to the ordinary plan. It may outlast the restore. */
+export const restoreBookkeeping = {
+  sidelined: z
+    .array(sidelinedSchema)
+    .optional()
+    .describe("Nodes on which a restore has left other data than the group's, until they have resynced"),
+  onlyCopy: onlyCopySchema.optional(),
+};
+
+export type Sidelined = z.infer<typeof sidelinedSchema>;
+export type OnlyCopy = z.infer<typeof onlyCopySchema>;
 export type Restore = z.infer<typeof openSchema>;
 export type RestoreResult = z.infer<typeof lastSchema>;
 export type RestoreFailure = z.infer<typeof failureSchema>;

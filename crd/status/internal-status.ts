@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { utcTime } from '../field-formats.ts';
+import { restoreBookkeeping } from '../requests/restore-request.ts';
 
 export const faultReasons = [
   'CandidateTooSmall',
@@ -86,6 +87,7 @@ export const internalSchema = z
       .optional()
       .describe('The resync guard was in use at the last pass, and whether it was known to work'),
     refusedSetting: z.string().optional().describe('Redis has refused a setting of the spec, in these words'),
+    ...restoreBookkeeping,
   })
   .describe("The controller's own bookkeeping. It is no interface, and any release may change it");
 

@@ -5,6 +5,7 @@ import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { copyHolding, isDamagedFiles, keptId, placeOf } from '../facts/replication/kept-copies.ts';
+import { isExpendable } from '../facts/replication/restoring.ts';
 import { admittedBy } from '../facts/replication/resync-guard.ts';
 import {
   comparedSnapshots,
@@ -114,5 +115,6 @@ function isOverwritten(
       : action.kind === 'repoint' && action.node === name,
   );
   if (!isLetIn || node === source || data === undefined || source.data === undefined) return false;
+  if (isExpendable(group.status, name, data)) return false;
   return mayLoseData(ledgerOf(group), data, source.data) && copyHolding(group, data) === undefined;
 }

@@ -9,6 +9,7 @@ import { isRemoved } from '../facts/members.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
+import { activeRestore, isSidelined } from '../facts/replication/restoring.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type FailedProgram, failedPrograms } from '../primary/hung-programs.ts';
@@ -72,7 +73,11 @@ export const failingSinks = (group: GroupFacts): Finding[] =>
 export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary?.primary === undefined || status.transition !== undefined) return [];
   // A closed start is the normal way back for an old primary.
-  const extra = extraPrimaries(nodes, primary.name).filter(({ data }) => data && !isClosedSinceStart(data));
+  const isOfRestore = (name: string): boolean =>
+    isSidelined(status, name) || activeRestore(status) !== undefined;
+  const extra = extraPrimaries(nodes, primary.name).filter(
+    ({ name, data }) => data && !isClosedSinceStart(data) && !(isClosedToWrites(data) && isOfRestore(name)),
+  );
   return extra.map(({ name, primary: view }) => {
     const isFenced = view !== undefined && (view.writeBlock === 'replicas' || isClosedToWrites(view));
     return {

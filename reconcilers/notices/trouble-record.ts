@@ -3,7 +3,7 @@ import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { findingId, isLatent, underCauses, wholeGroup } from '../findings/reported.ts';
-import { Reason, traitsOf } from '../reasons.ts';
+import { hasMoved, Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
 import type { Recipient } from './recipients.ts';
 import {
@@ -225,8 +225,8 @@ function continues(
   { notices }: Status,
 ): boolean {
   const { reason, severity, condition, acknowledged } = finding;
-  // After a failover, no request is waiting.
-  if (acknowledged === true || reason === Reason.FailedOver) return false;
+  // After a failover or a restore, no request is waiting.
+  if (acknowledged === true || hasMoved(reason)) return false;
   const topic = topicOf(finding);
   const isCritical = severity === 'critical' && !isLatent(finding);
   // Without connections or a primary, nothing else can be checked.

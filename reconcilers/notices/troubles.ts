@@ -235,7 +235,10 @@ export const separateTroublesIn = (findings: readonly ReportedFinding[]): Troubl
 function grouped(findings: readonly ReportedFinding[], placeOf?: typeof troubleOfCause): Troubles {
   const troubles: Troubles = new Map();
   // A restore stops programs and replication on purpose. Its finding turns critical if it fails or is stuck.
-  if (findings.some((one) => one.reason === Reason.RestoreInProgress && !isAlarming(one))) return troubles;
+  const closing = findings.find(
+    (one) => one.reason === Reason.RestoreInProgress && one.condition === 'PrimaryAvailable',
+  );
+  if (closing !== undefined && !isAlarming(closing)) return troubles;
   const alarming = findings
     .filter(isAlarming)
     .sort((one, other) => Number(provesOutage(other)) - Number(provesOutage(one)));

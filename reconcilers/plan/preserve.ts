@@ -8,6 +8,7 @@ import { acceptDataOf } from '../facts/operator-command.ts';
 import { copyHolding, isWithin } from '../facts/replication/kept-copies.ts';
 import { isStartPending } from '../facts/replication/node-journal.ts';
 import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
+import { isExpendable } from '../facts/replication/restoring.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
@@ -34,6 +35,7 @@ export interface Keeping {
 export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): Keeping | undefined {
   const { name, data: view } = node;
   if (view === undefined || copyHolding(group, view) !== undefined) return undefined;
+  if (isExpendable(group.status, name, view)) return undefined;
   // Its journal may yet prove that it has nothing to lose.
   if ((isStill(view) || isClosedSinceStart(view)) && isStartPending(group, node))
     return { finding: copying(group, node, primary), retryInMs: 200 };

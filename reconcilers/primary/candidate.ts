@@ -9,6 +9,7 @@ import { lastSightOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
+import { isSidelined } from '../facts/replication/restoring.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
@@ -155,6 +156,12 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
     return {
       reason: Reason.NodeDrained,
       ...say`${name} is drained: it may be switched off, so it does not take over. ${howToUndrain(group, name)}`,
+    };
+  if (isSidelined(group.status, name) && ['answers', 'loading'].includes(node.redis.state))
+    return {
+      reason:
+        group.status.restores?.open === undefined ? Reason.CandidateHistoryUnknown : Reason.RestoreInProgress,
+      message: `Because of a restore, ${name} has other data than ${from.name}, and cannot take over.`,
     };
   if (data === undefined) {
     const trouble = `${name} ${redisTrouble(node.redis)}.`;

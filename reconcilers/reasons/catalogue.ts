@@ -156,7 +156,7 @@ export const catalogue = {
   "FailbackPolicy": {"title":"The failback policy is automatic"},
   "PromotedByHand": {"title":"It was promoted by hand or by its config file"},
   "PutBack": {"title":"A switchover was rolled back"},
-  "Restored": {"title":"A backup was restored"},
+  "Restored": {"title":"A backup was restored","severity":"info","advice":"safe"},
   "RestoreInProgress": {"title":"A restore has not finished","severity":"info","advice":"judgement","failsDoctor":true},
   "Drill": {"title":"A drill moved the primary"},
   "DrillInProgress": {"severity":"info"},

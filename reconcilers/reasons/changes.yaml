@@ -25,14 +25,17 @@ reasons:
       fully: returns the primary to the node where the programs ran
   Restored:
     title: A backup was restored
-    meaning: "Cause: a full restore loaded a backup into this node."
-    repaired: notAFault
+    severity: info
+    meaning: A full restore loaded a backup into this node and made it the primary. It is the cause of that change, and the reason why the node in `spec.primary` is not the primary.
+    remedy: Run `understudy failback`, or set `spec.primary` to the current primary.
+    advice: safe
+    repaired: { see: "`FailedOver`" }
   RestoreInProgress:
     title: A restore has not finished
     severity: info
     failsDoctor: true
-    meaning: A full restore keeps the programs stopped and Redis closed to writes. Other requests wait or are refused.
-    remedy: Wait until it ends. `status.restores.open` shows the step.
+    meaning: A full restore is running. It takes a standby away, and for a moment keeps the programs stopped and Redis closed to writes. Other requests wait or are refused. It is critical if the restore is stuck, or its new primary has crashed before a replica had the data.
+    remedy: Wait until it ends. `status.restores.open` shows the step. If it is critical, choose one of the commands in the message.
     advice: judgement
     repaired: notAFault
   Drill:

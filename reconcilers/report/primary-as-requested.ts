@@ -87,6 +87,8 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
     spec.failback.policy === 'Automatic' && !isFailbackUpToPerson(status, wanted)
       ? automaticFailback(group)
       : byCommand;
+  if (status.lastTransition?.cause === Reason.Restored)
+    return { reason: Reason.Restored, ...say`${current ?? 'No node'} is primary after a restore. ${how}` };
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;
   return { reason: Reason.FailedOver, ...say`${current ?? 'No node'} is primary ${since}. ${how}` };
 }

@@ -1,9 +1,10 @@
-import type { DataHolder, Restore } from '../../crd/requests/restore-request.ts';
+import type { DataHolder, OnlyCopy, Restore } from '../../crd/requests/restore-request.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { jobKey, type RestoreJob } from '../facts/replication/restoring.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
+import { proofOfFence } from '../fencing/proofs.ts';
 
 /** How long a server may time out, in ms: forking and flushing block it. */
 const blockedMs = 20_000;
@@ -53,7 +54,7 @@ export function isLongGone({ spec, data, memory }: NodeFacts, group: GroupFacts)
 /** The node whose data the group continues with. A restarted process is never trusted: it may have loaded any snapshot. */
 export function holderOf(
   group: GroupFacts,
-  { original, loaded }: Restore,
+  { original, loaded }: Pick<Restore, 'original' | 'loaded'>,
 ): { readonly node: NodeFacts; readonly state: 'intact' | 'unknown' | 'lost' } {
   const { node: name, runId, replicationId } = loaded ?? original;
   const node = nodeOf(group, name);
@@ -68,3 +69,18 @@ export function holderOf(
       : loaded !== undefined && replica.replicationId === replicationId && replica.link !== 'syncing';
   return { node, state: data.runId === runId && hasData ? 'intact' : 'lost' };
 }
+
+/** The only copy of the restored data, if its process has exited. Its disk may hold any earlier data. */
+export function lostCopy(group: GroupFacts): OnlyCopy | undefined {
+  const copy = group.status.internal?.onlyCopy;
+  if (copy === undefined) return undefined;
+  const node = nodeOf(group, copy.node);
+  const { data, primary, redis } = node;
+  if (data !== undefined) return primary?.runId === copy.runId ? undefined : copy;
+  const hasExited = redis.state === 'refused' || redis.state === 'loading';
+  return hasExited || proofOfFence(node, group.now) !== undefined ? copy : undefined;
+}
+
+/** Whether a restart would find the node's present role, or nothing can be done about that. */
+export const hasSavedRole = ({ memory }: NodeFacts): boolean =>
+  memory.saved === true || memory.unwritable !== undefined;

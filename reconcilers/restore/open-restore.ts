@@ -1,18 +1,19 @@
-import type { Restore, RestoreFailure } from '../../crd/requests/restore-request.ts';
+import type { OnlyCopy, Restore, RestoreFailure } from '../../crd/requests/restore-request.ts';
 import type { Status } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { isSidelined } from '../facts/replication/restoring.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
 import { epochOf } from '../facts/situation.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
 import { byPreference } from '../primary/choose-successor.ts';
 import { hasExpired, isAnswered, withAnswer } from '../requests/accept.ts';
 import { blocker } from '../requests/exclusions.ts';
-import { hasRecentTimeout, holderAt } from './holders.ts';
+import { hasRecentTimeout, holderAt, lostCopy } from './holders.ts';
 
-type Placement = Pick<Restore, 'original' | 'to' | 'members' | 'bytes' | 'fromEpoch'>;
+type Placement = Pick<Restore, 'original' | 'to' | 'members' | 'bytes' | 'fromEpoch' | 'before'>;
 
 const refused = (message: string): RestoreFailure => ({ kind: 'Refused', message });
 
@@ -29,6 +30,17 @@ export function placement(group: GroupFacts, wanted: string | undefined): Placem
   const running = blocker({ ...group, status: { ...status, restores: undefined } }, 'restore');
   if (running !== undefined) return refused(running.message);
   if (nodes.some(({ data }) => data?.otherAgent === true)) return refused('A Sentinel monitors the group.');
+  const lost = lostCopy(group);
+  const placed = lost === undefined ? besidePrimary(group, wanted) : insteadOf(group, lost, wanted);
+  if ('kind' in placed) return placed;
+  const unchecked = nodes.find((node) => mayRunPrograms(group, node) && node.activeUnits === undefined);
+  if (unchecked !== undefined)
+    return refused(`The host of ${unchecked.name} is unreachable, so its programs cannot be proved stopped.`);
+  return placed;
+}
+
+function besidePrimary(group: GroupFacts, wanted: string | undefined): Placement | RestoreFailure {
+  const { status, nodes } = group;
   const { name: from, primary } = nodeOf(group, status.currentPrimary ?? '');
   const replicas = nodes.filter(({ inSyncWith }) => inSyncWith === from);
   const standbys = byPreference(group, replicas)
@@ -39,9 +51,6 @@ export function placement(group: GroupFacts, wanted: string | undefined): Placem
     return refused(
       `A restore needs a standby that is in sync and not drained${wanted === undefined ? '' : `, and ${wanted} is not one`}. Such standbys now: ${standbys.join(', ') || 'none'}.`,
     );
-  const unchecked = nodes.find((node) => mayRunPrograms(group, node) && node.activeUnits === undefined);
-  if (unchecked !== undefined)
-    return refused(`The host of ${unchecked.name} is unreachable, so its programs cannot be proved stopped.`);
   return {
     original: holderAt(from, primary),
     to,
@@ -49,6 +58,25 @@ export function placement(group: GroupFacts, wanted: string | undefined): Placem
     bytes: primary.usedMemoryBytes,
     fromEpoch: epochOf(status),
   };
+}
+
+/** The replaced data is saved already. The crashed node may have later writes on its disk, so it loads only on request. */
+function insteadOf(
+  group: GroupFacts,
+  lost: OnlyCopy,
+  wanted: string | undefined,
+): Placement | RestoreFailure {
+  const { node, runId, replicationId, before } = lost;
+  const members = group.nodes
+    .filter(({ name, data }) => data !== undefined && (isSidelined(group.status, name) || name === wanted))
+    .map(({ name }) => name);
+  const to = members.find((name) => name === (wanted ?? name));
+  if (to === undefined)
+    return refused(
+      `Redis on ${wanted ?? 'the other nodes'} is unreachable, and must load the backup. To overwrite what ${node} has instead, add --node ${node}.`,
+    );
+  const original = { node, runId, replicationId };
+  return { original, to, members, before, bytes: 0, fromEpoch: epochOf(group.status) };
 }
 
 export const mayRunPrograms = (group: GroupFacts, node: NodeFacts): boolean =>

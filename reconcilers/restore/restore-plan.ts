@@ -1,28 +1,33 @@
-import type { Restore } from '../../crd/requests/restore-request.ts';
+/** The verdict and the plan of a group that a restore has closed. */
+import type { OnlyCopy, Restore } from '../../crd/requests/restore-request.ts';
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
 import { closedToWrites, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { acceptDataOf } from '../facts/operator-command.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { acceptDataOf, understudy } from '../facts/operator-command.ts';
 import { isLarge } from '../facts/replication/restoring.ts';
-import { admitOnly } from '../plan/admission.ts';
 import type { Plan } from '../plan/plan.ts';
 import { endUnits } from '../plan/programs/unit-stop.ts';
-import { temporaryChanges } from '../plan/settings/apply-overrides.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { redisToStart } from '../primary/remedy.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { holderOf, isLongGone, jobOf, membersOf } from './holders.ts';
+import { hasSavedRole, holderOf, isLongGone, jobOf, membersOf } from './holders.ts';
+
+/** The time between two passes, in ms. Clients wait for every step. */
+const stepMs = 50;
+const waitMs = 200;
 
 export function restoreStepText({ step, backup, before, to, failure, bytes }: Restore): string {
   const isWayBack = failure !== undefined;
   return {
     Prepare: `checking the backup${isLarge(bytes) ? ', and preparing the undo' : ''}`,
+    Load: isWayBack ? `rolling back: loading ${before} into ${to}` : `copying the data of ${backup} to ${to}`,
     StopPrograms: 'stopping the programs',
     SaveCurrent: "backing up today's data",
-    Load: isWayBack ? `rolling back: loading ${before} into ${to}` : `copying the data of ${backup} to ${to}`,
-    Replicate: isWayBack ? "rolling back: replicating today's data" : `replicating from ${to}`,
+    Replicate: isWayBack
+      ? "rolling back: replicating today's data"
+      : `starting the programs on ${to}, and replicating from it`,
   }[step];
 }
 
@@ -49,25 +54,53 @@ function finding(group: GroupFacts, restore: Restore): Finding {
   };
 }
 
-/** Replaces the ordinary plan while a restore is active. It never starts a program. */
-export function restorePlan(group: GroupFacts, restore: Restore): Plan {
-  if (group.spec.paused) return { actions: [] };
-  const stops = group.nodes.flatMap((node) => endUnits(node, node.activeUnits ?? [], group.now));
-  return { actions: [...stops, ...stepActions(group, restore)], retryInMs: 200 };
+/** Every choice gives up the writes since the promotion, or may. So an operator makes it. */
+export function lostCopyVerdict(
+  group: GroupFacts,
+  { node, backup, before, directory }: OnlyCopy,
+): PrimaryVerdict {
+  const load = (id: string) =>
+    directory === undefined
+      ? understudy(group, 'restore', id)
+      : understudy(group, 'restore', id, '--to', directory);
+  const undo =
+    backup === before ? '' : say`\nTo return to the data from before the restore, run: ${load(before)}`;
+  const advice = say`Redis on ${node} stopped before a replica had the restored data. Every node may now hold older data, so the group stays closed.\nTo load ${backup} again, run: ${load(backup)}${undo}\nTo continue with whatever ${node} loads from its disk, which may be the replaced data, run: ${acceptDataOf(group, node)}`;
+  const blocked: Finding = {
+    reason: Reason.RestoreInProgress,
+    severity: 'critical',
+    asksForData: true,
+    ...advice,
+  };
+  return { current: node, settled: false, blocked };
 }
+
+/** Replaces the ordinary plan while a restore is active, or has lost its only copy. It never starts a program. */
+export function restorePlan(group: GroupFacts, restore: Restore | undefined): Plan {
+  const { spec, nodes, now } = group;
+  if (spec.paused) return { actions: [] };
+  const stops = nodes.flatMap((node) => endUnits(node, node.activeUnits ?? [], now));
+  if (restore === undefined)
+    return { actions: [...nodes.flatMap(close), ...stops, ...starts(group, nodes)], retryInMs: waitMs };
+  const retryInMs = restore.step === 'Load' ? waitMs : stepMs;
+  return { actions: [...stops, ...stepActions(group, restore)], retryInMs };
+}
+
+/** Both data sets are in the store by then, so whatever a server starts with does no harm. */
+const starts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
+  nodes.flatMap((node) => redisToStart({ ...group, nodes: [node] }, node) ?? []);
 
 function stepActions(group: GroupFacts, restore: Restore): Effect[] {
   const members = membersOf(group, restore);
-  // Both data sets are in the store by then, so whatever a server starts with does no harm.
-  const starts = members.flatMap((node) => redisToStart({ ...group, nodes: [node] }, node) ?? []);
+  const original = nodeOf(group, restore.original.node);
   switch (restore.step) {
     case 'StopPrograms':
       // Programs may write while they shut down.
-      return members.some(({ activeUnits = [] }) => activeUnits.length > 0) ? [] : members.flatMap(close);
+      return members.some(({ activeUnits = [] }) => activeUnits.length > 0) ? [] : close(original);
     case 'Load':
-      return [...members.flatMap(close), ...load(group, restore), ...starts];
+      return [...group.nodes.flatMap(close), ...load(group, restore), ...starts(group, members)];
     case 'Replicate':
-      return [...replicate(group, restore), ...starts];
+      return [...promote(group, restore), ...starts(group, members)];
     case 'Prepare':
     case 'SaveCurrent':
       return [];
@@ -80,7 +113,7 @@ function close({ name: node, data }: NodeFacts): Effect[] {
   return [{ kind: 'applyConfig', node, settings: closedToWrites, replicationLogin: false }];
 }
 
-function load(group: GroupFacts, restore: Restore): Effect[] {
+export function load(group: GroupFacts, restore: Restore): Effect[] {
   const { feed, failure } = jobOf(group, restore) ?? {};
   const { name: node, data, replica } = nodeOf(group, restore.to);
   if (feed === undefined || failure !== undefined || data === undefined) return [];
@@ -89,27 +122,10 @@ function load(group: GroupFacts, restore: Restore): Effect[] {
   return isLoading ? [] : [{ kind: 'loadBackup', node, source: { host, port } }];
 }
 
-function replicate(group: GroupFacts, restore: Restore): Effect[] {
+function promote(group: GroupFacts, restore: Restore): Effect[] {
   const { node: holder, state } = holderOf(group, restore);
-  const { name: to, replica, memory } = holder;
+  const { name: node, replica } = holder;
   if (state !== 'intact') return [];
-  if (replica !== undefined)
-    return [{ kind: 'promoteRestored', node: to, replicationId: replica.replicationId }];
-  const members = membersOf(group, restore);
-  const isSaved = memory.saved === true || memory.unwritable !== undefined;
-  return [
-    ...(isSaved ? [] : [{ kind: 'persistRole', node: to } as const]),
-    ...admitOnly(holder, members),
-    ...temporaryChanges(group).actions,
-    ...othersThan(members, holder)
-      .filter(({ data, follows }) => data !== undefined && follows !== to)
-      .map(
-        ({ name, primary }): Effect => ({
-          kind: 'repoint',
-          node: name,
-          to,
-          wasPrimary: primary !== undefined,
-        }),
-      ),
-  ];
+  if (replica !== undefined) return [{ kind: 'promoteRestored', node, replicationId: replica.replicationId }];
+  return hasSavedRole(holder) ? [] : [{ kind: 'persistRole', node }];
 }

@@ -1,26 +1,32 @@
-import type { Restore, RestoreFailure } from '../../crd/requests/restore-request.ts';
-import type { Status, TransitionRecord } from '../../crd/status.ts';
+import type { DataHolder, Restore, RestoreFailure } from '../../crd/requests/restore-request.ts';
+import type { Status } from '../../crd/status.ts';
 import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { epochOf } from '../facts/situation.ts';
+import { isCommitted, isLoadingAhead, transferSeconds } from '../facts/replication/restoring.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { hasReached } from '../lineage/compare.ts';
-import { Reason } from '../reasons.ts';
-import { withRecord } from '../transition/history.ts';
-import { hasRecentTimeout, holderAt, holderOf, isLongGone, jobOf, membersOf } from './holders.ts';
+import {
+  hasRecentTimeout,
+  hasSavedRole,
+  holderAt,
+  holderOf,
+  isLongGone,
+  jobOf,
+  membersOf,
+} from './holders.ts';
 import { mayRunPrograms, placement } from './open-restore.ts';
+import { closeRestore, commitRestore } from './restore-record.ts';
+import { sidelinedIn, withSidelined } from './sidelined.ts';
 
 const prepareSeconds = 3_600;
 const stepSeconds = 120;
-/** A step that transfers data gets more time, as if it ran at this speed. */
-const bytesPerSecond = 500_000;
 /** Delay between attempts to load the previous data, in ms. */
 const retryMs = 30_000;
 
 /** undefined: the step continues. */
-type Move = { readonly next: Restore } | { readonly end: Restore } | undefined;
+type Move = { readonly next: Restore } | { readonly end: Restore } | 'commit' | undefined;
 type Step = (group: GroupFacts, restore: Restore) => Move;
 
 /** Advances the restore by at most one step. See docs/design/restore.md. */
@@ -30,10 +36,14 @@ export function withRestore(group: GroupFacts): Status {
   if (restore === undefined) return status;
   const move = steps[restore.step](group, restore);
   if (move === undefined) return status;
+  if (move === 'commit') return commitRestore(group, restore);
   if ('end' in move) return closeRestore(group, move.end);
-  const restores = { ...status.restores, open: { ...move.next, stepTime: isoTime(now) } };
+  const open = { ...move.next, stepTime: isoTime(now) };
   // Each step has its own epoch, so that the nodes refuse a late command of an earlier step.
-  return { ...status, restores, epoch: highestEpoch(group) + 1 };
+  const moved = { ...status, restores: { ...status.restores, open }, epoch: highestEpoch(group) + 1 };
+  if (!isLoadingAhead(open)) return moved;
+  const loading = { node: open.to, keeps: open.original.replicationId };
+  return withSidelined(moved, [...sidelinedIn(status), loading], status.internal?.onlyCopy);
 }
 
 const failed = (message: string): RestoreFailure => ({ kind: 'Failed', message });
@@ -43,7 +53,7 @@ const elapsedMs = (group: GroupFacts, { stepTime }: Restore): number =>
 
 function timedOut(group: GroupFacts, restore: Restore): RestoreFailure | undefined {
   const { step, bytes } = restore;
-  const transfer = step === 'StopPrograms' ? 0 : Math.ceil(bytes / bytesPerSecond);
+  const transfer = step === 'StopPrograms' ? 0 : transferSeconds(bytes);
   const seconds = step === 'Prepare' ? prepareSeconds : stepSeconds + transfer;
   if (elapsedMs(group, restore) <= seconds * 1000) return undefined;
   return failed(`The step ${step} timed out after ${seconds} s.`);
@@ -55,28 +65,61 @@ function cancelled({ overrides, spec }: GroupFacts, { request }: Restore): Resto
   return spec.paused ? failed('The group was paused meanwhile.') : undefined;
 }
 
-/** Until a node loads the backup, a restore can simply end: the standby is intact, and an ordinary failover works. */
+/** Until the current data is saved, a restore can simply end: the ordinary plan carries on with the primary, or replaces it. */
 const abortable =
   (step: Step): Step =>
   (group, restore) => {
-    const { node, state } = holderOf(group, restore);
-    const isLost = state === 'lost' || node.isLeaving;
+    const { node, state } = holderOf(group, { original: restore.original });
+    const isLost = state === 'lost' || node.isLeaving || group.status.transition !== undefined;
+    // A restore that replaces a lost copy has no primary to begin with.
+    const needsPrimary = restore.before === undefined;
     const failure =
       cancelled(group, restore) ??
-      (isLost ? failed(`The primary ${node.name} failed or changed meanwhile.`) : undefined) ??
+      (needsPrimary && isLost
+        ? failed(`The primary ${node.name} failed or changed meanwhile.`)
+        : undefined) ??
+      (restore.loaded && holderOf(group, restore).state === 'lost' ? failedAfterLoad(restore) : undefined) ??
       jobOf(group, restore)?.failure ??
       timedOut(group, restore);
-    if (failure !== undefined) return { end: { ...restore, failure } };
-    return state === 'intact' ? step(group, restore) : undefined;
+    if (failure !== undefined) return abort(restore, failure);
+    return state === 'intact' || !needsPrimary ? step(group, restore) : undefined;
   };
 
-const prepare: Step = (group, restore) => {
+const abort = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): Move => ({
+  end: { ...restore, failure },
+});
+
+const failedAfterLoad = ({ to, loaded }: Restore): RestoreFailure =>
+  failed(`Redis on ${loaded?.node ?? to} failed after it had loaded the backup.`);
+
+const prepare: Step = (group, { before: _, ...restore }) => {
   const backup = jobOf(group, restore)?.backup;
   if (backup === undefined) return undefined;
   const placed = placement(group, restore.to);
-  if ('kind' in placed) return hasRecentTimeout(group) ? undefined : { end: { ...restore, failure: placed } };
+  if ('kind' in placed) return hasRecentTimeout(group) ? undefined : abort(restore, placed);
   const bytes = Math.max(placed.bytes, backup.memoryBytes);
-  return { next: { ...restore, ...placed, bytes, backup: backup.id, step: 'StopPrograms' } };
+  return { next: { ...restore, ...placed, bytes, backup: backup.id, step: 'Load' } };
+};
+
+/** The server, once it has all of the backup. */
+function loadedHolder(group: GroupFacts, restore: Restore): DataHolder | undefined {
+  const { name, replica } = nodeOf(group, restore.to);
+  const feed = jobOf(group, restore)?.feed;
+  if (replica === undefined || feed === undefined || replica.link === 'syncing') return undefined;
+  return hasReached(replica, { ...feed, offset: feed.offset ?? 0 }) ? holderAt(name, replica) : undefined;
+}
+
+function failedLoad(group: GroupFacts, { to }: Restore): RestoreFailure | undefined {
+  const target = nodeOf(group, to);
+  const isDown = target.redis.state === 'refused' || isLongGone(target, group);
+  return isDown ? failed(`Redis on ${to} failed while it loaded the backup.`) : undefined;
+}
+
+const loadAhead: Step = (group, restore) => {
+  const loaded = loadedHolder(group, restore);
+  if (loaded !== undefined) return { next: { ...restore, loaded, step: 'StopPrograms' } };
+  const failure = failedLoad(group, restore);
+  return failure && abort(restore, failure);
 };
 
 const stopPrograms: Step = (group, restore) => {
@@ -86,17 +129,19 @@ const stopPrograms: Step = (group, restore) => {
 };
 
 /** Writes after the backup of the current data began would be in no backup. */
-function reopened(group: GroupFacts, restore: Restore): RestoreFailure | undefined {
-  const { node, state } = holderOf(group, restore);
+function reopened(group: GroupFacts, { original }: Restore): RestoreFailure | undefined {
+  const { node, state } = holderOf(group, { original });
   if (state !== 'intact' || isClosed(node)) return undefined;
   return failed(`${node.name} was opened to writes meanwhile, and they would be lost.`);
 }
 
 const saveCurrent: Step = (group, restore) => {
   const failure = reopened(group, restore);
-  if (failure !== undefined) return { end: { ...restore, failure } };
+  if (failure !== undefined) return abort(restore, failure);
   const before = jobOf(group, restore)?.backup?.id;
-  return before === undefined ? undefined : { next: { ...restore, before, step: 'Load' } };
+  if (before === undefined) return undefined;
+  // Up to 0.3.0, the load came after this step.
+  return { next: { ...restore, before, step: restore.loaded === undefined ? 'Load' : 'Replicate' } };
 };
 
 /** Returns to the original primary. If that has lost its data, `replicate` has the backup of that data loaded. */
@@ -104,25 +149,14 @@ const rollBack = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): 
   next: { ...restore, failure: restore.failure ?? failure, step: 'Replicate' },
 });
 
-const load: Step = (group, restore) => {
+const loadWhileClosed: Step = (group, restore) => {
   if (group.spec.paused) return undefined;
   const isWayBack = restore.failure !== undefined;
   const objection = isWayBack ? undefined : (cancelled(group, restore) ?? reopened(group, restore));
   if (objection !== undefined) return rollBack(restore, objection);
-  const job = jobOf(group, restore);
-  const target = nodeOf(group, restore.to);
-  const { name, replica, redis } = target;
-  if (
-    replica !== undefined &&
-    job?.feed !== undefined &&
-    hasReached(replica, { ...job.feed, offset: job.feed.offset ?? 0 }) &&
-    replica.link !== 'syncing'
-  )
-    return { next: { ...restore, loaded: holderAt(name, replica), step: 'Replicate' } };
-  const isDown = redis.state === 'refused' || isLongGone(target, group);
-  const failure =
-    job?.failure ??
-    (isDown ? failed(`Redis on ${name} failed while it loaded the backup.`) : timedOut(group, restore));
+  const loaded = loadedHolder(group, restore);
+  if (loaded !== undefined) return { next: { ...restore, loaded, step: 'Replicate' } };
+  const failure = jobOf(group, restore)?.failure ?? failedLoad(group, restore) ?? timedOut(group, restore);
   if (failure === undefined) return undefined;
   if (!isWayBack) return rollBack(restore, failure);
   return (
@@ -140,20 +174,32 @@ function accepted(group: GroupFacts, restore: Restore): Move {
   return { next: { ...restore, failure, loaded: holderAt(name, data), step: 'Replicate' } };
 }
 
-const replicate: Step = (group, restore) => {
+const promote: Step = (group, restore) => {
   if (group.spec.paused) return undefined;
   const { node, state } = holderOf(group, restore);
+  if (restore.loaded === undefined) {
+    // The replaced data must not return because a second attempt at its successor has failed.
+    if (state === 'intact' || group.status.internal?.onlyCopy !== undefined) return { end: restore };
+    return state === 'lost' ? reload(group, restore) : undefined;
+  }
   const isLate = timedOut(group, restore) !== undefined;
   if (state === 'lost' || (isLate && node.primary === undefined))
-    return restore.loaded === undefined
-      ? reload(group, restore)
-      : rollBack(restore, failed(`Redis on ${node.name} failed after it had loaded the backup.`));
+    return rollBack(restore, failedAfterLoad(restore));
   if (node.primary === undefined) return undefined;
-  // Programs wait for the replicas: until then, a crash of the primary could bring back an old snapshot.
+  const objection = restore.failure === undefined ? reopened(group, restore) : undefined;
+  if (objection !== undefined) return rollBack(restore, objection);
+  return isLate || hasSavedRole(node) ? 'commit' : undefined;
+};
+
+/** The programs run again. The restore stays open for the resync, so that its end means a protected group. */
+const awaitReplicas: Step = (group, restore) => {
+  const { node, state } = holderOf(group, restore);
   const isReplicated = othersThan(membersOf(group, restore), node).every(
     (other) => other.inSyncWith === node.name || isLongGone(other, group),
   );
-  return isLate || (isReplicated && jobOf(group, restore) !== undefined) ? { end: restore } : undefined;
+  const isOver = isReplicated || state === 'lost' || group.spec.paused;
+  const isMarked = jobOf(group, restore) !== undefined;
+  return (isOver && isMarked) || timedOut(group, restore) !== undefined ? { end: restore } : undefined;
 };
 
 /** No server has the previous data any more. The nodes take turns at loading its backup. */
@@ -165,51 +211,10 @@ function reload(group: GroupFacts, restore: Restore): Move {
 
 const steps: Readonly<Record<Restore['step'], Step>> = {
   Prepare: abortable(prepare),
+  Load: (group, restore) =>
+    (isLoadingAhead(restore) ? abortable(loadAhead) : loadWhileClosed)(group, restore),
   StopPrograms: abortable(stopPrograms),
   SaveCurrent: abortable(saveCurrent),
-  Load: load,
-  Replicate: replicate,
+  Replicate: (group, restore) =>
+    (isCommitted(group.status, restore) ? awaitReplicas : promote)(group, restore),
 };
-
-/** Records the result. The ordinary plan then opens the primary to writes and starts the programs. */
-function closeRestore(group: GroupFacts, restore: Restore): Status {
-  const { request, backup, before, failure, loaded, original, directory } = restore;
-  const last = {
-    request,
-    completionTime: isoTime(group.now),
-    primary: (loaded ?? original).node,
-    ...(backup === undefined ? {} : { backup }),
-    ...(before === undefined ? {} : { before }),
-    ...(failure === undefined ? {} : { failure }),
-  };
-  const { open: _ended, ...known } = group.status.restores ?? {};
-  const undo =
-    failure === undefined && before !== undefined
-      ? { undo: { backup: before, ...(directory === undefined ? {} : { directory }) } }
-      : {};
-  const isMoved = restore.step === 'Replicate' && loaded !== undefined;
-  const moved = isMoved ? newPrimary(group, restore, loaded.node) : {};
-  return { ...group.status, restores: { ...known, last, ...undo }, ...moved };
-}
-
-function newPrimary(group: GroupFacts, { original, startTime }: Restore, to: string): Status {
-  const { status, now } = group;
-  const { lastSeen } = nodeOf(group, to).memory;
-  const from = original.node;
-  const record: TransitionRecord = {
-    kind: 'Adoption',
-    ...(from === to ? {} : { from }),
-    to,
-    epoch: epochOf(status),
-    cause: Reason.Restored,
-    startTime,
-    completionTime: isoTime(now),
-  };
-  return {
-    currentPrimary: to,
-    primaryReplicationId: lastSeen?.replicationId,
-    primaryLastSeen: lastSeen,
-    demoting: [...new Set([...(status.demoting ?? []), from])],
-    ...withRecord(status, record),
-  };
-}

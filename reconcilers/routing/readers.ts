@@ -3,6 +3,7 @@ import { defaultReplicaPriority } from '../../crd/status.ts';
 import { nodeAt } from '../facts/derive.ts';
 import type { PrimaryView, ReplicaView } from '../facts/observation.ts';
 import { lagBytes, unheardAfterSeconds } from '../facts/replication/replication-link.ts';
+import { isSidelined } from '../facts/replication/restoring.ts';
 import type { Knowledge, NodeRole } from './node-roles.ts';
 
 /** A node other than the primary, as readers need to know it. */
@@ -44,7 +45,7 @@ export function readersOf(
       const holdsData = view === undefined ? unseenHasData(node, terms) : replica && hasData(replica, terms);
       return {
         name,
-        hasData: holdsData === true && recorded?.integrity?.fault === undefined,
+        hasData: holdsData === true && !isSidelined(status, name) && recorded?.integrity?.fault === undefined,
         isLinked: (replica?.link ?? recorded?.linkStatus) === 'up',
         lagBytes: replica && primary ? lagBytes(replica, primary) : (recorded?.lagBytes ?? 0),
         isAnnounced: (view === undefined ? settings?.unannounced : view.isUnannounced) !== true,

@@ -49,7 +49,7 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
   const isKnown = !isBlind && !(known.isStale === true && isFencedAlone(roles, found));
   const isOwn = (node: string | undefined): boolean =>
     !roles.some(({ name, isForeign }) => name === node && isForeign);
-  const primary = isKnown && isOwn(found) ? found : undefined;
+  const primary = isKnown && isOwn(found) && !hasLostRestoredData(status, roles) ? found : undefined;
   return {
     spec,
     epoch: epochOf(status),
@@ -60,6 +60,14 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
     extraPrimaries: extraPrimaries(roles, primary, before),
     readers: readersOf(known, roles, primary, before?.readers).filter(({ name }) => isOwn(name)),
   };
+}
+
+/** The only node with restored data has restarted, perhaps with the data that was replaced. */
+function hasLostRestoredData({ internal }: Status, roles: readonly NodeRole[]): boolean {
+  const copy = internal?.onlyCopy;
+  return roles.some(
+    ({ name, view }) => name === copy?.node && view !== undefined && view.runId !== copy.runId,
+  );
 }
 
 /** The target of the open change, once it is the primary. Status says so only after the next probe. */

@@ -16,11 +16,15 @@ import { inspectRdb } from '../backup/rdb/read-rdb.ts';
 import { readRedisSecrets } from '../secrets/redis-secrets.ts';
 import { feedAddress, serveRdb } from './rdb-feed.ts';
 import type { RestoreContext } from './restore-work.ts';
+import { Tail } from './tail.ts';
 import { saveAhead, saveCurrent } from './undo-backup.ts';
 
 interface Job extends RestoreContext {
   readonly secrets: Pick<SecretsPort, 'read'>;
 }
+
+/** The second part of each running restore's backup for --undo, which is stored across its steps. */
+const tails = new WeakMap<AbortSignal, { readonly tail: Tail; readonly stored: Promise<boolean> }>();
 
 /** Does the slow part of the recorded step. Needs no redis-server and no temporary file. */
 export async function runRestoreJob(context: Job): Promise<void> {
@@ -63,12 +67,24 @@ async function check(job: Job): Promise<void> {
   }
   await feedAddress(nodeOf(job, restore.to).endpoint);
   // The backup of the current data goes to this store. Credentials that cannot delete are enough for that.
-  await inStore(storeOf(job), async (store) => {
+  const first = await inStore(storeOf(job), async (store) => {
     const name = `${randomUUID()}.probe`;
     await store.write(name, oneChunk('probe'));
     await store.remove(name).catch(() => undefined);
-    if (isLarge(restore.bytes)) await saveAhead({ ...undoTerms(job), store, before: copy.id });
+    if (!isLarge(restore.bytes)) return undefined;
+    return saveAhead({ ...undoTerms(job), store, before: copy.id });
   });
+  if (first !== undefined) {
+    const { lifetime } = job;
+    const tail = new Tail(undoTerms(job).primary, first, lifetime);
+    tails.set(lifetime, {
+      tail,
+      stored: inStore(storeOf(job), (store) => tail.storeIn(store)).then(
+        () => true,
+        () => false,
+      ),
+    });
+  }
   job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes } });
 }
 
@@ -90,7 +106,12 @@ const undoTerms = (job: Job) => ({
 
 async function backUp(job: Job): Promise<void> {
   const before = job.restore.backup ?? '';
-  const backup = await inStore(storeOf(job), (store) => saveCurrent({ ...undoTerms(job), store, before }));
+  const { tail, stored } = tails.get(job.lifetime) ?? {};
+  tail?.end();
+  const whole = (await stored) === true ? tail?.first : undefined;
+  const backup = await inStore(storeOf(job), (store) =>
+    saveCurrent({ ...undoTerms(job), store, before }, whole),
+  );
   job.report({ backup: { id: backup.id, memoryBytes: backup.memoryBytes } });
 }
 

@@ -11,6 +11,8 @@ export interface RestoreContext {
   readonly nodes: readonly GroupNode[];
   /** Aborted when the step is over. */
   readonly signal: AbortSignal;
+  /** The same for all steps of a restore in one process. Aborted when the restore is over. */
+  readonly lifetime: AbortSignal;
   readonly report: (result: Omit<RestoreJob, 'key'>) => void;
 }
 

@@ -2,15 +2,12 @@
 
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import type { BackupStore } from '../backup/backup-store.ts';
-import { readLaterWrites, removeBackup, unfinishedIn } from '../backup/backups.ts';
-import { byteCount } from '../backup/chunks.ts';
-import { gzipped } from '../backup/gzip.ts';
-import { type Backup, isGood, isRestorable, partNames } from '../backup/manifest.ts';
+import { removeBackup, unfinishedIn } from '../backup/backups.ts';
+import { type Backup, isGood, isRestorable } from '../backup/manifest.ts';
 import { hasServerLike } from '../backup/server-program.ts';
 import { type BackupTerms, takeBackup } from '../backup/take-backup.ts';
 import { canLoad } from '../backup/temporary-server.ts';
-import { onlyWrites } from './later-writes.ts';
+import { Tail } from './tail.ts';
 
 interface Terms extends Pick<BackupTerms, 'group' | 'store' | 'signal'> {
   readonly primary: GroupNode;
@@ -21,22 +18,26 @@ interface Terms extends Pick<BackupTerms, 'group' | 'store' | 'signal'> {
 const backUp = ({ primary, ...terms }: Terms, isFirstPart = false): Promise<Backup> =>
   takeBackup({ ...terms, nodes: [primary], from: primary.name, isFirstPart });
 
+const isUsable = (first: Backup): boolean => isGood(first) && first.notLoaded === undefined;
+
 /** Backs up the primary while the programs run. If that fails, `saveCurrent` does all the work. */
-export async function saveAhead(terms: Terms): Promise<void> {
+export async function saveAhead(terms: Terms): Promise<Backup | undefined> {
   const view = await terms.primary.redis.observe();
-  if (view.state !== 'answers') return;
+  if (view.state !== 'answers') return undefined;
   const { version = '', usedMemoryBytes } = view;
   // Redis 6.2 replicates TTLs as durations, which a replay would extend. It takes a server to join the two parts.
-  if (version.startsWith('Redis 6.') || !canLoad(usedMemoryBytes) || !(await hasServerLike(version))) return;
-  await backUp(terms, true).catch(() => undefined);
+  if (version.startsWith('Redis 6.') || !canLoad(usedMemoryBytes) || !(await hasServerLike(version)))
+    return undefined;
+  const first = await backUp(terms, true).catch(() => undefined);
+  return first !== undefined && isUsable(first) ? first : undefined;
 }
 
-/** Call it once the primary refuses writes. Throws UnderstudyError. */
-export async function saveCurrent(terms: Terms): Promise<Backup> {
+/** Call it once the primary refuses writes. `whole`: a first part that has its tail already. Throws UnderstudyError. */
+export async function saveCurrent(terms: Terms, whole: Backup | undefined): Promise<Backup> {
   const { store, before } = terms;
   const parts = await unfinishedIn(store);
-  const first = parts.find((one) => one.before === before && isGood(one) && one.notLoaded === undefined);
-  const finished = first && (await finish(store, terms.primary, first).catch(() => undefined));
+  const first = parts.find((one) => one.before === before && isUsable(one));
+  const finished = whole ?? (first && (await finish(terms, first).catch(() => undefined)));
   terms.signal?.throwIfAborted();
   // Credentials that cannot delete are enough for a restore.
   for (const part of parts) if (part !== finished) await removeBackup(store, part).catch(() => undefined);
@@ -46,15 +47,9 @@ export async function saveCurrent(terms: Terms): Promise<Backup> {
 }
 
 /** Adds the writes since the first part, if the primary's backlog still has them all. */
-async function finish(store: BackupStore, primary: GroupNode, first: Backup): Promise<Backup | undefined> {
-  const { id, replicationId, offset } = first;
-  const view = await primary.redis.observe();
-  if (view.state !== 'answers' || view.role !== 'primary' || view.replicationId !== replicationId)
-    return undefined;
-  if (view.backlog === undefined || view.backlog.start > offset + 1 || primary.snapshot === undefined)
-    return undefined;
-  const { content, close } = await primary.snapshot({ replicationId, offset, bytes: view.offset - offset });
-  await store.write(partNames(id).writes, gzipped(onlyWrites(content))).finally(close);
-  await byteCount(readLaterWrites(store, first));
+async function finish({ store, primary, signal }: Terms, first: Backup): Promise<Backup> {
+  const tail = new Tail(primary, first, signal);
+  tail.end();
+  await tail.storeIn(store);
   return first;
 }

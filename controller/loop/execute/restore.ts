@@ -4,13 +4,13 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { inOrder } from './outcomes.ts';
 
-/** The config file is left alone: the source exists only during this step. */
+/** The config file is left alone: the source exists only during this step. Readers reconnect, and are sent elsewhere. */
 export function loadBackup(
   { redis }: GroupNode,
   { source }: EffectOf<'loadBackup'>,
   epoch: number,
 ): Promise<Outcome> {
-  return inOrder([() => redis.claim(epoch), () => redis.follow(source)]);
+  return inOrder([() => redis.claim(epoch), () => redis.follow(source), () => redis.dropClients()]);
 }
 
 export async function promoteRestored(

@@ -3,7 +3,7 @@ import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import { joined, say } from '../../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
-import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
+import { type Advice, hasMoved, Reason } from '../../../reconcilers/reasons.ts';
 import { formatAge, plural } from '../../../reconcilers/report/quantities.ts';
 import { type Account, causeOf } from './conditions.ts';
 
@@ -58,7 +58,7 @@ function troubleOf(
     return say`${primary} is primary. ${cause}`;
   const unmet = causeOf(account, 'PrimaryAsRequested');
   if (unmet === undefined || findings.some((one) => one === unmet && one.acknowledged)) return undefined;
-  if ('reason' in unmet && unmet.reason === Reason.FailedOver) return unmet;
+  if ('reason' in unmet && hasMoved(unmet.reason)) return unmet;
   return say`${primary} is primary${spec.primary === primary ? '' : `, but ${spec.primary} was requested`}. ${unmet}`;
 }
 

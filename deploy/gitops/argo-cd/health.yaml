@@ -38,9 +38,9 @@ data:
     if ready.status ~= "True" then
       return health("Degraded", ready.reason .. ": " .. ready.message)
     end
-    -- A refused or rolled-back switchover. After a failover the group is healthy on another node.
+    -- A refused or rolled-back switchover. After a failover or a restore the group is healthy on another node.
     local requested = seen.PrimaryAsRequested
-    if requested ~= nil and requested.status == "False" and requested.reason ~= "FailedOver" then
+    if requested ~= nil and requested.status == "False" and requested.reason ~= "FailedOver" and requested.reason ~= "Restored" then
       return health("Degraded", requested.reason .. ": " .. requested.message)
     end
     local message = ready.message

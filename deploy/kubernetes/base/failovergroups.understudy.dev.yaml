@@ -3184,9 +3184,9 @@ spec:
                           type: string
                           enum:
                             - Prepare
+                            - Load
                             - StopPrograms
                             - SaveCurrent
-                            - Load
                             - Replicate
                         stepTime:
                           description: Timestamp (RFC 3339, UTC)
@@ -4878,4 +4878,47 @@ spec:
                     refusedSetting:
                       description: Redis has refused a setting of the spec, in these words
                       type: string
+                    sidelined:
+                      description: Nodes on which a restore has left other data than the group's, until they have resynced
+                      type: array
+                      items:
+                        description: One node
+                        type: object
+                        required:
+                          - node
+                        properties:
+                          node:
+                            description: Name of the node
+                            type: string
+                          keeps:
+                            description: Data with this replication ID is in no backup
+                            type: string
+                    onlyCopy:
+                      description: The process that holds restored data which no replica has yet
+                      type: object
+                      required:
+                        - node
+                        - runId
+                        - replicationId
+                        - backup
+                        - before
+                      properties:
+                        node:
+                          description: Name of a node
+                          type: string
+                        runId:
+                          description: run_id of the Redis process
+                          type: string
+                        replicationId:
+                          description: Replication ID of the data
+                          type: string
+                        backup:
+                          description: The backup that it has loaded
+                          type: string
+                        before:
+                          description: The backup of the replaced data
+                          type: string
+                        directory:
+                          description: Where they are, if not in spec.backup.to
+                          type: string
               x-kubernetes-map-type: atomic

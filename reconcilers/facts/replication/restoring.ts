@@ -1,13 +1,41 @@
 import type { Restore, RestoreJob } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
+import { Reason } from '../../reasons.ts';
+import { isClosedToWrites } from '../closed-to-writes.ts';
+import type { ServerView } from '../observation.ts';
 
 export type { RestoreJob };
 
 export const jobKey = ({ request, step, stepTime }: Restore): string => `${request} ${step} ${stepTime}`;
 
+/** Whether the node that loaded the backup is on record as the primary. From then on there is no rollback. */
+export const isCommitted = ({ history = [] }: Status, { startTime }: Restore): boolean =>
+  history.some((record) => record.cause === Reason.Restored && record.startTime === startTime);
+
+/** Whether the standby loads the backup while the primary serves. Once the data is saved, a load happens in a closed group. */
+export const isLoadingAhead = (restore: Restore | undefined): boolean =>
+  restore?.step === 'Load' && restore.before === undefined;
+
 /** The restore that has taken over the group: there is no failover, and no program starts. */
-export const activeRestore = ({ restores }: Status): Restore | undefined =>
-  restores?.open?.step === 'Prepare' ? undefined : restores?.open;
+export function activeRestore(status: Status): Restore | undefined {
+  const open = status.restores?.open;
+  if (open === undefined || open.step === 'Prepare' || isLoadingAhead(open)) return undefined;
+  return isCommitted(status, open) ? undefined : open;
+}
+
+/** Whether a restore has left other data than the group's on the node. It neither takes over nor serves readers. */
+export const isSidelined = ({ internal }: Status, name: string): boolean =>
+  internal?.sidelined?.some(({ node }) => node === name) === true;
+
+/** Whether a resync may overwrite a sidelined node: its data is in a backup, and it has accepted no write since. */
+export function isExpendable({ internal }: Status, name: string, view: ServerView): boolean {
+  const entry = internal?.sidelined?.find(({ node }) => node === name);
+  if (entry === undefined || (entry.keeps === view.replicationId && view.keys > 0)) return false;
+  return view.role === 'replica' || isClosedToWrites(view);
+}
 
 /** Less data than this is copied in about a second, so no setting is changed to speed that up. */
 export const isLarge = (memoryBytes: number): boolean => memoryBytes >= 67_108_864;
+
+/** The time that a transfer of so much data may take. */
+export const transferSeconds = (memoryBytes: number): number => Math.ceil(memoryBytes / 500_000);

@@ -16,6 +16,7 @@ import { lastingBlock } from '../../primary/blocked-writes.ts';
 import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
 import { hungPrograms } from '../../primary/hung-programs.ts';
 import { Reason } from '../../reasons.ts';
+import { lostCopy } from '../../restore/holders.ts';
 import { freshWatchStops } from '../../transition/history.ts';
 import { stoppedSeconds } from '../change-lines.ts';
 
@@ -109,6 +110,8 @@ function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const { analysis } = pass.verdict;
   const restore = activeRestore(pass.status);
   if (restore !== undefined) return { cause: Reason.RestoreInProgress, since: Date.parse(restore.stepTime) };
+  if (lostCopy(pass) !== undefined)
+    return { cause: Reason.RestoreInProgress, since: lastAliveAt(pass, primary) };
   if (analysis !== undefined && analysis.verdict !== 'alive' && !unproven.includes(analysis.reason))
     return { cause: analysis.reason, since: lastAliveAt(pass, primary) };
   const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefSeconds);

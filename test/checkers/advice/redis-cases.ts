@@ -105,6 +105,16 @@ export const redisCases: readonly RedisCase[] = [
     },
   },
   {
+    reason: 'Restored',
+    when: 'a restore has moved the primary',
+    spec: ({ folder }) => ({ backup: { to: { directory: `${folder}/backups` } } }),
+    plant: async (stage) => {
+      await stage.command('backup');
+      await stage.command('restore', 'latest', '--yes');
+    },
+    givesUp: /after a restore/,
+  },
+  {
     reason: 'PrimaryUnverified',
     when: 'the standby with the newer data stays away',
     plant: async (stage) => {

@@ -8,7 +8,7 @@ import { Chance } from './chance.ts';
 import { ControllerSeat } from './controller-seat.ts';
 import { Election } from './election.ts';
 import { Network } from './network.ts';
-import { settingOf, specOf } from './setting.ts';
+import { type Setting, settingOf, specOf } from './setting.ts';
 import type { SimProcess } from './sim-process.ts';
 import { SimStore } from './sim-store.ts';
 import { SimTime } from './sim-time.ts';
@@ -30,8 +30,8 @@ export class RequestRun {
   readonly #seats: readonly ControllerSeat[];
   #ids = 0;
 
-  constructor(seed: number) {
-    const drawn = settingOf(seed);
+  constructor(seed: number, given: Partial<Setting> = {}) {
+    const drawn = { ...settingOf(seed), ...given };
     const setting = {
       ...drawn,
       loadMs: drawn.loadMs % 5_000,

@@ -1,17 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  acceptDataOfAnnotation,
-  newPasswordAnnotation,
-  restoreAnnotation,
-} from '../../../crd/annotations.ts';
+import { acceptDataOfAnnotation, newPasswordAnnotation } from '../../../crd/annotations.ts';
 import { formatPasswordRequest } from '../../../crd/requests/password-request.ts';
-import { restoreSteps } from '../../../crd/requests/restore-request.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
-import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
-import { isPart, missingFrom } from '../../support/node/history.ts';
 import { takesWrites } from '../../support/node/server.ts';
 import { RequestRun } from './request-run.ts';
+import { restorePoints, restoreUpTo } from './restore-run.ts';
 
 const seeds = process.env.UNDERSTUDY_PROOF === '1' ? 300 : 30;
 
@@ -29,44 +23,11 @@ async function play(count: number, scenario: (run: RequestRun) => Promise<void>)
   assert.ok(failures.length === 0, failures.join('\n\n'));
 }
 
-/** Requests a restore and runs it up to this step. Returns the check of its end. */
-async function restoreUpTo(run: RequestRun, step: string): Promise<() => Promise<string>> {
-  const { stage, store, backup } = run;
-  const earlier = stage.server('a').data;
-  const wrong: string[] = [];
-  const result = () => store.status.restores?.last;
-  const check = (node: string): void => {
-    const { data } = stage.server(node);
-    const last = result();
-    const today = (last?.before === undefined ? undefined : run.saved) ?? earlier;
-    const isRestored = last !== undefined && last.failure === undefined;
-    if (isRestored ? !isPart(backup.segment, data) : missingFrom(data, today) > 0)
-      wrong.push(`${node} has ${data.segment.id}@${data.offset} at ${isoTime(stage.now)}`);
-  };
-  stage.watcher = { started: check };
-  await run.wait(2_000);
-  store.annotate({ [restoreAnnotation]: JSON.stringify({ time: isoTime(stage.now), backup: 'latest' }) });
-  await run.until(step, () => store.status.restores?.open?.step === step);
-  // As a GitOps sync might.
-  store.annotate({});
-  return async () => {
-    await run.until('a result', () => result() !== undefined);
-    run.note(`* ${result()?.failure?.message ?? 'restored'}`);
-    const primary = () => stage.server(store.status.currentPrimary ?? '');
-    // Without hosts, the data of a node that returns cannot be preserved, so the node waits for an operator.
-    const goal = stage.options.hasHosts ? 'Ready' : 'PrimaryAvailable';
-    await run.until(goal, () => isTrue(store.status, goal) && takesWrites(primary(), stage.now));
-    check(primary().name);
-    assert.deepEqual(wrong, []);
-    return result()?.failure?.kind ?? 'Restored';
-  };
-}
-
 test("a restore ends with the backup's data or today's when a node and the controller fail", async (context) => {
   const ends: Record<string, number> = {};
   await play(seeds, async (run) => {
     const { chance, stage } = run;
-    const finish = await restoreUpTo(run, chance.pick(restoreSteps));
+    const finish = await restoreUpTo(run, chance.pick(restorePoints));
     // Without the resync guard, only a working controller protects the replicas of a restarted primary.
     if (stage.options.isUnguarded !== true) run.disturbController();
     await run.wait(chance.scaled(1, 1_000));

@@ -6,16 +6,20 @@ import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { RequestRun } from './request-run.ts';
 
 /** Runs a restore to its end, and returns the warning and critical notifications that it caused. */
-async function alarmsOf(seed: number, atLoad: (run: RequestRun) => Promise<void>): Promise<string[]> {
+async function alarmsOf(seed: number, atPromotion: (run: RequestRun) => Promise<void>): Promise<string[]> {
   const run = new RequestRun(seed);
   const { store, stage } = run;
-  store.edit({ notify: [{ afterSeconds: 1, slack: { urlFrom: { env: 'URL' } } }] });
+  // That standing finding moves with the primary.
+  store.edit({
+    acknowledge: [{ reason: 'FencingMissing' }],
+    notify: [{ afterSeconds: 1, slack: { urlFrom: { env: 'URL' } } }],
+  });
   await run.until('a ready group', () => isTrue(store.status, 'Ready'));
   await run.wait(40_000);
   const before = store.status.notices?.last ?? 0;
   store.annotate({ [restoreAnnotation]: JSON.stringify({ time: isoTime(stage.now), backup: 'latest' }) });
-  await run.until('the load', () => store.status.restores?.open?.step === 'Load');
-  await atLoad(run);
+  await run.until('the promotion', () => store.status.restores?.open?.step === 'Replicate');
+  await atPromotion(run);
   await run.until('a result', () => store.status.restores?.last !== undefined);
   return (store.status.notices?.outbox ?? [])
     .filter(({ id, severity }) => id > before && severity !== 'info')

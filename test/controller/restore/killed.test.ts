@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { restoreSteps } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
+import { nodeNames } from '../../checkers/crash-points/crash-stage.ts';
 import { restoreStage, sizes } from './restore-stage.ts';
 
+/** The promotion takes milliseconds, so Replicate stands for the resync. */
 const points = [...restoreSteps, 'the end'] as const;
 const victims = ['the command', 'the controller', 'the primary', 'the standby'] as const;
 /** UNDERSTUDY_PROOF=1 runs every combination. */
@@ -14,8 +16,11 @@ const brief = [
   'the standby at Replicate',
 ];
 
-const reached = ({ restores }: Status): number =>
-  restores === undefined ? -1 : points.indexOf(restores.open?.step ?? 'the end');
+function reached({ restores, currentPrimary }: Status): number {
+  const step = restores?.open?.step ?? 'the end';
+  if (restores === undefined) return -1;
+  return points.indexOf(step) - Number(step === 'Replicate' && currentPrimary === 'a');
+}
 
 describe("a restore ends with the backup's data or today's, and programs start on nothing else", {
   concurrency: 2,
@@ -28,6 +33,8 @@ describe("a restore ends with the backup's data or today's, and programs start o
           await restoreStage(context);
         const node = victim === 'the primary' ? 'a' : 'b';
         const pid = await stage.pidOf(node);
+        // With two nodes, a primary that crashes during the load has only its disk.
+        if (victim === 'the primary') await stage.a.withClient((admin) => admin.save());
         const command = start('restore', 'latest', '--yes');
         await untilStatus(point, (status) => reached(status) >= index);
         const isRedis = victim === 'the primary' || victim === 'the standby';
@@ -43,6 +50,19 @@ describe("a restore ends with the backup's data or today's, and programs start o
         const failure = restores?.last?.failure;
         context.diagnostic(failure?.message ?? 'restored');
         if (!isRedis) assert.equal(failure, undefined);
+        const isOnlyCopyLost = victim === 'the standby' && point === 'Replicate';
+        if (isOnlyCopyLost) {
+          const { code, out, err } = await command.ended;
+          assert.equal(code, 1);
+          const [, id = ''] = /again, run: understudy restore (\S+)/.exec(out + err) ?? [];
+          for (const name of nodeNames)
+            await assert.rejects(stage.node(name).withClient((admin) => admin.set('lost', 1)));
+          const again = await start('restore', id, '--yes').ended;
+          assert.equal(again.code, 0, again.err);
+          await endsWith(sizes.backup);
+          assert.equal((await start('restore', '--undo', '--yes').ended).code, 0);
+          return void (await endsWith(sizes.today));
+        }
         await endsWith(failure === undefined ? sizes.backup : sizes.today);
         const { code, err } = await command.ended;
         if (victim !== 'the command') assert.equal(code === 0, failure === undefined, err);
@@ -50,16 +70,33 @@ describe("a restore ends with the backup's data or today's, and programs start o
     }
 });
 
-test('a rollback that has lost its supplier and the primary waits for the same command', {
+test('a command that dies while it supplies the backup stops no program', {
+  skip: process.env.UNDERSTUDY_PROOF !== '1',
+}, async (context) => {
+  const { stage, start, untilStatus, endsWith, seen } = await restoreStage(context);
+  const starts = await seen();
+  const { child } = start('restore', 'latest', '--yes', '--to', `${stage.folder}/backups`);
+  await untilStatus('the load', ({ restores }) => restores?.open?.step === 'Load');
+  child.kill('SIGKILL');
+  const { restores } = await untilStatus('a result', (status) => status.restores?.last !== undefined);
+  assert.equal(restores?.last?.failure?.kind, 'Failed');
+  await endsWith(sizes.today);
+  assert.deepEqual(await seen(), starts);
+});
+
+test('a rollback that has lost its supplier and both nodes waits for the same command', {
   skip: process.env.UNDERSTUDY_PROOF !== '1',
 }, async (context) => {
   const { stage, start, untilStatus, endsWith } = await restoreStage(context);
   const restore = () => start('restore', 'latest', '--yes', '--to', `${stage.folder}/backups`);
-  const pid = await stage.pidOf('a');
+  const pids = await Promise.all(nodeNames.map((name) => stage.pidOf(name)));
   const { child } = restore();
-  await untilStatus('the load', ({ restores }) => restores?.open?.step === 'Load');
+  await untilStatus('the stop', ({ restores }) => restores?.open?.step === 'StopPrograms');
+  // The promotion waits for a standby that does not answer.
+  process.kill(await stage.pidOf('b'), 'SIGSTOP');
+  await untilStatus('the promotion', ({ restores }) => restores?.open?.step === 'Replicate');
   child.kill('SIGKILL');
-  process.kill(pid, 'SIGKILL');
+  for (const pid of pids) process.kill(pid, 'SIGKILL');
   await untilStatus('the rollback', ({ restores }) => restores?.open?.failure !== undefined);
   assert.match((await restore().ended).err, /rolling back.*was not restored/s);
   await endsWith(sizes.today);

@@ -7,18 +7,22 @@ import { restoreStage, sizes } from './restore-stage.ts';
 
 test('a full restore through a fixed address, without a temporary directory', async (context) => {
   const env = { UNDERSTUDY_RESTORE_ADDRESS: `127.0.0.1:${await freePort()}`, TMPDIR: '/nonexistent' };
-  const { stage, backup, start, untilStatus, endsWith, seen } = await restoreStage(context, env);
+  const { stage, backup, controller, start, untilStatus, endsWith, seen } = await restoreStage(context, env);
   const restore = (...args: readonly string[]) => start('restore', '--yes', ...args);
   const setOnStandby = (name: string, value: string) =>
     stage.b.withClient((admin) => admin.config('SET', name, value));
 
   await context.test('is rolled back by Ctrl-C, and leaves nothing to undo', async () => {
-    await setOnStandby('key-load-delay', '4000');
+    await setOnStandby('key-load-delay', '8000');
+    const starts = await seen();
     const command = restore('latest');
     await untilStatus('the load', ({ restores }) => restores?.open?.step === 'Load');
+    await stage.until('no replica', async () => (await stage.a.info('connected_slaves')) === '0');
+    assert.equal(await stage.a.withClient((admin) => admin.set('kept', 'during the load')), 'OK');
     command.child.kill('SIGINT');
     assert.match((await command.ended).err, /The group is as it was before/);
     assert.equal((await endsWith(sizes.today)).currentPrimary, 'a');
+    assert.deepEqual(await seen(), starts);
     await setOnStandby('key-load-delay', '0');
     const { code, err } = await restore('--undo').ended;
     assert.match(err, /Nothing was restored lately/);
@@ -28,6 +32,7 @@ test('a full restore through a fixed address, without a temporary directory', as
   await context.test('replaces all data, reports no loss, and can be undone', async () => {
     const { code, out, err } = await restore('latest', '--json').ended;
     assert.equal(code, 0, err);
+    assert.match(err, /there is no failover.*the backup is the only second copy.*checking the backup/s);
     assert.partialDeepStrictEqual(JSON.parse(out), { outcome: 'done', id: backup, primary: 'b' });
     await endsWith(sizes.backup);
     assert.match((await restore('--undo').ended).out, /^a is primary/);
@@ -37,6 +42,15 @@ test('a full restore through a fixed address, without a temporary directory', as
       ['Restored', 'Restored'],
     );
     assert.equal(preserved, undefined);
+    const events = (await start('events', '--json').ended).out;
+    assert.match(events, /AdoptionCompleted/);
+    assert.match(controller.log, /promoteRestored/);
+    // The first start of the programs precedes the restores.
+    for (const text of [events, controller.log])
+      assert.doesNotMatch(
+        text.slice(text.indexOf('RestoreInProgress')),
+        /SplitBrain|UnitsNotRunning|FailedOver|DataPreserved/,
+      );
   });
 
   await context.test('stops no program if the backup is too large or damaged', async () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdir, readdir, readFile, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { writeDataSet } from '../../bench/sizes/data-set.ts';
@@ -79,3 +80,50 @@ for (const [when, hasRoom, isJoined] of [
     assert.equal(JSON.parse(await readFile(inStore(`${undo}.json`), 'utf8')).format, 1);
     assert.equal(gunzipSync(await readFile(inStore(`${undo}.rdb.gz`))).includes('\x00\x04late'), isSplit);
   });
+
+test('writes that exceed the backlog during the load are saved for the undo, with their expiry times', async (t) => {
+  putRedisOnPath();
+  // Leaves room for a backlog of about 20 MB.
+  const stage = new RedisStage({
+    server: { config: ['maxmemory 160mb'], settings: { 'repl-backlog-size': '1mb' } },
+  });
+  t.after(() => stage.stop());
+  await stage.startServers({ inSync: true });
+  const { a, b } = stage;
+  const directory = join(stage.folder, 'backups');
+  stage.writeGroup({ backup: { to: { directory } } });
+  await a.fill(1_000);
+  await stage.command('backup');
+  await writeDataSet(a, { shape: 'values', megabytes: 70 });
+  await b.call('CONFIG', 'SET', 'key-load-delay', 10_000);
+  stage.startController();
+  await stage.untilReady();
+
+  const restored = stage.command('restore', 'latest', '--yes');
+  await stage.untilStatus('the load', ({ restores }) => restores?.open?.step === 'Load', patiently);
+  const backlogBytes = Number(await a.info('repl_backlog_size'));
+  const fullResyncs = await a.info('sync_full');
+  const script =
+    "redis.call('set', 'big', string.rep('x', 500000), 'px', 50) return redis.call('set', KEYS[1], 1, 'ex', 600)";
+  const acknowledged: string[] = [];
+  for (
+    let key = 'ack:0';
+    await a.call('EVAL', script, 1, key).catch(() => false);
+    key = `ack:${acknowledged.length}`
+  ) {
+    acknowledged.push(key);
+    await delay(50);
+  }
+  const stoppedAt = Date.now();
+  await b.call('CONFIG', 'SET', 'key-load-delay', 0);
+  assert.equal((await restored).code, 0);
+  assert.ok(acknowledged.length * 500_000 > backlogBytes, `${acknowledged.length} writes`);
+  // A whole backup during the stop would count as one.
+  const isSplit = (await a.info('redis_version'))?.startsWith('6.') === false;
+  assert.equal((await a.info('sync_full')) === fullResyncs, isSplit);
+
+  assert.equal((await stage.command('restore', '--undo', '--yes')).code, 0);
+  assert.equal(await a.call('EXISTS', ...acknowledged), acknowledged.length);
+  const leftMs = 600_000 - (Date.now() - stoppedAt);
+  assert.ok(Number(await a.call('PTTL', 'ack:0')) < leftMs);
+});

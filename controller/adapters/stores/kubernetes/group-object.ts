@@ -5,7 +5,7 @@ import { partlyRead, readStatus } from '../../../../crd/read-status.ts';
 import type { Condition, Status } from '../../../../crd/status.ts';
 import { isSame } from '../../../../reconcilers/facts/is-same.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
-import { Reason } from '../../../../reconcilers/reasons.ts';
+import { hasMoved } from '../../../../reconcilers/reasons.ts';
 import { attempt } from '../../../ports/error-code.ts';
 import type { KubeObject } from './kube-access.ts';
 import { type Claim, claimOn } from './shards/claim.ts';
@@ -93,9 +93,7 @@ function failedRequest({ conditions = [], transition }: Status): Condition | und
   const requested = find('PrimaryAsRequested');
   if (requested?.status !== 'False' || transition !== undefined) return undefined;
   if (find('Paused')?.status === 'True' || find('PrimaryAvailable')?.status !== 'True') return undefined;
-  return requested.reason === Reason.FailedOver || requested.reason.endsWith('InProgress')
-    ? undefined
-    : requested;
+  return hasMoved(requested.reason) || requested.reason.endsWith('InProgress') ? undefined : requested;
 }
 
 /** Status as the API server stores it, with the parts that the reconciler never sees. */

@@ -52,7 +52,7 @@ export async function followRestore(
   };
   const cancel = (): void => {
     if (current.cancel === true) return;
-    say('cancelling, unless the backup is already loaded');
+    say('cancelling, unless the standby is already being promoted');
     update({ cancel: true });
     // `timeout` and npm deliver one signal twice, which must not end the command before this is stored.
     void Promise.race([submitted, delay(storeMs, undefined, { ref: false })]).then(unlisten);

@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
-import type { RestoreRequest, RestoreResult } from '../../../../crd/requests/restore-request.ts';
+import type { RestoreRequest } from '../../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { transferSeconds } from '../../../../reconcilers/facts/replication/restoring.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
 import { findCopy } from '../../../adapters/backup/find-copy.ts';
@@ -116,6 +117,9 @@ const newObstacles: readonly Reason[] = [Reason.TaskInProgress, Reason.PasswordC
 const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
   new UnderstudyError(isNew ? 'AlreadyRunning' : 'BadUsage', `No data was restored. ${obstacle}`);
 
+const windows =
+  'While a standby loads the backup, it cannot take over: with two nodes there is no failover. Then the programs stop briefly.\nThey start again before the other nodes have resynced. Until then the backup is the only second copy, and a crash of the new primary stops the group.';
+
 async function agreedRequest(
   terminal: Terminal,
   options: RestoreOptions,
@@ -136,6 +140,7 @@ async function agreedRequest(
       'BadUsage',
       `Say which backup. To list them, run: ${storeCommand(access, to, 'backups')}`,
     );
+  if (yes === true) terminal.err(`${windows}\n`);
   const backup = yes === true ? id : await confirmedBackup(terminal, options, { access, status });
   const time = new Date().toISOString();
   return {
@@ -156,7 +161,7 @@ async function confirmedBackup(
   const copy = await findCopy({ group, secrets, nodes: [], to }, status, id).catch(() => undefined);
   const name =
     copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
-  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore', '--undo')}`;
+  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. ${node ?? 'A standby'} is primary afterwards.\n${windows}\nToday's data is backed up. To undo it, run: ${storeCommand(access, to, 'restore', '--undo')}`;
   if (!(await agreed(terminal, plan, 'restore this data')))
     throw new UnderstudyError('BadUsage', 'Nothing was changed.');
   return copy?.id ?? id;
@@ -167,26 +172,34 @@ function unattended({ controllerAdvice: { absent, start } }: GroupAccess): Comma
   return timedOut(message, { message });
 }
 
-/** A node that is down keeps the group from becoming Ready. */
+/** A node that is down keeps the group from becoming Ready. One that loads its data does not for long. */
 const isSettled = (status: Status): boolean =>
   isTrue(status, 'Ready') ||
-  (isTrue(status, 'UnitsPlaced') && (status.nodes ?? []).some(({ reachable }) => !reachable));
+  (isTrue(status, 'UnitsPlaced') &&
+    (status.nodes ?? []).some(({ reachable, reason }) => !reachable && reason !== 'loading'));
+
+const awaitsOperator = (status: Status): boolean =>
+  conditionOf(status, 'PrimaryAvailable')?.reason === Reason.RestoreInProgress;
 
 async function outcomeOf(
   access: GroupAccess,
-  result: RestoreResult,
+  result: FollowedRestore,
   progress: LiveProgress,
 ): Promise<CommandOutcome> {
   const { backup: id = '', before = '', failure } = result;
   if (failure?.kind === 'Refused' || failure?.kind === 'Unsupported')
     throw new UnderstudyError(failure.kind === 'Refused' ? 'BadUsage' : 'NotSupported', failure.message);
-  if (before !== '') progress.step('starting the programs');
+  if (failure !== undefined && (await access.record()).status.internal?.sidelined !== undefined)
+    progress.step('resyncing the standby');
   const endedAt = performance.now();
   await untilTrue(
     access,
-    settleSeconds,
+    // After a failure the standby resyncs first.
+    settleSeconds + (failure === undefined ? 0 : transferSeconds(result.running?.bytes ?? 0)),
     (status) =>
-      isTrue(status, 'Paused') || (isSettled(status) && acceptsWrites(status, performance.now() - endedAt)),
+      isTrue(status, 'Paused') ||
+      awaitsOperator(status) ||
+      (isSettled(status) && acceptsWrites(status, performance.now() - endedAt)),
   );
   if (failure?.kind === 'Cancelled')
     throw new UnderstudyError('Interrupted', 'You stopped this command. The group is as it was before.');

@@ -4,7 +4,7 @@ import type { Frame, GroupFlags } from '../program-frame.ts';
 
 const help = `
 Ctrl-C rolls a full restore back, and the command exits with 1.
-Once the backup is loaded, the restore finishes instead.`;
+Once the standby is being promoted, the restore finishes instead.`;
 
 export function addRestoreCommand(program: Command, { terminal, ended, choice }: Frame): void {
   ofKeys(

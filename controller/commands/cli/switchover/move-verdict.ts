@@ -1,6 +1,7 @@
 import type { Status, TransitionRecord } from '../../../../crd/status.ts';
 import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
 import { switchoverWaits } from '../../../../reconcilers/primary/guards.ts';
+import { hasMoved } from '../../../../reconcilers/reasons.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
 import { waitsForPerson } from '../../../../reconcilers/transition/failed-attempt.ts';
 
@@ -52,7 +53,7 @@ function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
   if (asRequested?.status !== 'False' || asRequested.reason.endsWith('InProgress')) return undefined;
   if (switchoverWaits.includes(asRequested.reason)) return undefined;
   // The controller has read the spec, but not yet the failback request that follows it.
-  if (asRequested.reason === 'FailedOver') return undefined;
+  if (hasMoved(asRequested.reason)) return undefined;
   // While the state of the primary is unclear, nothing is refused yet.
   if (asRequested.reason === available?.reason) return undefined;
   const { reason, message } = asRequested;
@@ -73,7 +74,7 @@ export function moveStep(status: Status, to: string): string | undefined {
     return `${transition.kind.toLowerCase()}${from} to ${transition.to} started (epoch ${transition.epoch})`;
   }
   const condition = conditionOf(status, 'PrimaryAsRequested');
-  const past: readonly (string | undefined)[] = ['FailedOver', 'SwitchoverFailed'];
+  const past: readonly (string | undefined)[] = ['FailedOver', 'Restored', 'SwitchoverFailed'];
   const isNews = condition?.status === 'False' && !past.includes(condition.reason);
   return isNews ? `waiting: ${condition.message}` : undefined;
 }

@@ -22,6 +22,7 @@ export class RestoreWatch {
   readonly #work: RestoreWork;
   readonly #onResult: () => void;
   #job: { readonly key: string; readonly abort: AbortController; result?: RestoreJob } | undefined;
+  #restore: { readonly request: string; readonly abort: AbortController } | undefined;
 
   constructor(work: RestoreWork, onResult: () => void) {
     this.#work = work;
@@ -37,8 +38,11 @@ export class RestoreWatch {
     const key = restore && jobKey(restore);
     if (key === this.#job?.key)
       return this.#job?.result === undefined ? {} : { restoreJob: this.#job.result };
-    this.close();
+    if (restore?.request === this.#restore?.request) this.#job?.abort.abort();
+    else this.close();
     if (restore === undefined || key === undefined) return {};
+    this.#restore ??= { request: restore.request, abort: new AbortController() };
+    const lifetime = this.#restore.abort.signal;
     this.#job = { key, abort: new AbortController() };
     const job = this.#job;
     const { signal } = job.abort;
@@ -46,7 +50,7 @@ export class RestoreWatch {
       job.result = { ...job.result, ...result, key };
       if (!signal.aborted) this.#onResult();
     };
-    this.#work({ group, status, restore, nodes: [...nodes.values()], signal, report }).catch(
+    this.#work({ group, status, restore, nodes: [...nodes.values()], signal, lifetime, report }).catch(
       (cause: unknown) => {
         const isRefused =
           restore.step === 'Prepare' && cause instanceof UnderstudyError && cause.code === 'BadUsage';
@@ -61,6 +65,8 @@ export class RestoreWatch {
 
   close(): void {
     this.#job?.abort.abort();
+    this.#restore?.abort.abort();
     this.#job = undefined;
+    this.#restore = undefined;
   }
 }

@@ -1,0 +1,88 @@
+/** The verdict and the plan of every pass: the ordinary ones, as far as a restore allows them. */
+import type { Effect } from '../action.ts';
+import { joined, say } from '../facts/advice.ts';
+import { hasWriteFence } from '../facts/closed-to-writes.ts';
+import { nodeOf } from '../facts/derive.ts';
+import type { GroupFacts } from '../facts/group-facts.ts';
+import { acceptDataOf, confirmOff } from '../facts/operator-command.ts';
+import { activeRestore, isLoadingAhead, isSidelined } from '../facts/replication/restoring.ts';
+import type { Plan } from '../plan/plan.ts';
+import { planFor } from '../plan/plan-for.ts';
+import { decidePrimary, type PrimaryVerdict } from '../primary/decide-primary.ts';
+import { Reason } from '../reasons.ts';
+import { lostCopy } from './holders.ts';
+import { load, lostCopyVerdict, restorePlan, restoreVerdict } from './restore-plan.ts';
+import { withoutSidelined } from './sidelined.ts';
+
+export function verdictOf(group: GroupFacts): PrimaryVerdict {
+  const restore = activeRestore(group.status);
+  if (restore !== undefined) return restoreVerdict(group, restore);
+  const lost = lostCopy(group);
+  if (lost !== undefined) return lostCopyVerdict(group, lost);
+  return withLastResort(group, decidePrimary(withoutSidelined(group)));
+}
+
+/** If the primary is gone for good, a sidelined node is better than none. Only an operator may say so. */
+function withLastResort(group: GroupFacts, verdict: PrimaryVerdict): PrimaryVerdict {
+  const { blocked, current = '' } = verdict;
+  const others = group.nodes.filter(
+    ({ name, data }) => data !== undefined && isSidelined(group.status, name),
+  );
+  if (blocked === undefined || others.length === 0) return verdict;
+  const { data, host, off } = nodeOf(group, current);
+  if (data !== undefined || host.state === 'answers') return verdict;
+  const choices = others.map(
+    ({ name }) =>
+      say`\nTo continue with whatever a restore has left on ${name}, run: ${acceptDataOf(group, name)}`,
+  );
+  const advice =
+    off === undefined
+      ? say`${blocked}\nIf ${current} is gone for good, power it off and run: ${confirmOff(group, current)}`
+      : { ...say`${blocked}${joined(choices)}`, asksForData: true };
+  return { ...verdict, blocked: { ...blocked, ...advice } };
+}
+
+export function planOf(group: GroupFacts, verdict: PrimaryVerdict): Plan {
+  const { status } = group;
+  const restore = activeRestore(status);
+  if (restore !== undefined || lostCopy(group) !== undefined) return restorePlan(group, restore);
+  const open = status.restores?.open;
+  const isServing = verdict.settled && verdict.change === undefined;
+  if (!isServing) return planFor(withoutSidelined(group), verdict);
+  if (open === undefined || !isLoadingAhead(open))
+    return withExpectedStart(group, withClosedRestart(group, planFor(group, verdict)));
+  const others = withoutSidelined(group);
+  const { name, primary } = nodeOf(group, open.original.node);
+  const hasStandby = others.nodes.some(({ inSyncWith }) => inSyncWith === name);
+  const plan = planFor(hasStandby ? others : withoutReplicas(others), verdict);
+  // The write fence must be lifted before the last replica leaves.
+  const mayLeave = hasStandby || (primary !== undefined && !hasWriteFence(primary));
+  return mayLeave ? { ...plan, actions: [...plan.actions, ...load(group, open)] } : plan;
+}
+
+const withoutReplicas = (group: GroupFacts): GroupFacts => ({
+  ...group,
+  nodes: group.nodes.map((node) => ({ ...node, primary: node.primary && { ...node.primary, replicas: [] } })),
+});
+
+/** The only copy was saved as closed to writes, and stays so: after a crash it must not open with older data. */
+function withClosedRestart({ status }: GroupFacts, plan: Plan): Plan {
+  const holder = status.internal?.onlyCopy?.node;
+  if (holder === undefined) return plan;
+  const actions = plan.actions.flatMap((action): Effect[] => {
+    if (action.kind === 'persistRole' && action.node === holder) return [];
+    return action.kind === 'applyConfig' && action.node === holder
+      ? [{ ...action, isTransient: true }]
+      : [action];
+  });
+  return { ...plan, actions };
+}
+
+/** Programs that a restore has stopped are no fault in the pass that starts them. */
+function withExpectedStart({ status: { outage } }: GroupFacts, plan: Plan): Plan {
+  const isStopped = outage?.cause === Reason.RestoreInProgress && outage.writesResumeTime === undefined;
+  if (!isStopped || plan.unitsBlocked !== undefined) return plan;
+  if (!plan.actions.some(({ kind }) => kind === 'startUnits')) return plan;
+  const message = 'The programs are starting after a restore.';
+  return { ...plan, unitsBlocked: { reason: Reason.UnitsStarting, message } };
+}

@@ -1,0 +1,79 @@
+/** What status says when a restore has its new primary, and when it ends. */
+import type { Restore } from '../../crd/requests/restore-request.ts';
+import type { Status, TransitionRecord } from '../../crd/status.ts';
+import { nodeOf } from '../facts/derive.ts';
+import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
+import { isoTime } from '../facts/iso-time.ts';
+import { isCommitted } from '../facts/replication/restoring.ts';
+import { hasOnlyItsDisk } from '../lineage/history.ts';
+import { Reason } from '../reasons.ts';
+import { withRecord } from '../transition/history.ts';
+import { holderAt, holderOf } from './holders.ts';
+import { sidelinedIn, withSidelined } from './sidelined.ts';
+
+/** Records the promoted node as the primary. The ordinary plan then opens it, starts the programs and resyncs the others. */
+export function commitRestore(group: GroupFacts, restore: Restore): Status {
+  const { status, now } = group;
+  const { original, startTime, members, backup = '', before = '', directory, failure } = restore;
+  const { name: to, primary, memory } = holderOf(group, restore).node;
+  if (primary === undefined) return status;
+  const from = original.node;
+  const epoch = highestEpoch(group) + 1;
+  const record: TransitionRecord = {
+    kind: 'Adoption',
+    ...(from === to ? {} : { from }),
+    to,
+    epoch,
+    cause: Reason.Restored,
+    startTime,
+    completionTime: isoTime(now),
+  };
+  const place = directory === undefined ? {} : { directory };
+  const isNewUndo = failure === undefined && status.restores?.undo?.backup !== before;
+  const moved: Status = {
+    ...status,
+    epoch,
+    currentPrimary: to,
+    primaryReplicationId: primary.replicationId,
+    primaryLastSeen: memory.lastSeen,
+    demoting: [...new Set([...(status.demoting ?? []), from])],
+    restores: { ...status.restores, ...(isNewUndo && { undo: { backup: before, ...place } }) },
+    ...withRecord(status, record),
+  };
+  const others = [...sidelinedIn(status), ...members.map((node) => ({ node }))].filter(
+    ({ node }) => node !== to,
+  );
+  const held = { backup: failure === undefined ? backup : before, before, ...place };
+  return withSidelined(moved, others, { ...holderAt(to, primary), ...held });
+}
+
+/** Records the result. */
+export function closeRestore(group: GroupFacts, restore: Restore): Status {
+  const { status } = group;
+  const { request, backup, before, failure, loaded, original } = restore;
+  const last = {
+    request,
+    completionTime: isoTime(group.now),
+    primary: (loaded ?? original).node,
+    ...(backup === undefined ? {} : { backup }),
+    ...(before === undefined ? {} : { before }),
+    ...(failure === undefined ? {} : { failure }),
+  };
+  const { open: _ended, ...known } = status.restores ?? {};
+  const closed = { ...status, restores: { ...known, last } };
+  if (restore.step === 'Prepare' || isCommitted(status, restore)) return closed;
+  const members = before === undefined ? [] : restore.members.map((node) => ({ node }));
+  const left = [...members, ...sidelinedIn(status)].filter(
+    ({ node }) => node !== original.node && !isUntouched(nodeOf(group, node), restore),
+  );
+  // The nodes must refuse a late command to load or to promote.
+  return withSidelined({ ...closed, epoch: highestEpoch(group) + 1 }, left, status.internal?.onlyCopy);
+}
+
+/** It is still the replica that it was before the restore. */
+const isUntouched = ({ replica, follows }: NodeFacts, { original }: Restore): boolean =>
+  follows === original.node &&
+  replica?.replicationId === original.replicationId &&
+  replica.link !== 'syncing' &&
+  replica.resyncFailed !== true &&
+  !hasOnlyItsDisk(replica);

@@ -1,0 +1,67 @@
+/** Keeps track of the nodes on which a restore has left the wrong data (docs/design/restore.md#sidelined-nodes). */
+import type { OnlyCopy, Sidelined } from '../../crd/requests/restore-request.ts';
+import type { Status } from '../../crd/status.ts';
+import { nodeOf } from '../facts/derive.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { withInternal } from '../facts/internal.ts';
+import { activeRestore, isLoadingAhead, isSidelined } from '../facts/replication/restoring.ts';
+import { isDataAccepted } from '../facts/situation.ts';
+import { holderAt } from './holders.ts';
+
+export const sidelinedIn = ({ internal }: Status): readonly Sidelined[] => internal?.sidelined ?? [];
+
+/** The last entry for a node counts. */
+export function withSidelined(
+  status: Status,
+  entries: readonly Sidelined[],
+  onlyCopy: OnlyCopy | undefined,
+): Status {
+  const sidelined = [...new Map(entries.map((one) => [one.node, one])).values()];
+  return withInternal(status, { sidelined, onlyCopy });
+}
+
+/** Releases the nodes that have resynced, and follows an operator's choice. */
+export function withReleasedNodes(group: GroupFacts): Status {
+  const { status, nodes } = group;
+  const { sidelined, onlyCopy } = status.internal ?? {};
+  if ((sidelined ?? onlyCopy) === undefined) return status;
+  if (activeRestore(status) !== undefined || isLoadingAhead(status.restores?.open)) return status;
+  const primary = nodeOf(group, status.currentPrimary ?? '');
+  // A replica takes the ID only with all the data. After a failed resync it keeps its own, which the new one never was.
+  const hasData = ({ replica, inSyncWith }: NodeFacts): boolean =>
+    onlyCopy === undefined
+      ? inSyncWith === primary.name
+      : replica?.replicationId === onlyCopy.replicationId && replica.link !== 'syncing';
+  const isChosen = ({ name, data }: NodeFacts): boolean =>
+    primary.off !== undefined && data !== undefined && isDataAccepted(group, name);
+  const isReleased = (node: NodeFacts): boolean => hasData(node) || isChosen(node);
+  const left = sidelinedIn(status).filter(({ node: name }) =>
+    nodes.some((node) => node.name === name && node !== primary && !isReleased(node)),
+  );
+  const isOver =
+    onlyCopy?.node !== primary.name || nodes.some((node) => node !== primary && isReleased(node));
+  if (isOver || onlyCopy === undefined) return withSidelined(status, left, undefined);
+  const accepted = isDataAccepted(group, primary.name) ? primary.primary : undefined;
+  return withSidelined(status, left, { ...onlyCopy, ...(accepted && holderAt(primary.name, accepted)) });
+}
+
+/** The group as the choice of a primary sees it: a sidelined node has no data, and is no witness. Its host still counts. */
+export function withoutSidelined(group: GroupFacts): GroupFacts {
+  const { status } = group;
+  if (status.internal?.sidelined === undefined) return group;
+  const nodes = group.nodes.map((node): NodeFacts => {
+    if (!isSidelined(status, node.name)) return node;
+    return {
+      ...node,
+      data: undefined,
+      primary: undefined,
+      replica: undefined,
+      follows: undefined,
+      hearsPrimary: false,
+      inSyncWith: undefined,
+      content: undefined,
+      recorded: node.recorded && { ...node.recorded, inSync: undefined },
+    };
+  });
+  return { ...group, nodes };
+}

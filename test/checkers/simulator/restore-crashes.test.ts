@@ -1,0 +1,180 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { acceptDataOfAnnotation, confirmFencedAnnotation } from '../../../crd/annotations.ts';
+import type { Restore } from '../../../crd/requests/restore-request.ts';
+import { closedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
+import { isPart } from '../../support/node/history.ts';
+import { endProcess, takesWrites } from '../../support/node/server.ts';
+import { RequestRun } from './request-run.ts';
+import { question, requestRestore, restorePoints, restoreUpTo } from './restore-run.ts';
+import type { Setting } from './setting.ts';
+
+const usual: Partial<Setting> = {
+  names: ['a', 'b'],
+  hasHosts: true,
+  units: ['bot-a.service'],
+  leaseSeconds: 15,
+  hooked: [],
+  appendOnly: [],
+  fencedNodes: [],
+  isUnguarded: false,
+  controllers: 1,
+  loadMs: 0,
+  fullSyncMs: 40_000,
+  messageFaults: 0,
+  writesPerSecond: 100,
+};
+const groups: Readonly<Record<string, Partial<Setting>>> = {
+  'two nodes': {},
+  'three nodes': { names: ['a', 'b', 'c'], hooked: ['a', 'b', 'c'], appendOnly: ['a', 'b', 'c'] },
+  'nodes without hosts': { hasHosts: false, units: [], leaseSeconds: 0 },
+};
+
+async function play(given: Partial<Setting>, scenario: (run: RequestRun) => Promise<void>): Promise<void> {
+  const run = new RequestRun(1, { ...usual, ...given });
+  await run.until('a ready group', () => isTrue(run.store.status, 'Ready'));
+  run.trace.length = 0;
+  await scenario(run).catch((error: Error) =>
+    assert.fail(`${error.message}\n${run.trace.slice(0, 70).join('\n')}`),
+  );
+}
+
+const crash = ({ stage }: RequestRun, name: string): void =>
+  endProcess(stage.server(name), 'crashed', stage.now);
+
+/** How a restore ends if that node crashes at that point. */
+function expected(victim: string, point: (typeof restorePoints)[number]): string {
+  if (victim === 'a') return point === 'Replicate' || point === 'the resync' ? 'Restored' : 'Failed';
+  if (point === 'the resync') return 'Asked';
+  return point === 'Prepare' ? 'Refused' : 'Failed';
+}
+
+for (const [name, given] of Object.entries(groups))
+  for (const victim of ['a', 'b'])
+    for (const point of restorePoints)
+      test(`with ${name}, a crash of ${victim} at ${point} ends as ${expected(victim, point)}`, () =>
+        play(given, async (run) => {
+          const finish = await restoreUpTo(run, point);
+          if (point === 'Prepare') {
+            // A standby that is back before the backup is checked would go unnoticed.
+            run.stage.power(victim, false);
+            await run.until('a result', () => run.store.status.restores?.last !== undefined);
+          }
+          await run.wait(run.disturbNode(victim, 'crash'));
+          assert.equal(await finish(), expected(victim, point));
+        }));
+
+test('the primary accepts writes and keeps its programs while its only standby loads, or fails to', () =>
+  play({}, async (run) => {
+    const { stage, store } = run;
+    const finish = await restoreUpTo(run, 'mid-load');
+    const failsAt = stage.now + 6_000;
+    await run.until('the return of the standby', () => {
+      if (stage.now >= failsAt && store.status.restores?.open !== undefined) crash(run, 'b');
+      assert.ok(takesWrites(stage.server('a'), stage.now));
+      return store.status.restores?.last !== undefined && isTrue(store.status, 'Ready');
+    });
+    assert.equal(await finish(), 'Failed');
+    assert.doesNotMatch(run.trace.join('\n'), /a stop/);
+    assert.equal(store.status.preserved, undefined);
+  }));
+
+test("a standby that has not dropped today's data yet keeps it from a primary that restarts empty", () =>
+  play({}, async (run) => {
+    const finish = await restoreUpTo(run, 'mid-load');
+    crash(run, 'a');
+    await finish();
+    assert.deepEqual(
+      run.store.status.preserved?.map(({ node }) => node),
+      ['b'],
+    );
+  }));
+
+test('a third node takes over from a primary that crashes during the load', () =>
+  play({ names: ['a', 'b', 'c'] }, async (run) => {
+    const finish = await restoreUpTo(run, 'mid-load');
+    crash(run, 'a');
+    await finish();
+    assert.equal(run.store.status.currentPrimary, 'c');
+  }));
+
+test('a standby with the backup replaces a lost primary only when an operator says so', () =>
+  play({}, async (run) => {
+    const { stage, store } = run;
+    const message = () => conditionOf(store.status, 'Ready')?.message ?? '';
+    await restoreUpTo(run, 'StopPrograms');
+    stage.power('a', false);
+    await run.wait(120_000);
+    assert.match(message(), /confirm-off a/);
+    const off = { [confirmFencedAnnotation]: `a@${store.status.epoch}` };
+    store.annotate(off);
+    await run.wait(30_000);
+    assert.match(message(), /accept-data-of b/);
+    assert.equal(stage.server('b').role, 'replica');
+    store.annotate({ ...off, [acceptDataOfAnnotation]: `b@${store.status.epoch}` });
+    await run.until('writes on b', () => takesWrites(stage.server('b'), stage.now));
+  }));
+
+test('the replaced data stays away after the restore has ended without its old primary', () =>
+  play({}, async (run) => {
+    const { stage, store } = run;
+    const finish = await restoreUpTo(run, 'Replicate');
+    stage.cut('a', 'b', true);
+    await run.until('the end', () => store.status.restores?.last !== undefined);
+    assert.ok(takesWrites(stage.server('b'), stage.now));
+    crash(run, 'b');
+    stage.cut('a', 'b', false);
+    assert.equal(await finish(), 'Asked');
+  }));
+
+test('a second attempt that fails does not bring the replaced data back', () =>
+  play({}, async (run) => {
+    const { stage, store } = run;
+    const finish = await restoreUpTo(run, 'the resync');
+    crash(run, 'b');
+    await run.until('the question', () => question(run) !== undefined && !store.status.restores?.open);
+    await run.wait(5_000);
+    requestRestore(run);
+    await run.until('the load', () => store.status.restores?.open?.step === 'Load');
+    crash(run, 'a');
+    assert.equal(await finish(), 'Asked');
+    assert.ok(isPart(run.backup.segment, stage.server('a').data));
+  }));
+
+test('an operator may continue with what the crashed new primary has on its disk', () =>
+  play({}, async (run) => {
+    const { store } = run;
+    await restoreUpTo(run, 'the resync');
+    crash(run, 'b');
+    await run.wait(30_000);
+    assert.match(question(run) ?? '', /restore Prepare\n.*restore SaveCurrent\n.*accept-data-of b$/);
+    store.annotate({ [acceptDataOfAnnotation]: `b@${store.status.epoch}` });
+    await run.until('a ready group', () => isTrue(store.status, 'Ready'));
+    assert.equal(store.status.currentPrimary, 'b');
+    assert.equal(store.status.internal?.onlyCopy, undefined);
+  }));
+
+for (const step of ['StopPrograms', 'SaveCurrent', 'Load', 'Replicate'] as const)
+  test(`a restore that 0.3.0 left at ${step} is finished`, () =>
+    play({}, async (run) => {
+      const { stage, store } = run;
+      const finish = await restoreUpTo(run, step === 'Replicate' ? step : 'Prepare');
+      const { restores, internal: { sidelined: _, ...internal } = {}, epoch = 0 } = store.status;
+      assert.ok(restores?.open !== undefined);
+      // That release stopped the programs and closed the nodes first.
+      const isSaved = step === 'Load' || step === 'Replicate';
+      if (step !== 'StopPrograms')
+        for (const name of ['a', 'b']) Object.assign(stage.server(name).config, closedToWrites);
+      const open: Restore = {
+        ...restores.open,
+        step,
+        stepTime: isoTime(stage.now),
+        backup: 'Prepare',
+        ...(isSaved && { before: 'SaveCurrent' }),
+      };
+      store.restore({ ...store.status, internal, restores: { open }, epoch: epoch + 1 });
+      assert.equal(await finish(), 'Restored');
+      assert.equal(store.status.preserved, undefined);
+    }));
