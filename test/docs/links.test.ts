@@ -51,3 +51,17 @@ test('the README leads to every guide and reference, and ARCHITECTURE.md to ever
     assert.ok(linksOf(index).includes(page), `${index} does not link to ${page}`);
   }
 });
+
+/** These explain the design or its limits, and may send a reader on to it. */
+const explanations: readonly string[] = ['docs/how-it-works.md', 'docs/guarantees.md', 'docs/performance.md'];
+
+test('no guide sends its reader to a design page', () => {
+  const guides = pages.filter((page) => dirname(page) === 'docs' && !explanations.includes(page));
+  assert.ok(guides.length > 0);
+  const detours = guides.flatMap((page) =>
+    linksOf(page)
+      .filter((link) => /^(docs\/design\b|ARCHITECTURE\.md)/.test(link))
+      .map((link) => `${page}: ${link}`),
+  );
+  assert.deepEqual(detours, []);
+});
