@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { constants, createReadStream, existsSync } from 'node:fs';
 import { type FileHandle, link, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { codeOf, succeeds } from '../../ports/error-code.ts';
 import type { BackupStore } from './backup-store.ts';
 import { failureAt } from './failures.ts';
 
@@ -20,7 +21,7 @@ export class DirectoryStore implements BackupStore {
     try {
       return await readdir(this.place);
     } catch (cause) {
-      if ((cause as { code?: string }).code === 'ENOENT') return [];
+      if (codeOf(cause) === 'ENOENT') return [];
       throw failureAt(this.place, cause);
     }
   }
@@ -69,12 +70,7 @@ export class DirectoryStore implements BackupStore {
     const { uid, gid, mode } = await stat(parent);
     // A network share may refuse chown; it then decides ownership itself.
     const isHandedOver =
-      this.#isShared &&
-      process.getuid?.() === 0 &&
-      (await created.chown(uid, gid).then(
-        () => true,
-        () => false,
-      ));
+      this.#isShared && process.getuid?.() === 0 && (await succeeds(created.chown(uid, gid)));
     await created.chmod(isHandedOver && mode & constants.S_IWGRP ? widest : widest & constants.S_IRWXU);
   }
 }
@@ -84,9 +80,7 @@ async function putInPlace(part: string, target: string): Promise<void> {
   try {
     await link(part, target);
   } catch (cause) {
-    const hasNoLinks = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'].includes(
-      (cause as { code: string }).code,
-    );
+    const hasNoLinks = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'].includes(codeOf(cause));
     if (!hasNoLinks || existsSync(target)) throw cause;
     await rename(part, target);
   }

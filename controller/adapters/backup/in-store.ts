@@ -3,6 +3,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { BackupSpec } from '../../../crd/spec/backup-spec.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { whileOpen } from '../../ports/while-open.ts';
 import type { BackupStore } from './backup-store.ts';
 import { DirectoryStore } from './directory-store.ts';
 
@@ -19,12 +20,7 @@ export interface StoreTerms {
 
 /** Opens the place of the group's backups for as long as `work` needs it. Throws UnderstudyError. */
 export async function inStore<T>(terms: StoreTerms, work: (store: BackupStore) => Promise<T>): Promise<T> {
-  const store = await storeOf(terms);
-  try {
-    return await work(store);
-  } finally {
-    store.close();
-  }
+  return whileOpen(await storeOf(terms), work);
 }
 
 /** Each group has a folder of its own. */

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { posix } from 'node:path';
 import { promisify } from 'node:util';
 import type { SFTPWrapper } from 'ssh2';
+import { succeeds } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { openSession } from '../hosts/ssh/transport/open-session.ts';
 import { loginName, type SshLogin } from '../hosts/ssh/transport/ssh-login.ts';
@@ -84,10 +85,7 @@ export class SshStore implements BackupStore {
   async #makeFolder(files: SFTPWrapper): Promise<void> {
     const parts = this.#directory.split('/').filter(Boolean);
     const paths = parts.map((_, depth) => `/${parts.slice(0, depth + 1).join('/')}`);
-    const exists = await this.#done((end) => files.stat(this.#directory, end)).then(
-      () => true,
-      () => false,
-    );
+    const exists = await succeeds(this.#done((end) => files.stat(this.#directory, end)));
     // Most of them exist already.
     if (!exists)
       for (const path of paths)

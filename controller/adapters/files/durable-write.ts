@@ -39,7 +39,7 @@ export async function writeDurably(
       if (index === 0) throw error;
     }
   }
-  const [flushed] = await Promise.allSettled(files.map((path) => flushFolder(dirname(path))));
+  const [flushed] = await Promise.allSettled(files.map((path) => flushPath(dirname(path))));
   if (flushed?.status === 'rejected')
     throw new NotFlushed(`${file} was replaced, but its folder could not be flushed`, {
       cause: flushed.reason,
@@ -68,11 +68,11 @@ export async function clearDrafts(file: string): Promise<void> {
 }
 
 /** A failover waits for each trip to the thread pool, so only the call that can block on the disk goes there. */
-export async function flushFolder(path: string): Promise<void> {
-  const folder = openSync(path, 'r');
+export async function flushPath(path: string): Promise<void> {
+  const descriptor = openSync(path, 'r');
   try {
-    await promisify(fsync)(folder);
+    await promisify(fsync)(descriptor);
   } finally {
-    closeSync(folder);
+    closeSync(descriptor);
   }
 }

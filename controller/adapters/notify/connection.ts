@@ -3,23 +3,14 @@ import type { LookupAddress } from 'node:dns';
 import { lookup, Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
 import type { LookupFunction } from 'node:net';
+import { lookupWith } from '../redis/transport/host-names.ts';
 
 /**
  * Finds the addresses of a name without the threads that the system's own lookup takes. There are few of them: while a DNS
  * server is silent, some sinks would take all, and the controller could not even connect to Redis.
  */
-export const lookUpBy =
-  (resolver: () => Resolver): LookupFunction =>
-  (name, { all }, done) => {
-    addressesOf(name, resolver).then(
-      (found) => {
-        const [first] = found;
-        if (all === true) done(null, [...found]);
-        else done(null, first?.address ?? '', first?.family);
-      },
-      (cause: NodeJS.ErrnoException) => done(cause, ''),
-    );
-  };
+export const lookUpBy = (resolver: () => Resolver): LookupFunction =>
+  lookupWith((name) => addressesOf(name, resolver));
 
 export const connectOptions = {
   // A new resolver each time: it reads resolv.conf, which may have changed since the machine started.
@@ -28,7 +19,7 @@ export const connectOptions = {
   autoSelectFamilyAttemptTimeout: 4_000,
 } as const;
 
-async function addressesOf(name: string, resolver: () => Resolver): Promise<readonly LookupAddress[]> {
+async function addressesOf(name: string, resolver: () => Resolver): Promise<LookupAddress[]> {
   if (await isInHostsFile(name)) return lookup(name, { all: true });
   const asked = resolver();
   const [four, six] = await Promise.allSettled([asked.resolve4(name), asked.resolve6(name)]);

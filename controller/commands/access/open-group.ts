@@ -5,6 +5,7 @@ import type {
   ListedDocument,
   Listing,
 } from '../../ports/group-access.ts';
+import { whileOpen } from '../../ports/while-open.ts';
 import { databaseOf } from './database/choose-database.ts';
 import { listFiles, openFileGroup } from './file/file-access.ts';
 import { withFreezeCheck } from './frozen-controller.ts';
@@ -30,12 +31,7 @@ export async function withGroup<T>(
   choice: GroupChoice,
   use: (access: GroupAccess) => Promise<T>,
 ): Promise<T> {
-  const access = await openGroup(choice);
-  try {
-    return await use(access);
-  } finally {
-    access.close();
-  }
+  return whileOpen(await openGroup(choice), use);
 }
 
 /** Lists documents without requiring them to be valid. Throws UnderstudyError. */

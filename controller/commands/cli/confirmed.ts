@@ -1,16 +1,14 @@
 import { createInterface } from 'node:readline/promises';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { whileOpen } from '../../ports/while-open.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Whether the person at the terminal types yes. `action` completes "Type yes to". */
 export async function confirmed(terminal: Terminal, what: string, action: string): Promise<boolean> {
   terminal.err(`${what}\n`);
   const lines = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return (await lines.question(`Type yes to ${action}: `)).trim().toLowerCase() === 'yes';
-  } finally {
-    lines.close();
-  }
+  const answer = await whileOpen(lines, () => lines.question(`Type yes to ${action}: `));
+  return answer.trim().toLowerCase() === 'yes';
 }
 
 /** The same, but throws UnderstudyError if there is no terminal to ask on. */

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -59,7 +58,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
       for (const detail of problem.split('\n')) log.write('warn', 'document rejected', { detail });
     },
   });
-  const events = new EventLog(log, randomBytes(4).toString('hex'));
+  const events = new EventLog(log);
   const surroundings = { folder, env: process.env, masker: log.masker };
   // systemd names a folder of the service's own, in memory, that outlives its restarts.
   const secrets = new FileSecrets(surroundings, process.env.RUNTIME_DIRECTORY);

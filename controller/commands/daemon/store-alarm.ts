@@ -42,7 +42,7 @@ interface Watched {
 export class StoreAlarm {
   readonly #options: StoreAlarmOptions;
   readonly #groups = new Map<string, Watched>();
-  readonly #stopChecks = onBeat(checkMs, () => this.check());
+  readonly stop: () => void = onBeat(checkMs, () => this.check());
 
   constructor(options: StoreAlarmOptions) {
     this.#options = options;
@@ -90,10 +90,6 @@ export class StoreAlarm {
       for (const sink of watched.sinks ?? []) sink.update(stored, watched.outage);
       if (watched.sinks?.every(({ isIdle }) => isIdle)) watched.sinks = undefined;
     }
-  }
-
-  stop(): void {
-    this.#stopChecks();
   }
 
   #secretsOf({ group }: StoredGroup, { secrets }: Watched) {

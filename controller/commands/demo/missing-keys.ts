@@ -10,20 +10,12 @@ const batchSize = 1_000;
 export async function missingKeys(keys: Iterable<string>, address: RedisAddress): Promise<string[]> {
   const connection = await connectAdmin(address);
   const missing: string[] = [];
-  const ask = async (batch: readonly string[]) => {
-    if (batch.length === 0) return;
-    const values = await connection.mget([...batch]);
-    missing.push(...batch.filter((_, index) => (values[index] ?? null) === null));
-  };
   try {
-    let batch: string[] = [];
-    for (const key of keys) {
-      batch.push(key);
-      if (batch.length < batchSize) continue;
-      await ask(batch);
-      batch = [];
+    for (const rest = [...keys]; rest.length > 0; ) {
+      const batch = rest.splice(0, batchSize);
+      const values = await connection.mget(batch);
+      missing.push(...batch.filter((_, index) => (values[index] ?? null) === null));
     }
-    await ask(batch);
     return missing;
   } finally {
     closeAdmin(connection);

@@ -39,25 +39,17 @@ export class StatusWatch {
   }
 
   /** Resolves with the first status that passes, the latest included. Rejects when the signal is aborted. */
-  until(passes: StatusProbe, signal: AbortSignal): Promise<Status> {
-    return new Promise((resolve, reject) => {
-      const look = (status: Status) => {
-        if (!passes(status)) return;
-        end();
-        resolve(status);
-      };
-      const aborted = () => {
-        end();
-        reject(signal.reason);
-      };
-      const end = () => {
-        this.#listeners.delete(look);
-        signal.removeEventListener('abort', aborted);
-      };
-      this.#listeners.add(look);
-      signal.addEventListener('abort', aborted);
-      if (signal.aborted) aborted();
-      else look(this.#latest);
+  async until(passes: StatusProbe, signal: AbortSignal): Promise<Status> {
+    signal.throwIfAborted();
+    const { promise, resolve, reject } = Promise.withResolvers<Status>();
+    const look = (status: Status): void => (passes(status) ? resolve(status) : undefined);
+    const aborted = (): void => reject(signal.reason);
+    this.#listeners.add(look);
+    signal.addEventListener('abort', aborted);
+    look(this.#latest);
+    return promise.finally(() => {
+      this.#listeners.delete(look);
+      signal.removeEventListener('abort', aborted);
     });
   }
 

@@ -15,6 +15,7 @@ import type { GroupAccess } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { type ControllerConnection, isLive } from '../../ports/presence.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { whileOpen } from '../../ports/while-open.ts';
 import type { Look } from '../../serve/render/look.ts';
 import { adviceIfStuck } from '../access/frozen-controller.ts';
 import { closeNodes, connectNodes } from './connect-nodes.ts';
@@ -219,12 +220,7 @@ export const lookOnce = (access: GroupAccess): Promise<Look> =>
 
 /** The same for a command that changes something if all is well. */
 export async function lookBeforeChange(access: GroupAccess, isSlow = isProbablySlow): Promise<Look> {
-  const looker = await Looker.connect(access);
-  try {
-    return await looker.lookBeforeChange(isSlow);
-  } finally {
-    looker.close();
-  }
+  return whileOpen(await Looker.connect(access), (looker) => looker.lookBeforeChange(isSlow));
 }
 
 /** The running controller reaches a node that this process does not, so its record is the better view. */

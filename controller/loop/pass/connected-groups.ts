@@ -246,10 +246,10 @@ export class ConnectedGroups {
 }
 
 function unconnected(cause: unknown): Finding {
-  if (cause instanceof UnderstudyError) return { reason: Reason.Unconnected, message: cause.message };
+  const unexpected = 'The controller cannot connect to the nodes. See its log for the reason.';
   return {
     reason: Reason.Unconnected,
-    message: 'The controller cannot connect to the nodes. See its log for the reason.',
+    message: cause instanceof UnderstudyError ? cause.message : unexpected,
   };
 }
 

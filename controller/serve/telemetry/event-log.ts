@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import { releaseNode } from '../../../reconcilers/facts/operator-command.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
@@ -25,7 +26,7 @@ export class EventLog {
   readonly #process: string;
   readonly #reported = new Map<string, Reported>();
 
-  constructor(log: Log, processId: string) {
+  constructor(log: Log, processId: string = randomBytes(4).toString('hex')) {
     this.#log = log;
     this.#process = processId;
   }

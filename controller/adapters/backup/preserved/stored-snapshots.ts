@@ -7,6 +7,7 @@ import { divide, listedCopies } from '../../../ports/files/copy-index.ts';
 import type { FileStore } from '../../../ports/files/file-store.ts';
 import type { PulledSnapshotsPort, PullOrder } from '../../../ports/host.ts';
 import type { RdbStream } from '../../../ports/rdb-stream.ts';
+import { whileOpen } from '../../../ports/while-open.ts';
 import { oneChunk, watched } from '../chunks.ts';
 
 /** A store that every controller of the group can reach. */
@@ -148,13 +149,10 @@ export class StoredSnapshots implements PulledSnapshotsPort {
 
   /** Does some work in a store, and then lists it. */
   async #at(place: SnapshotPlace, work: (store: FileStore) => Promise<void>): Promise<void> {
-    const store = await place.open();
-    try {
+    await whileOpen(await place.open(), async (store) => {
       await work(store);
       await this.#list(place, store);
-    } finally {
-      store.close();
-    }
+    });
   }
 
   async #list(place: SnapshotPlace, store: FileStore): Promise<void> {

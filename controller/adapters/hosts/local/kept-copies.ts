@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
-import { copyFile, mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
 import { wordsOf } from '../../../ports/error-code.ts';
 import { copyOfLine, divide, listedCopies } from '../../../ports/files/copy-index.ts';
 import type { CopiedFile, CopyOrder } from '../../../ports/host.ts';
+import { flushPath } from '../../files/durable-write.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import { HostFault } from './host-fault.ts';
 
@@ -95,13 +96,14 @@ async function copyInto(folder: string, { epoch, keep }: Terms, source: Source):
     for (const name of await readdir(folder))
       if (name.startsWith('.partial-')) await rm(join(folder, name), { force: true });
     const { replicationId, offset } = await source.write(partial);
-    const bytes = await flushed(partial);
+    await flushPath(partial);
+    const bytes = await sizeOf(partial);
     const made = { path, bytes, epoch, replicationId, offset, time };
     const { kept, surplus } = divide(made, await copiesIn(folder), keep);
     // The index comes first: a look ignores entries whose file does not exist yet.
     await writeIndex(folder, kept);
     await rename(partial, path);
-    await flushed(folder);
+    await flushPath(folder);
     for (const old of surplus) await rm(old.path, { force: true });
     return { path, bytes };
   } catch (cause) {
@@ -122,17 +124,6 @@ async function copyWhole(source: string, target: string): Promise<void> {
   const { bavail, bsize } = await statfs(join(target, '..'));
   if (bavail * bsize < size) throw new Error(`it takes ${size} bytes, and ${bavail * bsize} are free`);
   await copyFile(source, target);
-}
-
-/** Calls fsync on the file and gives its size. */
-async function flushed(path: string): Promise<number> {
-  const file = await open(path, 'r');
-  try {
-    await file.sync();
-    return (await file.stat()).size;
-  } finally {
-    await file.close();
-  }
 }
 
 /** The copies on the disk, the newest first. Older versions wrote no index, so some copies may not be in it. */
@@ -158,7 +149,6 @@ async function writeIndex(folder: string, copies: readonly HostCopy[]): Promise<
     [bytes, epoch, replicationId, offset, time, basename(path)].join(' '),
   );
   const draft = join(folder, '.index');
-  await writeFile(draft, `${lines.join('\n')}\n`, { mode: 0o600 });
-  await flushed(draft);
+  await writeFile(draft, `${lines.join('\n')}\n`, { mode: 0o600, flush: true });
   await rename(draft, indexIn(folder));
 }

@@ -16,6 +16,7 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
+import { attempt } from '../../../ports/error-code.ts';
 
 /** How long (ms) and how often who waits is woken: a program may have been about to open the gate. */
 const wakesMs = 10_000;
@@ -93,12 +94,8 @@ function wake(fifo: string): boolean {
 
 /** Whether a thread of the process waits for the other end of a FIFO. */
 function isWaiting(pid: number): boolean {
-  try {
-    const tasks = `/proc/${pid}/task`;
-    return readdirSync(tasks).some((task) =>
-      readFileSync(`${tasks}/${task}/wchan`, 'utf8').includes('wait_for_partner'),
-    );
-  } catch {
-    return false;
-  }
+  const tasks = `/proc/${pid}/task`;
+  const waits = (task: string): boolean =>
+    readFileSync(`${tasks}/${task}/wchan`, 'utf8').includes('wait_for_partner');
+  return attempt(() => readdirSync(tasks).some(waits)) ?? false;
 }

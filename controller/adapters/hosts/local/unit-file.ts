@@ -54,7 +54,7 @@ const serviceKeys: Readonly<Record<string, Take>> = {
   WorkingDirectory: takeWorkingDirectory,
   TimeoutStopSec: takeStopTimeout,
   TimeoutSec: takeStopTimeout,
-  RestartSec: (draft, value) => takeSeconds(value, (seconds) => ({ restartSeconds: seconds }), draft),
+  RestartSec: (draft, value) => takeSeconds(draft, 'restartSeconds', value),
   KillSignal: takeKillSignal,
   Restart: takeRestart,
   SuccessExitStatus: takeSuccessCodes,
@@ -200,21 +200,17 @@ function takeWorkingDirectory(draft: Draft, value: string): string | undefined {
 
 /** To systemd, 0 means no timeout. */
 function takeStopTimeout(draft: Draft, value: string): string | undefined {
-  return takeSeconds(
-    parseTimeSpan(value) === 0 ? 'infinity' : value,
-    (stopSeconds) => ({ stopSeconds }),
-    draft,
-  );
+  return takeSeconds(draft, 'stopSeconds', parseTimeSpan(value) === 0 ? 'infinity' : value);
 }
 
 function takeSeconds(
-  value: string,
-  field: (seconds: number) => Partial<Draft>,
   draft: Draft,
+  field: 'restartSeconds' | 'stopSeconds',
+  value: string,
 ): string | undefined {
   const seconds = parseTimeSpan(value);
   if (seconds === undefined) return `${value}: must be a time, such as 10, 500ms or 1min 30s`;
-  Object.assign(draft, field(seconds));
+  draft[field] = seconds;
   return undefined;
 }
 

@@ -1,5 +1,6 @@
 import { shellCommand, shellQuote } from '../../../../reconcilers/facts/shell-word.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { whileOpen } from '../../../ports/while-open.ts';
 import { loginInput, type RedisAccess } from './lease-order.ts';
 import { NodeScript } from './node-script.ts';
 import { remoteText } from './remote-text.ts';
@@ -130,9 +131,5 @@ async function runOnce(login: SshLogin | AdminShell, command: Command): Promise<
   const session = await openSession(login, connectMs);
   if (!(session instanceof SshSession))
     return { kind: 'unreached', message: session.detail, refusesKey: session.refusesKey === true };
-  try {
-    return await session.run(command);
-  } finally {
-    session.close();
-  }
+  return whileOpen(session, () => session.run(command));
 }

@@ -18,6 +18,16 @@ interface Name {
   unansweredSince?: number | undefined;
 }
 
+/** The `lookup` of `net.connect`. */
+export const lookupWith =
+  (resolve: Resolve): LookupFunction =>
+  (host, { all }, callback) => {
+    resolve(host).then(
+      (found) => (all ? callback(null, found) : callback(null, found[0]?.address ?? '', found[0]?.family)),
+      (error: Error) => callback(error, ''),
+    );
+  };
+
 /** Looks host names up for each new connection, but does not depend on the name server once it has an address. */
 export class HostNames {
   readonly #resolve: Resolve;
@@ -27,13 +37,7 @@ export class HostNames {
     this.#resolve = resolve;
   }
 
-  /** For `net.connect`. */
-  readonly lookup: LookupFunction = (host, { all }, callback) => {
-    this.addressesOf(host).then(
-      (found) => (all ? callback(null, found) : callback(null, found[0]?.address ?? '', found[0]?.family)),
-      (error: Error) => callback(error, ''),
-    );
-  };
+  readonly lookup: LookupFunction = lookupWith((host) => this.addressesOf(host));
 
   /** An address from the record, for a process that starts while the name server is silent. */
   assume(host: string, address: string | undefined): void {

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { access, mkdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { codeOf } from '../../../ports/error-code.ts';
+import { codeOf, succeeds } from '../../../ports/error-code.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { onBeat } from '../../time/shared-beat.ts';
 import { Announcement, isControllerRunning } from './announcement.ts';
@@ -111,7 +111,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
             cause,
           });
         // Another user's lock file cannot be tested.
-        const exists = await stat(join(dir, name)).then(Boolean, () => false);
+        const exists = await succeeds(stat(join(dir, name)));
         return !(exists && (await isControllerRunning(path)));
       });
       if (!isTaken)

@@ -14,7 +14,7 @@ import { basename, dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { attempt } from '../../../ports/error-code.ts';
-import { flushFolder } from '../../files/durable-write.ts';
+import { flushPath } from '../../files/durable-write.ts';
 
 /** After a power loss, this file may hold a newer text than `file`, or a torn one. Otherwise it is empty or missing. */
 export const preparedDraftOf = (file: string): string => join(dirname(file), `.${basename(file)}.next`);
@@ -91,11 +91,11 @@ async function createDraft(file: string): Promise<Draft> {
   const path = preparedDraftOf(file);
   await delay(yieldMs);
   // The last rename must be on the disk before its old name is used again.
-  await flushFolder(dirname(file));
+  await flushPath(dirname(file));
   await rm(path, { force: true });
   await writeFile(path, '', { flag: 'wx', mode: 0o644, flush: true });
   const { ino } = await lstat(path);
-  await flushFolder(dirname(file));
+  await flushPath(dirname(file));
   return { file, path, inode: ino };
 }
 

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { formatProblem } from '../../../../crd/parse.ts';
 import { writeRemedy } from '../../../../reconcilers/facts/causes/file-errors.ts';
-import { codeOf } from '../../../ports/error-code.ts';
+import { codeOf, succeeds } from '../../../ports/error-code.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { writeDurably } from '../../files/durable-write.ts';
 import { findStateDir } from './find-state.ts';
@@ -47,7 +47,7 @@ export async function readRequests(
       const { servers, requests } = fileSchema.parse(JSON.parse(await readFile(path, 'utf8')));
       if (index === 0 || sharesServer(place.group, servers)) overlays.push(requests);
     } catch (error) {
-      if (codeOf(error) !== 'ENOENT' && (await lstat(path).then(Boolean, () => false))) damaged = path;
+      if (codeOf(error) !== 'ENOENT' && (await succeeds(lstat(path)))) damaged = path;
     }
   }
   return { overlay: mergeOverlays(overlays), damaged: overlays.length === 0 ? damaged : undefined };
@@ -128,10 +128,7 @@ export async function changeRequest(
   const dir = (await findStateDir(file, stateDir)) ?? (await createDefaultStateDir(folder)) ?? folder;
   const isInUse =
     stateDir !== undefined || [lockNameOf(file), folderLockName].some((name) => existsSync(join(dir, name)));
-  const isWritable = await access(folder, constants.W_OK).then(
-    () => true,
-    () => false,
-  );
+  const isWritable = await succeeds(access(folder, constants.W_OK));
   // A request that is only in a directory which no controller is known to read could be lost.
   const place = { file, group, stateDirs: isInUse || isWritable ? [dir] : [] };
   let isChanged = false;

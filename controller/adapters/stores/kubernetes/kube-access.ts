@@ -128,22 +128,19 @@ export class KubeAccess {
   async call<T = KubeObject>(call: ApiCall): Promise<T> {
     const what = `${call.method} ${call.path}`;
     const { givenUp } = this.#connections;
+    const note = (code: string): void =>
+      this.#note({ method: call.method, resource: resourceOf(call.path), code });
     try {
       const response = await this.#send(call);
       const text = await response.body.text();
-      this.#note({
-        method: call.method,
-        resource: resourceOf(call.path),
-        code: String(response.httpStatusCode),
-      });
+      note(String(response.httpStatusCode));
       if (response.httpStatusCode < 200 || response.httpStatusCode > 299)
         throw faultOfAnswer(response.httpStatusCode, text, what);
       return JSON.parse(text) as T;
     } catch (cause) {
       const fault = faultOfNoAnswer(cause, what);
       if (isLate(cause) || isUntrusted(cause)) this.#connections.giveUp(givenUp);
-      if (fault !== cause)
-        this.#note({ method: call.method, resource: resourceOf(call.path), code: fault.code });
+      if (fault !== cause) note(fault.code);
       throw fault;
     }
   }

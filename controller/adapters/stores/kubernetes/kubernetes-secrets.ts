@@ -170,8 +170,7 @@ export class SecretReader {
       throw new UnderstudyError('SecretUnavailable', `${field}: ${cause.message}.`, { cause });
     });
     const value = valueIn(object, key);
-    if (value === undefined)
-      throw new UnderstudyError('SecretUnavailable', `${field}: there is no ${place}. Add it.`);
+    if (value === undefined) throw unavailable(`${field}: there is no ${place}. Add it.`);
     const current = new SavedSecret(usable(value, place, at));
     this.#masker?.add(current);
     return { current };

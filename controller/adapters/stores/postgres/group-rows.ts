@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
-import { type ParsedGroup, parseFailoverGroup } from '../../../../crd/parse.ts';
+import { formatProblem, type ParsedGroup, parseFailoverGroup, problemsOf } from '../../../../crd/parse.ts';
 import { readStatus } from '../../../../crd/read-status.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { optionsAmong, serviceDatabaseFile } from '../file/options-for-file.ts';
@@ -81,3 +81,5 @@ export const optionsForDatabase = (
   ...(file === opened ? [] : ['--database-from', file]),
   ...optionsAmong(names.length, name),
 ];
+
+export const problemOf = ({ parsed }: GroupRows): string => problemsOf(parsed).map(formatProblem).join('\n');

@@ -1,4 +1,4 @@
-import { formatProblem, type ParsedGroup, parseFailoverGroup } from '../../../../crd/parse.ts';
+import { type ParsedGroup, parseFailoverGroup } from '../../../../crd/parse.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
 import { groupInForce } from '../../../../reconcilers/facts/members.ts';
@@ -8,6 +8,7 @@ import {
   type GroupRows,
   groupNamesIn,
   optionsForDatabase,
+  problemOf,
   readGroupRows,
   type StatusValue,
 } from './group-rows.ts';
@@ -63,7 +64,7 @@ export class PostgresStore implements StorePort {
     const commandOptions = optionsForDatabase(this.#mirror.table.database.file, key, this.#allNames());
     return groupInForce({
       ...{ key, group: rows.inForce.group, status: rows.status, version: String(status?.revision ?? 0) },
-      ...(rows.parsed.ok ? {} : { problem: problemOf(rows.parsed) }),
+      ...(rows.parsed.ok ? {} : { problem: problemOf(rows) }),
       commandOptions,
     });
   }
@@ -77,7 +78,7 @@ export class PostgresStore implements StorePort {
       generation: rows.spec.generation,
       status: rows.status,
       version,
-      problem: problemOf(rows.parsed),
+      problem: problemOf(rows),
     };
   }
 
@@ -140,6 +141,3 @@ export class PostgresStore implements StorePort {
     return read;
   }
 }
-
-const problemOf = (parsed: ParsedGroup): string =>
-  parsed.ok ? '' : parsed.problems.map(formatProblem).join('\n');

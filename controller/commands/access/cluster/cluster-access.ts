@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { apiGroup, type FailoverGroup, type SecretSource } from '../../../../crd/failover-group.ts';
+import type { FailoverGroup, SecretSource } from '../../../../crd/failover-group.ts';
 import { validateFailoverGroup } from '../../../../crd/parse.ts';
 import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
 import type { SeenLease } from '../../../adapters/leadership/lease-port.ts';
@@ -118,8 +118,7 @@ export async function listWholeCluster(choice: GroupChoice): Promise<Omit<Listed
   });
 }
 
-const collectionOf = (namespace: string): string =>
-  `/apis/${apiGroup}/v1alpha1/namespaces/${encodeURIComponent(namespace)}/failovergroups`;
+const collectionOf = (namespace: string): string => groupsPath(encodeURIComponent(namespace));
 
 const noGroup = (namespace: string): string => `The namespace ${namespace} has no failovergroup.`;
 

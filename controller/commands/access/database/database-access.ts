@@ -3,7 +3,6 @@ import { basename, dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../crd/failover-group.ts';
 import { didYouMean } from '../../../../crd/nearest-name.ts';
-import { formatProblem } from '../../../../crd/parse.ts';
 import { EditError } from '../../../../crd/yaml/edit.ts';
 import { writeRemedy } from '../../../../reconcilers/facts/causes/file-errors.ts';
 import { FileSecrets } from '../../../adapters/secrets/file-secrets.ts';
@@ -16,6 +15,7 @@ import {
   groupNamesIn,
   locationOf,
   optionsForDatabase,
+  problemOf,
   type SpecValue,
 } from '../../../adapters/stores/postgres/group-rows.ts';
 import { changeSpec, validGroup, withDocument } from '../../../adapters/stores/postgres/stored-groups.ts';
@@ -84,9 +84,6 @@ function rowsOf(view: DatabaseView, name: string): GroupRows {
   if (rows !== undefined) return rows;
   throw new UnderstudyError('GroupInvalid', `The group ${name} was deleted from the database.`);
 }
-
-const problemOf = ({ parsed }: GroupRows): string =>
-  parsed.ok ? '' : parsed.problems.map(formatProblem).join('\n');
 
 function groupOf(rows: GroupRows): FailoverGroup {
   if (rows.parsed.ok) return rows.parsed.group;

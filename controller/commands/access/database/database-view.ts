@@ -8,6 +8,7 @@ import { copyFiles, readRows } from '../../../adapters/stores/postgres/saved-row
 import { rowOf } from '../../../adapters/stores/postgres/stored-groups.ts';
 import { idOf, type ListedRow, NoSchema, Table } from '../../../adapters/stores/postgres/table.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
+import { whileOpen } from '../../../ports/while-open.ts';
 
 const limitMs = 5_000;
 
@@ -25,11 +26,7 @@ export async function withTable<T>(
   warn?: GroupChoice['warn'],
 ): Promise<T> {
   const table = await openTable(file, warn);
-  try {
-    return await use(table);
-  } finally {
-    table.database.close();
-  }
+  return whileOpen(table.database, () => use(table));
 }
 
 /** The rows as a command last read them. */

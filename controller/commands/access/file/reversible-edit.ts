@@ -4,7 +4,7 @@ import { parseFailoverGroup } from '../../../../crd/parse.ts';
 import { writeDurably } from '../../../adapters/files/durable-write.ts';
 import { findStateDir } from '../../../adapters/stores/file/find-state.ts';
 import { createDefaultStateDir, knownStateDirs } from '../../../adapters/stores/file/state-dir.ts';
-import { attempt } from '../../../ports/error-code.ts';
+import { attempt, succeeds } from '../../../ports/error-code.ts';
 import type { SpecEdit } from '../../../ports/group-access.ts';
 import { editedSpec, editGroupFile } from './edit-group-file.ts';
 
@@ -29,12 +29,11 @@ export async function editReversibly(file: string, edit: SpecEdit, stateDir?: st
   await Promise.allSettled(copies.map((copy) => rm(copy, { force: true })));
   const saveIn = async (dir: string | undefined): Promise<boolean> =>
     dir !== undefined &&
-    stat(file)
-      .then(({ mode }) => writeDurably(copyIn(dir), result.original, mode & 0o644, { ignoreUmask: true }))
-      .then(
-        () => true,
-        () => false,
-      );
+    succeeds(
+      stat(file).then(({ mode }) =>
+        writeDurably(copyIn(dir), result.original, mode & 0o644, { ignoreUmask: true }),
+      ),
+    );
   if (result.edited !== result.original && !(await saveIn(found)))
     await saveIn(await createDefaultStateDir(folder));
   return true;

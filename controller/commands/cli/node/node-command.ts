@@ -16,7 +16,7 @@ import {
 import { publicKeyOf } from '../../../adapters/hosts/ssh/transport/private-key.ts';
 import { loginName, type SshLogin } from '../../../adapters/hosts/ssh/transport/ssh-login.ts';
 import { resolveSecret } from '../../../adapters/secrets/resolve-secret.ts';
-import { writeFailure } from '../../../ports/error-code.ts';
+import { succeeds, writeFailure } from '../../../ports/error-code.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { checkNode } from '../check-node.ts';
 import { ExitCode } from '../exit-code.ts';
@@ -127,14 +127,8 @@ async function withOwnKeys(login: SshLogin): Promise<readonly SshLogin[]> {
 }
 
 /** A key with a passphrase is not: its place is the ssh-agent. */
-async function isReadable({ read, places }: SshLogin): Promise<boolean> {
-  try {
-    publicKeyOf((await read()).privateKey, places.privateKey);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isReadable = ({ read, places }: SshLogin): Promise<boolean> =>
+  succeeds(read().then(({ privateKey }) => publicKeyOf(privateKey, places.privateKey)));
 
 /** Tries the logins in turn, until the node takes the key of one. */
 async function byFirstAccepted(

@@ -170,11 +170,7 @@ export class GroupContender {
       this.#probe.release(),
       seen,
     );
-    const [lines, findings, succession] = [
-      new EventLog(log, randomBytes(4).toString('hex')),
-      new PeerFindings(),
-      new Succession(),
-    ];
+    const [lines, findings, succession] = [new EventLog(log), new PeerFindings(), new Succession()];
     const controllers = () => ({
       own: this.#member,
       peers: this.#roster.peers(identity),

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import type { Term } from '../../../adapters/leadership/election.ts';
 import type { Log } from '../../../adapters/log/log.ts';
 import type { ApiFault } from '../../../adapters/stores/kubernetes/api-fault.ts';
@@ -112,7 +111,7 @@ export class Replica {
   /** One term of leading, from the first look to the last. */
   async lead(term: Term): Promise<void> {
     const { log, metrics, probeMs, over = withoutLocalHosts } = this.#terms;
-    const lines = new EventLog(log, randomBytes(4).toString('hex'));
+    const lines = new EventLog(log);
     this.#events = new GroupEvents(this.#recorder, this.store);
     const checkTimes = new CheckTimes(this.store, term, () => metrics.wroteCheckTime());
     const tell = (event: ControllerEvent): void => {

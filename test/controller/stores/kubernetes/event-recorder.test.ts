@@ -111,17 +111,23 @@ test('one object tells 75 things at once and one more every ten seconds; another
   recorder.record(ref, news('too soon'));
   await recorder.flush(5_000);
   assert.equal(server.calls.length, 77);
-  assert.equal(recorder.dropped, 16);
 });
 
 test('a server that does not answer costs nobody anything: the queue is bounded and the rest is dropped', async () => {
-  const { server, recorder } = stage();
-  server.answer = () => new Promise(() => undefined);
-  for (let index = 0; index < 300; index += 1) recorder.record({ ...ref, name: `g${index}` }, news('x'));
-  assert.equal(server.calls.length, 1, 'one at a time');
-  assert.equal(recorder.dropped, 99);
-  await recorder.flush(1);
-  assert.equal(recorder.dropped, 299);
+  for (const [endsFirst, sent] of [
+    [true, 1],
+    [false, 201],
+  ] as const) {
+    const { server, recorder } = stage();
+    const open = Promise.withResolvers<void>();
+    server.answer = () => open.promise;
+    for (let index = 0; index < 300; index += 1) recorder.record({ ...ref, name: `g${index}` }, news('x'));
+    assert.equal(server.calls.length, 1, 'one at a time');
+    if (endsFirst) await recorder.flush(1);
+    open.resolve();
+    await recorder.flush(5_000);
+    assert.equal(server.calls.length, sent);
+  }
 });
 
 test('a lost answer is sent again under the same name, and an Event that exists is no fault', async () => {
@@ -137,7 +143,6 @@ test('a lost answer is sent again under the same name, and an Event that exists 
     ['POST', 'POST', 'PATCH'],
   );
   assert.equal(nameOf(server.calls[0]?.body), nameOf(server.calls[1]?.body));
-  assert.equal(recorder.dropped, 0);
 });
 
 test('an Event that the server has forgotten is made anew, and what it refuses is dropped', async () => {
@@ -154,7 +159,7 @@ test('an Event that the server has forgotten is made anew, and what it refuses i
   server.answer = () => Promise.reject(new ApiFault('Forbidden', 'no rights'));
   recorder.record(ref, news('refused'));
   await recorder.flush(5_000);
-  assert.equal(recorder.dropped, 1);
+  assert.deepEqual(server.said.slice(3), ['POST refused 1']);
 });
 
 test('a message is cut to 1,024 bytes between two characters, and a long name keeps its end', async () => {

@@ -33,7 +33,7 @@ const retryMs: readonly number[] = [200, 1_000, 3_000];
 /**
  * Writes core/v1 Events, as client-go does: a message that repeats within 10 minutes is one Event with a count, and a
  * token bucket limits the Events of one object (75 at once, then one every 10 s). Callers never wait. Events that the
- * server does not accept are dropped and counted.
+ * server does not accept are dropped.
  */
 export class EventRecorder {
   readonly #access: Pick<KubeAccess, 'call'>;
@@ -43,18 +43,12 @@ export class EventRecorder {
   /** Each finding is an Event, so one failover and the return of its old primary take about 20. */
   readonly #buckets = new TokenBuckets(75, 10_000);
   #sending: Promise<void> | undefined;
-  #dropped = 0;
   #lastName = 0n;
   readonly #ending = new AbortController();
 
   constructor(access: Pick<KubeAccess, 'call'>, terms: RecorderTerms) {
     this.#access = access;
     this.#terms = { now: () => Date.now(), ...terms };
-  }
-
-  /** How many events were dropped: there were too many at once, or the API server did not accept them. */
-  get dropped(): number {
-    return this.#dropped;
   }
 
   /** Returns at once. `news` holds no secret: its words come from conditions and outcomes. */
@@ -76,17 +70,16 @@ export class EventRecorder {
   /** Waits at most that long (ms) until all events are sent; the rest is dropped. */
   async flush(milliseconds: number): Promise<void> {
     await new Deadline(milliseconds).race(Promise.resolve(this.#sending), undefined);
-    this.#dropped += this.#queue.splice(0).length;
+    this.#queue.length = 0;
     this.#ending.abort();
   }
 
   #mayQueue(ref: ObjectRef, now: number): boolean {
-    const may =
+    return (
       !this.#ending.signal.aborted &&
       this.#queue.length < longestQueue &&
-      this.#buckets.take(`${ref.namespace}/${ref.name}`, now);
-    if (!may) this.#dropped += 1;
-    return may;
+      this.#buckets.take(`${ref.namespace}/${ref.name}`, now)
+    );
   }
 
   #begin({ key, ref, news }: Pick<Series, 'key' | 'ref' | 'news'>, now: number): void {
@@ -119,21 +112,19 @@ export class EventRecorder {
   async #send(): Promise<void> {
     for (let series = this.#queue.shift(); series !== undefined; series = this.#queue.shift()) {
       series.queued = false;
-      if (await this.#deliver(series)) continue;
-      this.#dropped += 1;
+      await this.#deliver(series);
       // The server may or may not have this Event, so the next message starts a new one.
       if (!series.created) this.#series.delete(series.key);
     }
   }
 
-  async #deliver(series: Series): Promise<boolean> {
+  async #deliver(series: Series): Promise<void> {
     for (let attempt = 0; ; attempt += 1) {
       try {
-        await this.#write(series);
-        return true;
+        return await this.#write(series);
       } catch (cause) {
         const pause = retryMs[attempt];
-        if (!(cause instanceof ApiFault) || pause === undefined || this.#ending.signal.aborted) return false;
+        if (!(cause instanceof ApiFault) || pause === undefined || this.#ending.signal.aborted) return;
         if (cause.code === 'NotFound' && series.created) {
           // Events live for an hour; the server has forgotten this one.
           series.created = false;
@@ -144,7 +135,7 @@ export class EventRecorder {
           series.created = true;
           continue;
         }
-        if (cause.code !== 'Unknown' && cause.code !== 'Unavailable') return false;
+        if (cause.code !== 'Unknown' && cause.code !== 'Unavailable') return;
         await delay(pause, undefined, { signal: this.#ending.signal }).catch(() => undefined);
       }
     }
