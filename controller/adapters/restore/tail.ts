@@ -10,7 +10,7 @@ import { onlyWrites } from './later-writes.ts';
 
 const checkMs = 500;
 /** Fewer bytes stay in the backlog for now: each read is a connection that the primary logs. */
-const batchBytes = 2_097_152;
+const batchBytes = 262_144;
 
 /**
  * The primary's writes since the first part of a backup. They are stored as they accumulate, so the backlog does not

@@ -5,6 +5,7 @@ import type { Restore } from '../../../crd/requests/restore-request.ts';
 import { closedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
+import { offeredReplicas, routesOf } from '../../../reconcilers/routing/routes.ts';
 import { isPart } from '../../support/node/history.ts';
 import { endProcess, takesWrites } from '../../support/node/server.ts';
 import { RequestRun } from './request-run.ts';
@@ -90,6 +91,24 @@ test("a standby that has not dropped today's data yet keeps it from a primary th
       run.store.status.preserved?.map(({ node }) => node),
       ['b'],
     );
+  }));
+
+test('with TLS, a restore is refused before any node is touched', () =>
+  play({}, async (run) => {
+    const { store } = run;
+    store.edit({ redis: { ...store.spec.redis, tls: {} } });
+    requestRestore(run);
+    await run.until('a result', () => store.status.restores?.last !== undefined);
+    assert.equal(store.status.restores?.last?.failure?.kind, 'Unsupported');
+    assert.doesNotMatch(run.trace.join('\n'), /REPLICAOF|stop/);
+  }));
+
+test('clients keep their primary, and readers avoid the standby that holds the backup', () =>
+  play({ names: ['a', 'b', 'c'] }, async (run) => {
+    const { store } = run;
+    await restoreUpTo(run, 'Load');
+    const routes = routesOf({ spec: store.spec, status: store.status });
+    assert.deepEqual([routes.primary, offeredReplicas(routes)], ['a', ['c']]);
   }));
 
 test('a third node takes over from a primary that crashes during the load', () =>

@@ -41,7 +41,10 @@ describe("a restore ends with the backup's data or today's, and programs start o
         if (isRedis) process.kill(pid, 'SIGKILL');
         else (victim === 'the command' ? command : controller).child.kill('SIGKILL');
         if (victim === 'the controller') await controller.ended.then(runController);
-        const { restores } = await untilStatus('a result', (status) => status.restores?.last !== undefined);
+        const { restores, internal } = await untilStatus(
+          'a result',
+          (status) => status.restores?.last !== undefined,
+        );
         if (isRedis) {
           const isDown = ({ nodes = [] }: Status) => nodes.some(({ reachable }) => !reachable);
           if (point === 'the end') await untilStatus('the crash to be noticed', isDown);
@@ -50,7 +53,9 @@ describe("a restore ends with the backup's data or today's, and programs start o
         const failure = restores?.last?.failure;
         context.diagnostic(failure?.message ?? 'restored');
         if (!isRedis) assert.equal(failure, undefined);
-        const isOnlyCopyLost = victim === 'the standby' && point === 'Replicate';
+        // A kill that is meant for a short step may come after the promotion.
+        const isOnlyCopyLost = victim === 'the standby' && internal?.onlyCopy !== undefined;
+        if (victim === 'the standby' && point === 'Replicate') assert.ok(isOnlyCopyLost);
         if (isOnlyCopyLost) {
           const { code, out, err } = await command.ended;
           assert.equal(code, 1);
