@@ -73,6 +73,7 @@ const cases: readonly (readonly [string, object, string, RegExp])[] = [
     /^SwitchoverFailed: Why\.$/,
   ],
   ['the group has failed over', notAsRequested('FailedOver'), 'Healthy', /^Ready/],
+  ['a restore has moved the primary', notAsRequested('Restored'), 'Healthy', /^Ready/],
   ['nobody has looked yet', { ...well, status: undefined }, 'Progressing', /No controller/],
   [
     'the spec is newer than the status',

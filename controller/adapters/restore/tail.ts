@@ -41,7 +41,6 @@ export class Tail {
 
   async *#stream(): AsyncGenerator<Buffer> {
     const primary = this.#primary;
-    const snapshot = primary.snapshot?.bind(primary);
     const { signal: ended } = this.#ended;
     const { replicationId } = this.first;
     let { offset } = this.first;
@@ -53,15 +52,15 @@ export class Tail {
       if (view.state !== 'answers' && !isLast) continue;
       const isSame =
         view.state === 'answers' && view.role === 'primary' && view.replicationId === replicationId;
-      if (!isSame || (view.backlog?.start ?? Infinity) > offset + 1 || snapshot === undefined)
+      if (!isSame || (view.backlog?.start ?? Infinity) > offset + 1 || primary.snapshot === undefined)
         throw new UnderstudyError('BackupFailed', `The backlog of ${primary.name} no longer has all writes.`);
       const bytes = view.offset - offset;
       if (bytes < (isLast ? 1 : batchBytes)) continue;
-      const { content, close } = await snapshot({ replicationId, offset, bytes });
+      const { content, close } = await primary.snapshot({ replicationId, offset, bytes });
       try {
         yield* content;
       } finally {
-        close();
+        close?.();
       }
       offset = view.offset;
     }

@@ -111,8 +111,9 @@ export const redisCases: readonly RedisCase[] = [
     plant: async (stage) => {
       await stage.command('backup');
       await stage.command('restore', 'latest', '--yes');
+      // The writes since the backup.
+      await stage.command('restore', (await stage.status()).restores?.undo?.backup ?? '', '--keys', '*');
     },
-    givesUp: /after a restore/,
   },
   {
     reason: 'PrimaryUnverified',
