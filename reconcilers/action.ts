@@ -270,6 +270,7 @@ export type Outcome =
   | { readonly kind: 'unknown'; readonly reason: string; readonly message: string };
 
 export type Failure = Exclude<Outcome, { kind: 'done' }>;
+export type Refused = Extract<Outcome, { kind: 'refused' }>;
 
 export const refused = (reason: string, message: string): Failure => ({ kind: 'refused', reason, message });
 

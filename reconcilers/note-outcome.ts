@@ -72,13 +72,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
   switch (action.kind) {
     case 'applyConfig': {
       const { settings, mayPass } = action;
-      if (refused?.reason === invalidSetting)
-        return refuseConfig(
-          memory,
-          node,
-          { settings, names: refused.settings, message: refused.message },
-          now,
-        );
+      if (refused?.reason === invalidSetting) return refuseConfig(memory, action, refused, now);
       const passing = mayPass === true ? { passingSetAt: now } : {};
       return isDone ? withNodeMemory(acceptConfig(memory, node, settings), node, passing) : memory;
     }
@@ -151,9 +145,9 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
 
 /** Earlier starts do not count towards the next one. */
 function noteStop(memory: Memory, { node, units }: EffectOf<'beginStop' | 'stopUnits'>, now: number): Memory {
-  const { unitStarts: _old, unitRuns = {}, ...rest } = nodeMemory(memory, node);
+  const { unitRuns = {} } = nodeMemory(memory, node);
   const asked = Object.fromEntries(units.map((unit) => [unit, runAsked(unitRuns[unit], now)]));
-  return { ...memory, nodes: { ...memory.nodes, [node]: { ...rest, unitRuns: { ...unitRuns, ...asked } } } };
+  return withNodeMemory(memory, node, { unitStarts: undefined, unitRuns: { ...unitRuns, ...asked } });
 }
 
 const noteRole = (memory: Memory, node: string, follows?: string): Memory =>
@@ -162,8 +156,7 @@ const noteRole = (memory: Memory, node: string, follows?: string): Memory =>
 /** The node changed its role: its writes are no longer paused, and an earlier refusal no longer counts. */
 function noteNewRole(memory: Memory, action: EffectOf<'promote' | 'repoint'>): Memory {
   const { node } = action;
-  const { preserving: _over, roleRefusal: _past, ...rest } = nodeMemory(memory, node);
-  const released = { ...memory, nodes: { ...memory.nodes, [node]: rest } };
+  const released = withNodeMemory(memory, node, { preserving: undefined, roleRefusal: undefined });
   if (action.kind === 'promote') return noteRole(released, node);
   const moved = noteRole(released, node, action.to);
   return action.wasPrimary ? withNodeMemory(moved, node, { demotedFor: action.to }) : moved;

@@ -26,8 +26,8 @@ export function withDrill(group: GroupFacts): Status {
 }
 
 /** What the drill's own client saw is known a moment after its end. */
-function withProbe({ drillProbe: probe }: GroupFacts, drills: Drills | undefined): Drills | undefined {
-  const last = drills?.last;
+function withProbe({ reports }: GroupFacts, drills: Drills | undefined): Drills | undefined {
+  const [probe, last] = [reports.drillProbe, drills?.last];
   if (probe === undefined || last === undefined || probe.startTime !== last.startTime) return drills;
   if (last.writes !== undefined || last.clientProblem !== undefined) return drills;
   const { startTime: _same, ...saw } = probe;

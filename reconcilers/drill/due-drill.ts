@@ -49,7 +49,8 @@ function opened(group: GroupFacts, wanted: Wanted): Drill | Finding | undefined 
 
 /** One that failed has to be understood first: the schedule goes on when a drill that somebody asks for has passed. */
 function scheduled(group: GroupFacts): Wanted | undefined {
-  const { spec, status, drillDue: due, now } = group;
+  const { spec, status, now } = group;
+  const due = group.reports.drillDue;
   const { since, last } = status.drills ?? {};
   if (spec.drill === undefined || due === undefined || since === undefined) return undefined;
   const isNew = due.at > Math.max(Date.parse(since), Date.parse(last?.startTime ?? since));

@@ -92,20 +92,13 @@ export interface GroupFacts
   readonly drained: readonly InForce[];
   /** What hosts have just said about their checks and files, by node. */
   readonly rehearsals: Readonly<Record<string, RehearsalView>>;
-  readonly fenceAnswers?: Observation['fences'];
   readonly pods?: Observation['pods'];
-  readonly drillDue: Observation['drillDue'];
-  readonly drillProbe: Observation['drillProbe'];
   readonly restoreJob: Observation['restoreJob'];
-  readonly snapshotReports: Observation['snapshotReports'];
-  readonly backupDue: Observation['backupDue'];
-  readonly backupSince: Observation['backupSince'];
-  readonly backup: Observation['backup'];
+  /** What the controller's other parts report. */
+  readonly reports: Omit<Observation, 'nodes'>;
   /** What the sources of the programs' heartbeats said last. */
   readonly heartbeats: readonly HeartbeatView[];
   readonly problem: Finding | undefined;
-  /** What the controller's other parts report. */
-  readonly contributed: Observation['findings'];
   readonly commandOptions: readonly string[] | undefined;
   /** Why the plan is not carried out, for messages: 'the group is paused'. undefined: it is carried out. */
   readonly whyIdle: string | undefined;

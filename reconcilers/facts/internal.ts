@@ -1,12 +1,11 @@
 import type { Fault, Internal } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
+import { withFields } from './fields.ts';
 
 /** The status with these fields of `internal`. Empty ones are left out. */
-export function withInternal({ internal: before, ...status }: Status, fields: Internal): Status {
-  const kept = Object.entries({ ...before, ...fields }).filter(([, value]) =>
-    Array.isArray(value) ? value.length > 0 : value !== undefined,
-  );
-  return kept.length === 0 ? status : { ...status, internal: Object.fromEntries(kept) };
+export function withInternal(status: Status, fields: Internal): Status {
+  const internal = withFields(status.internal ?? {}, fields);
+  return withFields(status, { internal: Object.keys(internal).length === 0 ? undefined : internal });
 }
 
 /** What the last pass found on this node. */

@@ -55,6 +55,16 @@ interface RefusedConfig extends Attempts {
   readonly message: string;
 }
 
+/** `count` and `at` say how often the file was written, or tried to be, since; and when last (ms). */
+export interface Unwritable extends Attempts {
+  /** The error of Redis when it could not write its config file, or the line of the included file. */
+  readonly message: string;
+  readonly errno?: string;
+  readonly includedFile?: string;
+  /** CONFIG REWRITE is unsafe there, and `message` says why. */
+  readonly isSkipped?: boolean;
+}
+
 /** Diverged data of a node, set aside before it was overwritten. */
 interface KeptCopy {
   readonly path: string;
@@ -295,19 +305,7 @@ export interface NodeMemory extends WitnessMemory {
   /** Its config file was written after the last change there, whoever made it. */
   readonly saved?: boolean | undefined;
   /** Its config files would give it an old role at the next start. */
-  readonly unwritable?:
-    | {
-        /** The error of Redis when it could not write its config file, or the line of the included file. */
-        readonly message: string;
-        readonly errno?: string;
-        readonly includedFile?: string;
-        /** CONFIG REWRITE is unsafe there, and `message` says why. */
-        readonly isSkipped?: boolean;
-        /** How often the file was written, or tried to be, since; and when last (ms). */
-        readonly count: number;
-        readonly at: number;
-      }
-    | undefined;
+  readonly unwritable?: Unwritable | undefined;
 }
 
 /** An action that succeeded a short while ago, and how often in a row. */

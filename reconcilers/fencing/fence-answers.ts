@@ -49,7 +49,7 @@ const withLife: Step = (fence, node, group) => {
 
 /** Takes in an answer of the monitor. Nothing is concluded from a single one that is bad. */
 const withAnswer: Step = (fence, node, group) => {
-  const given = group.fenceAnswers?.[node.name];
+  const given = group.reports.fences?.[node.name];
   if (given === undefined) return fence;
   const { outcome } = given;
   const answer = powerOf(outcome);

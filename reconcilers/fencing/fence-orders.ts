@@ -3,6 +3,7 @@ import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Action, Effect, EffectOf, Outcome } from '../action.ts';
+import { withFields } from '../facts/fields.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isoTime, wholeSecond } from '../facts/iso-time.ts';
 import { type FenceMemory, type Memory, nodeMemory, withNodeMemory } from '../facts/memory.ts';
@@ -17,12 +18,8 @@ type PowerOff = EffectOf<'cutPower'> | (EffectOf<'fence'> & { readonly method: '
 export const isPowerOff = (action: Action): action is PowerOff =>
   action.kind === 'cutPower' || (action.kind === 'fence' && action.method === 'outOfBand');
 
-export const withoutOrder = ({
-  order: _,
-  isSending: _sent,
-  isInDoubt: _open,
-  ...fence
-}: FenceMemory): FenceMemory => fence;
+export const withoutOrder = (fence: FenceMemory): FenceMemory =>
+  withFields(fence, { order: undefined, isSending: undefined, isInDoubt: undefined });
 
 /** Memory with the orders of this plan, and with a drill that this pass has found passed. `before` is on record. */
 export function fencesAfter(group: GroupFacts, planned: readonly Effect[], before: Status): Memory {
@@ -119,23 +116,14 @@ export function pendingPowerOff(group: GroupFacts, node: NodeFacts): Finding | u
 }
 
 /** The part of what is known of the fences that a new controller needs. */
-export function fencesOnRecord({ nodes }: Pick<GroupFacts, 'nodes'>): Pick<Status, 'powerFences'> {
-  const powerFences = nodes.flatMap(({ powerFence }): PowerFence[] => {
+export function fencesOnRecord({ nodes }: Pick<GroupFacts, 'nodes'>): PowerFence[] {
+  return nodes.flatMap(({ powerFence }) => {
     if (powerFence === undefined) return [];
-    const { node, id, state, message, hit, order, failure, powerOnFailure, drillTime } = powerFence;
-    return [
-      {
-        node,
-        id,
-        state,
-        ...(state === 'Failing' && message !== undefined && { message }),
-        ...(hit && { hit }),
-        ...(order && { order }),
-        ...(failure !== undefined && { failure }),
-        ...(powerOnFailure !== undefined && { powerOnFailure }),
-        ...(drillTime !== undefined && { drillTime }),
-      },
-    ];
+    const { node, id, state, hit, order, failure, powerOnFailure, drillTime } = powerFence;
+    const message = state === 'Failing' ? powerFence.message : undefined;
+    return withFields<PowerFence>(
+      { node, id, state },
+      { message, hit, order, failure, powerOnFailure, drillTime },
+    );
   });
-  return powerFences.length === 0 ? {} : { powerFences };
 }

@@ -22,10 +22,8 @@ export function recordedState(unit: UnitView): string {
 }
 
 /** The units that status keeps for a host that does not answer. */
-export function unmanagedUnits(before: NodeStatus | undefined): Pick<NodeStatus, 'units'> {
-  const units = before?.units?.filter(({ state }) => state === unmanaged) ?? [];
-  return units.length === 0 ? {} : { units };
-}
+export const unmanagedUnits = (before: NodeStatus | undefined): NodeStatus['units'] =>
+  before?.units?.filter(({ state }) => state === unmanaged);
 
 export const mayRun = ({ state }: UnitView): boolean =>
   state !== 'stopped' && state !== 'failed' && state !== 'unknownUnit';
@@ -40,9 +38,7 @@ function notSetUp(
       .filter((unit) => unit.notSetUp === true && isWanted(unit))
       .map((unit) => ({ name: unit.name, mayRun: mayRun(unit) }));
   if (off !== undefined) return [];
-  return (recorded?.units ?? [])
-    .filter((unit) => unit.state === unmanaged && isWanted(unit))
-    .map(({ name }) => ({ name, mayRun: true }));
+  return (unmanagedUnits(recorded) ?? []).filter(isWanted).map(({ name }) => ({ name, mayRun: true }));
 }
 
 /** Units that must not be started on a node: they are not set up there, or they run on another node that cannot stop them. */

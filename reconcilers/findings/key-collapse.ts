@@ -1,6 +1,7 @@
 import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
+import { withFields } from '../facts/fields.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
@@ -39,11 +40,11 @@ function newestCopy({ backups: { last } = {}, preserved: [snapshot] = [] }: Stat
 
 /** The status with the first collapse that is not over. */
 export function withKeyCollapse(group: GroupFacts): Status {
-  const { keyCollapse: recorded, ...others } = group.status;
-  const collapse = recorded ?? group.nodes.find(({ memory }) => memory.keyCollapse)?.memory.keyCollapse;
+  const { status } = group;
+  const collapse =
+    status.keyCollapse ?? group.nodes.find(({ memory }) => memory.keyCollapse)?.memory.keyCollapse;
   const keyCollapse = collapse === undefined || isOver(group, collapse) ? undefined : collapse;
-  if (keyCollapse === recorded) return group.status;
-  return keyCollapse === undefined ? others : { ...others, keyCollapse };
+  return keyCollapse === status.keyCollapse ? status : withFields(status, { keyCollapse });
 }
 
 function areKeysBack({ status, nodes }: GroupFacts, collapse: KeyCollapse): boolean {

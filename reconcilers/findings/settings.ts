@@ -3,7 +3,7 @@ import { runOn, say } from '../facts/advice.ts';
 import { writeRemedy } from '../facts/causes/file-errors.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import type { NodeMemory } from '../facts/memory.ts';
+import type { Unwritable } from '../facts/memory.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { withheldOn } from '../plan/settings/costly-settings.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
@@ -27,7 +27,7 @@ const triesAgain = 'The controller tries again by itself, at least every 5 minut
 
 function notWritten(
   { name: node, data, spec }: NodeFacts,
-  { message, errno, includedFile, isSkipped }: NonNullable<NodeMemory['unwritable']>,
+  { message, errno, includedFile, isSkipped }: Unwritable,
 ): Advice | string {
   if (isSkipped === true)
     return `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings. ${message} ${triesAgain}`;

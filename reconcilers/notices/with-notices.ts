@@ -1,7 +1,8 @@
 import { commitText } from '../../crd/git-source.ts';
-import type { FailingSink, Notice, NoticeRecord } from '../../crd/notice-status.ts';
+import type { FailingSink, Notice } from '../../crd/notice-status.ts';
 import { kindOf, type SinkSpec, sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
+import { withFields } from '../facts/fields.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import type { SinkReport } from '../facts/observation.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
@@ -35,18 +36,14 @@ export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'
     statusCommand,
   });
   const fresh = drafts.filter(({ to }) => to.length > 0);
-  const { outbox: _sent, troubles: _known, failing: _failed, incident: _open, ...kept } = known;
   const waiting = [...(known.outbox ?? []), ...numbered(fresh, known.last, now, after)];
-  const outbox = waiting.slice(-longestOutbox);
-  const failing = withDropped(known.failing ?? [], waiting.slice(0, -longestOutbox));
-  const notices: NoticeRecord = {
-    ...kept,
+  const notices = withFields(known, {
     last: known.last + fresh.length,
-    ...(outbox.length === 0 ? {} : { outbox }),
-    ...(failing.length === 0 ? {} : { failing }),
-    ...(troubles.length === 0 ? {} : { troubles: [...troubles] }),
-    ...(incident === undefined ? {} : { incident }),
-  };
+    outbox: waiting.slice(-longestOutbox),
+    failing: withDropped(known.failing ?? [], waiting.slice(0, -longestOutbox)),
+    troubles: [...troubles],
+    incident,
+  });
   return { ...rest, notices };
 }
 
@@ -89,7 +86,7 @@ export function afterDeliveries(
   // Only a sink that was tried is given up: after a long outage of the controller, all messages are old.
   const isGivenUp = (name: string, { time }: Notice): boolean =>
     sinks[name]?.failing !== undefined && now - Date.parse(time) > longestTryMs;
-  const { outbox: sent = [], failing: failed = [], ...rest } = record;
+  const { outbox: sent = [], failing: failed = [] } = record;
   const due = sent.map((notice) => ({ ...notice, to: presentNames(notice.to, notify) }));
   const outbox = due.flatMap((notice) => {
     const to = notice.to.filter(
@@ -109,12 +106,7 @@ export function afterDeliveries(
     const { since, problem } = report.failing;
     return [{ name, since: known?.since ?? isoTime(since), problem, ...given }];
   });
-  const notices = {
-    ...rest,
-    ...(outbox.length === 0 ? {} : { outbox }),
-    ...(failing.length === 0 ? {} : { failing }),
-  };
-  return { ...status, notices };
+  return { ...status, notices: withFields(record, { outbox, failing }) };
 }
 
 /** What waited for a sink without a name waits for it under the name that it got. The messages of a removed sink go with it. */

@@ -4,6 +4,7 @@ import { blockedBy } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
+import { withFields } from '../facts/fields.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import type { Analysis } from '../primary/analysis.ts';
@@ -223,11 +224,7 @@ function keptBefore(group: GroupFacts, from: NodeFacts, to: NodeFacts): Plan | u
     .filter((node) => wouldBeWiped(group, node, to))
     .flatMap((node) => whatKeeps(group, node, to.name) ?? []);
   if (keep === undefined) return undefined;
-  const { finding, action, retryInMs } = keep;
-  const stops = stopDuplicates(group.nodes, from.name);
-  return {
-    actions: action === undefined ? stops : [...stops, action],
-    blocked: finding,
-    ...(retryInMs === undefined ? {} : { retryInMs }),
-  };
+  const { finding: blocked, action, retryInMs } = keep;
+  const actions = [...stopDuplicates(group.nodes, from.name), ...(action === undefined ? [] : [action])];
+  return withFields<Plan>({ actions, blocked }, { retryInMs });
 }

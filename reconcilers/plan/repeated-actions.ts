@@ -2,6 +2,7 @@ import type { Action, Effect, Outcome } from '../action.ts';
 import { backoffMs } from '../backoff.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
+import { withFields } from '../facts/fields.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import type { Memory, Repetition } from '../facts/memory.ts';
 import { redisCommand } from '../facts/redis-command.ts';
@@ -68,7 +69,7 @@ export function noteRepetition(
   outcome: Outcome,
   { endedAt, epoch }: { readonly endedAt: number; readonly epoch: number },
 ): Memory {
-  if (outcome.kind !== 'done') return withRepetitions(memory, []);
+  if (outcome.kind !== 'done') return withFields(memory, { repetitions: undefined });
   // A worker may need any number of starts. One that does not last has a backoff of its own.
   if (action.kind === 'startUnits') return memory;
   const id = identityOf(action);
@@ -77,14 +78,7 @@ export function noteRepetition(
   const others = repetitions.filter((one) => one.id !== id);
   const count = (before?.count ?? 0) + 1;
   const counted = { ...before, ...described(action), id, epoch, count, doneAt: endedAt, neededAt: endedAt };
-  return withRepetitions(memory, [...others, counted]);
-}
-
-function withRepetitions(
-  { repetitions: _previous, ...memory }: Memory,
-  repetitions: readonly Repetition[],
-): Memory {
-  return repetitions.length === 0 ? memory : { ...memory, repetitions };
+  return { ...memory, repetitions: [...others, counted] };
 }
 
 /** Forgets the actions that have had their effect. A restart of Redis or a new epoch also starts the count again. */
@@ -98,7 +92,7 @@ export function repetitionsAfter({ memory, nodes, now }: GroupFacts, plan: Plan,
     const neededAt = isNeeded ? now : one.neededAt;
     return now - neededAt < lastingMs ? [{ ...one, runId, neededAt }] : [];
   });
-  return withRepetitions(memory, current);
+  return withFields(memory, { repetitions: current });
 }
 
 /** Whether a snapshot helped shows only when it has been written and copied, which can take minutes. */

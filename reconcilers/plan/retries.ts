@@ -27,7 +27,8 @@ export const isBackupRetryOpen = ({ repairs = [] }: Status, lastTime: string, no
 
 /** Repeats a scheduled backup that stored nothing. One that was stored is not repeated: its copies would displace older ones. */
 export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
-  const { status, backupDue: due, now } = group;
+  const { status, now } = group;
+  const due = group.reports.backupDue;
   const last = status.backups?.last;
   if (due === undefined || last?.problem === undefined || last.id !== undefined) return [];
   if (isBackupRetryOpen(status, last.time, now)) return [];

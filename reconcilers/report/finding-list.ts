@@ -103,7 +103,7 @@ export function findingList(pass: Pass, conditions: readonly ConditionType[]): F
     for (const one of 'reason' in result ? [result] : result)
       found.push({ ...one, condition: one.condition ?? keeps ?? (isOutage(one) ? 'Ready' : undefined) });
   }
-  return withCauses(found.concat(pass.group.contributed ?? []));
+  return withCauses(found.concat(pass.group.reports.findings ?? []));
 }
 
 /** Ready requires these conditions. Programs that do not run are worse than a standby that is missing. */

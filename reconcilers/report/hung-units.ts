@@ -21,7 +21,7 @@ export function hungOnRecord(
   group: GroupFacts,
   primary: NodeFacts | undefined,
   { actions, change }: { readonly actions: readonly Effect[]; readonly change: Change | undefined },
-): Pick<Status, 'hungUnits' | 'heartbeats'> {
+): HungUnit[] {
   const { spec, status, now } = group;
   const hung = primary === undefined ? [] : hungPrograms(group, primary);
   const isMoving = change?.cause === Reason.ProgramHung;
@@ -29,7 +29,7 @@ export function hungOnRecord(
   const ended = actions.flatMap((action) =>
     action.kind === 'beginStop' && action.node === primary?.name ? action.units : [],
   );
-  const hungUnits = spec.units.flatMap(({ name, heartbeat }): HungUnit[] => {
+  return spec.units.flatMap(({ name, heartbeat }): HungUnit[] => {
     const program = hung.find((one) => one.name === name);
     const before = status.hungUnits?.find((unit) => unit.name === name);
     const failure = primary?.memory.unitFailures?.[name];
@@ -53,15 +53,10 @@ export function hungOnRecord(
     if (ended.includes(name)) return [{ ...entry, restarts: entry.restarts + 1, lastStep }];
     return [isMoving && program.next === 'move' ? { ...entry, moved: true, lastStep } : entry];
   });
-  const heartbeats = workingHeartbeats(group, primary);
-  return {
-    ...(hungUnits.length === 0 ? {} : { hungUnits }),
-    ...(heartbeats.length === 0 ? {} : { heartbeats }),
-  };
 }
 
 /** The heartbeats that are proven to work with their current source. */
-function workingHeartbeats(
+export function workingHeartbeats(
   group: GroupFacts,
   primary: NodeFacts | undefined,
 ): NonNullable<Status['heartbeats']> {
@@ -188,9 +183,9 @@ const quietMs = 600_000;
 export function unitExits(
   { spec, status, now }: GroupFacts,
   primary: NodeFacts | undefined,
-): Pick<Status, 'unitExits'> {
+): Status['unitExits'] {
   const isExpected = status.transition !== undefined || status.drills?.open !== undefined;
-  const exits = spec.units.flatMap(({ name, heartbeat }) => {
+  return spec.units.flatMap(({ name, heartbeat }) => {
     const recorded = status.unitExits?.filter((exit) => exit.name === name) ?? [];
     const result = primary?.memory.unitRuns?.[name]?.exitedWith;
     if (primary === undefined || result === undefined || isExpected) return recorded;
@@ -202,5 +197,4 @@ export function unitExits(
     if (!isWatched || isRepeat) return recorded;
     return [{ name, node: primary.name, time: isoTime(now), ...(result === 'success' ? {} : { result }) }];
   });
-  return exits.length === 0 ? {} : { unitExits: exits };
 }

@@ -1,6 +1,6 @@
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { isSame } from '../facts/is-same.ts';
+import { isSame, type Tolerance } from '../facts/is-same.ts';
 import { isSameFinding } from '../findings/reported.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
@@ -12,9 +12,8 @@ import { isSightDue } from './primary-sight.ts';
  */
 export function isWorthWriting(before: Status, after: Status): boolean {
   return (
-    !sameFields(before, after, notCompared) ||
-    !sameFields(lasting(before), lasting(after)) ||
-    !sameNodes(before.nodes ?? [], after.nodes ?? []) ||
+    !isSame(lasting(before), lasting(after)) ||
+    !isSame(before.nodes ?? [], after.nodes ?? [], moving) ||
     // A write would delay the change of primary, whose end is recorded anyway. No later pass could report discarded data.
     ((after.transition === undefined ||
       after.findings?.some(({ reason }) => reason === Reason.DataDiscarded) === true) &&
@@ -23,24 +22,20 @@ export function isWorthWriting(before: Status, after: Status): boolean {
   );
 }
 
-const notCompared: ReadonlySet<string> = new Set<keyof Status>([
-  'nodes',
-  'primaryLastSeen',
-  'lineage',
-  'findings',
-  'internal',
-]);
-const moving: ReadonlySet<string> = new Set<keyof NodeStatus>([
-  'lagBytes',
-  'lastIoSecondsAgo',
-  'usedMemoryBytes',
-  'logFile',
-]);
+const figures: readonly (keyof NodeStatus)[] = ['lagBytes', 'lastIoSecondsAgo', 'usedMemoryBytes', 'logFile'];
+const moving: Tolerance = new Map(figures.map((name) => [name, 'anything']));
 
-/** The removal of a fault that has its expiry on record can wait for another write. */
-const lasting = ({ internal = {} }: Status): object => ({
-  ...internal,
-  faults: (internal.faults ?? []).filter(({ until }) => until === undefined),
+const lasting = (status: Status): Status => ({
+  ...status,
+  nodes: undefined,
+  primaryLastSeen: undefined,
+  lineage: undefined,
+  findings: undefined,
+  // The removal of a fault that has its expiry on record can wait for another write.
+  internal: {
+    ...status.internal,
+    faults: status.internal?.faults?.filter(({ until }) => until === undefined) ?? [],
+  },
 });
 
 /** A past event has its expiry on record, so its removal can wait for another write. */
@@ -50,23 +45,6 @@ function sameFindings({ findings: before = [] }: Status, { findings: after = [] 
   );
   return isSame(kept, after);
 }
-
-function sameNodes(before: readonly NodeStatus[], after: readonly NodeStatus[]): boolean {
-  return (
-    before.length === after.length && before.every((node, at) => sameFields(node, after[at] ?? {}, moving))
-  );
-}
-
-/** The order of the keys does not matter, since a store may change it. A key without a value counts as absent. */
-function sameFields(before: object, after: object, except?: ReadonlySet<string>): boolean {
-  const [one, other] = [before as Fields, after as Fields];
-  for (const key in one) if (!except?.has(key) && !isSame(one[key], other[key])) return false;
-  for (const key in other)
-    if (one[key] === undefined && other[key] !== undefined && !except?.has(key)) return false;
-  return true;
-}
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** How long (ms) status waits after a node fell silent. At first the cause is unclear, and every write costs a sync to disk. */
 const deathMs = 300;

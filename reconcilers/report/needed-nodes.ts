@@ -1,4 +1,4 @@
-import type { Status } from '../../crd/status.ts';
+import type { Internal } from '../../crd/status/internal-status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { memberOnRecord } from '../facts/members.ts';
@@ -8,13 +8,9 @@ import { proofsElsewhere } from '../fencing/proofs.ts';
  * Records the nodes that the group cannot do without, so that no edit takes them away (facts/members.ts): the primary, both
  * ends of a change, and a former primary until it is demoted and its programs have stopped.
  */
-export function neededOnRecord(
-  group: GroupFacts,
-  internal: Status['internal'],
-  demoting: readonly string[],
-): Pick<Status, 'internal'> {
-  const { currentPrimary, transition, failedAttempt } = group.status;
-  if (currentPrimary === undefined) return {};
+export function neededMembers(group: GroupFacts, demoting: readonly string[]): Internal['members'] {
+  const { currentPrimary, transition, failedAttempt, internal } = group.status;
+  if (currentPrimary === undefined) return internal?.members;
   const involved = [currentPrimary, transition?.from, transition?.to, failedAttempt?.back];
   const isUnfinished = (node: NodeFacts): boolean =>
     node.primary !== undefined ||
@@ -22,8 +18,7 @@ export function neededOnRecord(
     proofsElsewhere(group, nodeOf(group, currentPrimary), []).unproved.includes(node);
   const wasNeeded = (node: NodeFacts): boolean =>
     internal?.members?.some(({ name }) => name === node.name) === true;
-  const members = group.nodes
+  return group.nodes
     .filter((node) => involved.includes(node.name) || (wasNeeded(node) && isUnfinished(node)))
     .flatMap(({ spec }) => (spec === undefined ? [] : memberOnRecord(spec)));
-  return { internal: { ...internal, members } };
 }

@@ -1,6 +1,7 @@
 import { misleadingTimes } from '../../crd/spec/schedule-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
+import { withFields } from '../facts/fields.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { overdueSince, scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
@@ -8,16 +9,16 @@ import { type Finding, Reason } from '../reasons.ts';
 import { formatTime } from './quantities.ts';
 
 /** The status with the running backup of the schedule, and the one that the controller made last. */
-export function withBackup({ spec, status, backup: last, backupSince, now }: GroupFacts): Status {
+export function withBackup({ spec, status, reports, now }: GroupFacts): Status {
+  const { backup: last, backupSince } = reports;
   const known = scheduleInForce(spec.backup, status.backups, now);
   const isNew = last !== undefined && last.time !== known?.last?.time;
   const backups = isNew
     ? { ...known, last, ...(last.problem === undefined ? { lastGoodTime: last.time } : {}) }
     : known;
   if (backupSince === backups?.open?.startTime) return withOutcome(status, 'backups', backups);
-  const { open: _ended, ...others } = backups ?? {};
-  const open = backupSince === undefined ? {} : { open: { startTime: backupSince } };
-  return withOutcome(status, 'backups', { ...others, ...open });
+  const open = backupSince === undefined ? undefined : { startTime: backupSince };
+  return { ...status, backups: withFields(backups ?? {}, { open }) };
 }
 
 /** Why there is no good backup of late. */
@@ -28,7 +29,7 @@ export function whyNoBackup(group: GroupFacts): Finding | undefined {
     const advice = say`The backup of ${formatTime(last.time)} is not good: ${last.problem} To make one now, run: ${again}`;
     return { reason: Reason.BackupFailed, ...advice };
   }
-  const from = overdueSince(lastGoodTime ?? since, group.backupDue);
+  const from = overdueSince(lastGoodTime ?? since, group.reports.backupDue);
   if (from === undefined) return undefined;
   const advice = say`There was no good backup since ${formatTime(from)}. To make one now, run: ${again}`;
   return { reason: Reason.BackupOverdue, ...advice };
@@ -36,14 +37,13 @@ export function whyNoBackup(group: GroupFacts): Finding | undefined {
 
 /** Why nobody knows whether a standby would take over: the last drill failed, or the last good one is too old. */
 export function whyNotDrilled(group: GroupFacts): Finding | undefined {
-  const { status, drillDue: due } = group;
-  const { last, lastPassTime, since } = status.drills ?? {};
+  const { last, lastPassTime, since } = group.status.drills ?? {};
   const again = understudy(group, 'drill', 'switchover');
   if (last?.outcome === 'Failed') {
     const advice = say`The drill of ${formatTime(last.startTime)} failed: ${last.message} The schedule waits until one has passed. To hold one, run: ${again}`;
     return { reason: Reason.DrillFailed, ...advice };
   }
-  const from = overdueSince(lastPassTime ?? since, due);
+  const from = overdueSince(lastPassTime ?? since, group.reports.drillDue);
   if (from === undefined) return undefined;
   const advice = say`No drill has passed since ${formatTime(from)}. One of the schedule begins only while the group is healthy and FailoverReady. To hold one now, run: ${again}`;
   return { reason: Reason.DrillOverdue, ...advice };

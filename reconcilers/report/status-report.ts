@@ -8,6 +8,7 @@ import type { Effect } from '../action.ts';
 import { redisLogFile } from '../facts/causes/redis-log.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
+import { withFields } from '../facts/fields.ts';
 import { askedEpoch, type GroupFacts, type NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { withInternal } from '../facts/internal.ts';
@@ -40,8 +41,8 @@ import { expiredOverrides } from '../requests/expired-overrides.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
 import { withWatchStops } from '../transition/history.ts';
 import { conditionsOf } from './conditions.ts';
-import { hungOnRecord, unitExits } from './hung-units.ts';
-import { neededOnRecord } from './needed-nodes.ts';
+import { hungOnRecord, unitExits, workingHeartbeats } from './hung-units.ts';
+import { neededMembers } from './needed-nodes.ts';
 import { primarySight } from './primary-sight.ts';
 
 interface Decided {
@@ -54,66 +55,44 @@ interface Decided {
 /** Status as it should read now: the record, with everything that this pass found and plans. */
 export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decided): Status {
   const { conditions, findings, asksForData, record } = conditionsOf(group, verdict, plan);
-  const {
-    fences: _before,
-    powerFences: _devices,
-    findings: _found,
-    demoting: _begun,
-    stoppedRedis: _down,
-    configNotSaved: _unwritten,
-    passwordRotation: _rotation,
-    settings: _settings,
-    preserved: _copies,
-    expiredOverrides: before = [],
-    heldUnits: _held,
-    drainedNodes: _drained,
-    hungUnits: _hung,
-    heartbeats: _working,
-    unitExits: _exits,
-    loadedCode: _loaded,
-    failedAttempt,
-    ...status
-  } = withInternal(group.status, record);
-  const { held, drained } = group;
-  const fences = currentFences(group);
+  const { status, memory } = group;
+  const lineage = memory.ledger && { lineage: [...memory.ledger] };
   const demoting = demotionsUnderWay(group, plan.actions);
-  const stopped = stoppedRedis(group, plan.actions);
-  const unsaved = unsavedNodes(group, plan.actions);
-  const preserved = withPruningMarks(comparedSnapshots(group), plan.actions);
-  const known = { ...status, conditions, expiredOverrides: before };
+  const members = neededMembers(group, demoting);
   const isAtWork = mayNeedAnswer(group, plan);
-  const expired = expiredOverrides(asked, group.nodes, known, { asksForData, isAtWork });
+  const judged = { ...status, conditions };
   const primary = verdict.settled ? nodeOf(group, verdict.current ?? '') : undefined;
   const lags = (status.nodes ?? []).map((node) => node.lagBytes ?? 0);
-  return {
-    ...status,
-    ...groupIdOnRecord(group),
-    ...neededOnRecord(group, status.internal, demoting),
-    ...withWatchStops(group),
-    ...pendingAttempt(group, failedAttempt),
-    ...passwordRotation(group),
-    ...settingsOnRecord(group),
-    ...primarySight(group, verdict.settled ? verdict.current : undefined),
-    ...(group.memory.ledger === undefined ? {} : { lineage: [...group.memory.ledger] }),
-    observedGeneration: group.generation,
-    epoch: askedEpoch(group),
-    replicaLagBytes: reportedLag(Math.max(0, ...lags), group.spec.failover.maxLagBytes),
-    conditions,
-    ...(findings.length === 0 ? {} : { findings }),
-    ...(held.length === 0 ? {} : { heldUnits: held.map(onRecord) }),
-    ...(drained.length === 0 ? {} : { drainedNodes: drained.map(onRecord) }),
-    ...repairsOnRecord(group, plan.repairs),
-    ...unitExits(group, primary),
-    ...loadedCodeOnRecord(group),
-    ...hungOnRecord(group, primary, { actions: plan.actions, change: verdict.change }),
-    ...(fences.length === 0 ? {} : { fences }),
-    ...fencesOnRecord(group),
-    ...(demoting.length === 0 ? {} : { demoting }),
-    ...(stopped.length === 0 ? {} : { stoppedRedis: stopped }),
-    ...(unsaved.length === 0 ? {} : { configNotSaved: unsaved }),
-    ...(preserved.length === 0 ? {} : { preserved }),
-    ...(expired.length === 0 ? {} : { expiredOverrides: expired }),
-  };
+  return withFields<Status>(
+    { ...withInternal(status, { ...record, members }), ...lineage },
+    {
+      ...groupIdOnRecord(group),
+      ...withWatchStops(group),
+      failedAttempt: pendingAttempt(group),
+      passwordRotation: passwordRotation(group),
+      settings: settingsOnRecord(group),
+      ...primarySight(group, verdict.settled ? verdict.current : undefined),
+      observedGeneration: group.generation,
+      epoch: askedEpoch(group),
+      replicaLagBytes: reportedLag(Math.max(0, ...lags), group.spec.failover.maxLagBytes),
+      conditions,
+      findings,
+      heldUnits: group.held.map(onRecord),
+      drainedNodes: group.drained.map(onRecord),
+      ...repairsOnRecord(group, plan.repairs),
+      unitExits: unitExits(group, primary),
+      loadedCode: loadedCodeOnRecord(group),
+      hungUnits: hungOnRecord(group, primary, { actions: plan.actions, change: verdict.change }),
+      heartbeats: workingHeartbeats(group, primary),
+      fences: currentFences(group),
+      powerFences: fencesOnRecord(group),
+      demoting,
+      stoppedRedis: stoppedRedis(group, plan.actions),
+      configNotSaved: unsavedNodes(group, plan.actions),
+      preserved: withPruningMarks(comparedSnapshots(group), plan.actions),
+      expiredOverrides: expiredOverrides(asked, group.nodes, judged, { asksForData, isAtWork }),
+    },
+  );
 }
 
 const onRecord = ({ name, until, bySpec }: InForce) => ({
@@ -131,16 +110,12 @@ function reportedLag(bytes: number, tolerated: number): number {
 }
 
 /** A failed attempt is reported for as long as its request stands. The wish to move back ends when another node is primary. */
-function pendingAttempt(
-  group: Pick<GroupFacts, 'spec' | 'status' | 'drained'>,
-  attempt: FailedAttempt | undefined,
-): Pick<Status, 'failedAttempt'> {
-  const { spec, status } = group;
-  if (attempt === undefined) return {};
-  if (status.currentPrimary === attempt.to)
-    return attempt.back === undefined ? {} : { failedAttempt: attempt };
-  const isAsked = attempt.to === spec.primary || isDrained(group, { name: status.currentPrimary ?? '' });
-  return isAsked ? { failedAttempt: withoutReturn(attempt) } : {};
+function pendingAttempt(group: Pick<GroupFacts, 'spec' | 'status' | 'drained'>): FailedAttempt | undefined {
+  const { failedAttempt: attempt, currentPrimary = '' } = group.status;
+  if (attempt === undefined) return undefined;
+  if (currentPrimary === attempt.to) return attempt.back === undefined ? undefined : attempt;
+  const isAsked = attempt.to === group.spec.primary || isDrained(group, { name: currentPrimary });
+  return isAsked ? withoutReturn(attempt) : undefined;
 }
 
 /** How long (ms) an answer waits for a node that fell silent. */
@@ -158,37 +133,33 @@ function mayNeedAnswer({ spec, nodes, now }: GroupFacts, { actions, notFollowing
 export function nodeStatuses(group: GroupFacts, current: string | undefined): NodeStatus[] {
   const primary = current === undefined ? undefined : nodeOf(group, current);
   return group.nodes.map((node) => {
-    const inSync =
-      primary === undefined || node.name === primary.name ? undefined : syncVerdict(group, node, primary);
-    const failed = failedChecks(group, node);
-    const unloaded = failedLoads(node);
-    const logFile = redisLogFile(node);
-    return {
-      ...(node.host.state === 'answers' ? {} : unmanagedUnits(node.recorded)),
-      ...picture(node),
-      ...replicaSettings(node),
-      ...(logFile === undefined ? {} : { logFile }),
-      ...addressesOnRecord(group, node),
-      ...leaseOf(node, group.spec.failover.leaseSeconds),
-      ...(node.hasOutsideReplica ? { outsideReplica: true } : {}),
-      ...(node.runsOutsideUnit ? { redisOutsideUnit: true } : {}),
-      ...(inSync === undefined ? {} : { inSync }),
-      ...lagOf(node, primary),
-      ...(failed.length === 0 ? {} : { failedChecks: failed }),
-      ...(unloaded.length === 0 ? {} : { failedLoads: unloaded }),
-      ...integrityOnRecord(node.integrity, node.recorded?.integrity),
-    };
+    const { name, redis, data, replica, recorded } = node;
+    const priority = data?.priority ?? recorded?.replicaPriority;
+    return withFields<NodeStatus>(
+      { name, role: data?.role ?? 'unknown', reachable: data !== undefined },
+      {
+        reason: data === undefined ? redis.state : undefined,
+        linkStatus: replica?.link,
+        lastIoSecondsAgo: replica?.lastIoSeconds,
+        usedMemoryBytes: data?.usedMemoryBytes,
+        units: unitStates(node),
+        // Controllers that do not lead pass these two on to clients, also while the node is down.
+        replicaPriority: priority === defaultReplicaPriority ? undefined : priority,
+        unannounced: (data === undefined ? recorded?.unannounced : data.isUnannounced) || undefined,
+        logFile: redisLogFile(node),
+        ...addressesOnRecord(group, node),
+        lease: leaseOf(node, group.spec.failover.leaseSeconds),
+        outsideReplica: node.hasOutsideReplica || undefined,
+        redisOutsideUnit: node.runsOutsideUnit || undefined,
+        inSync:
+          primary === undefined || name === primary.name ? undefined : syncVerdict(group, node, primary),
+        lagBytes: lagOf(node, primary),
+        failedChecks: failedChecks(group, node),
+        failedLoads: failedLoads(node),
+        ...integrityOnRecord(node.integrity, recorded?.integrity),
+      },
+    );
   });
-}
-
-/** Controllers that do not lead pass these on to clients, also while the node is down. */
-function replicaSettings({ data, recorded }: NodeFacts): Pick<NodeStatus, 'replicaPriority' | 'unannounced'> {
-  const replicaPriority = data?.priority ?? recorded?.replicaPriority ?? defaultReplicaPriority;
-  const unannounced = data === undefined ? recorded?.unannounced : data.isUnannounced;
-  return {
-    ...(replicaPriority === defaultReplicaPriority ? {} : { replicaPriority }),
-    ...(unannounced === true ? { unannounced } : {}),
-  };
 }
 
 function syncVerdict(group: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean | undefined {
@@ -196,57 +167,37 @@ function syncVerdict(group: GroupFacts, node: NodeFacts, primary: NodeFacts): bo
   if (primary.primary === undefined) return before;
   if (node.inSyncWith === primary.name) return true;
   // The primary lost data that this replica still has. It stays recorded as in sync, so that it can take over.
-  if (before === true && primary.primary && holdsLostData(pastOf(group), node, primary.primary)) return true;
+  if (before === true && holdsLostData(pastOf(group), node, primary.primary)) return true;
   if (whyUnverified(group, primary) !== undefined) return before;
   return before === undefined ? undefined : false;
 }
 
 /** While the primary is gone, the last known lag stays: it decides whether the replica may take over. */
-function lagOf(
-  { name, replica, recorded }: NodeFacts,
-  primary: NodeFacts | undefined,
-): Pick<NodeStatus, 'lagBytes'> {
+function lagOf({ name, replica, recorded }: NodeFacts, primary: NodeFacts | undefined): number | undefined {
   const view = primary?.primary;
-  if (view === undefined && name !== primary?.name)
-    return recorded?.lagBytes === undefined ? {} : { lagBytes: recorded.lagBytes };
-  if (view === undefined || replica?.replicationId !== view.replicationId) return {};
-  return { lagBytes: lagBytes(replica, view) };
+  if (view === undefined && name !== primary?.name) return recorded?.lagBytes;
+  return view && replica?.replicationId === view.replicationId ? lagBytes(replica, view) : undefined;
 }
 
 /** The last report of its watch: while the host is silent, the end of the lease is counted from it. */
-function leaseOf({ host, memory, recorded }: NodeFacts, leaseSeconds: number): Pick<NodeStatus, 'lease'> {
-  if (host.state !== 'answers') return recorded?.lease === undefined ? {} : { lease: recorded.lease };
-  if (host.lease === undefined) return {};
+function leaseOf({ host, memory, recorded }: NodeFacts, leaseSeconds: number): NodeStatus['lease'] {
+  if (host.state !== 'answers') return recorded?.lease;
+  if (host.lease === undefined) return undefined;
   const { state, refusesAll, killAfterSeconds } = host.lease;
   const last = state === 'absent' ? 0 : (recorded?.lease?.seconds ?? 0);
   // Until a look has announced a shorter lease to the node, the longer one lasts there.
   const announced = memory.leaseTold === leaseSeconds ? leaseSeconds : Math.max(leaseSeconds, last);
   const refusal = refusesAll === true ? { refusesAll } : {};
   const kill = killAfterSeconds === undefined ? {} : { killAfterSeconds };
-  return { lease: { state, seconds: leaseSeconds > 0 ? announced : last, ...refusal, ...kill } };
+  return { state, seconds: leaseSeconds > 0 ? announced : last, ...refusal, ...kill };
 }
 
-function picture(node: NodeFacts): NodeStatus {
-  const { name, redis, host, data, replica } = node;
-  const units =
-    host.state === 'answers' && host.units.length > 0
-      ? {
-          units: host.units.map((unit) => ({
-            name: unit.name,
-            state: isCrashLooping(node, unit.name) ? 'crashLooping' : recordedState(unit),
-          })),
-        }
-      : {};
-  if (data === undefined) return { name, role: 'unknown', reachable: false, reason: redis.state, ...units };
-  return {
-    name,
-    role: data.role,
-    reachable: true,
-    ...(replica === undefined ? {} : { linkStatus: replica.link }),
-    ...(replica?.lastIoSeconds === undefined ? {} : { lastIoSecondsAgo: replica.lastIoSeconds }),
-    usedMemoryBytes: data.usedMemoryBytes,
-    ...units,
-  };
+function unitStates(node: NodeFacts): NodeStatus['units'] {
+  if (node.host.state !== 'answers') return unmanagedUnits(node.recorded);
+  return node.host.units.map((unit) => ({
+    name: unit.name,
+    state: isCrashLooping(node, unit.name) ? 'crashLooping' : recordedState(unit),
+  }));
 }
 
 /** Nodes whose Redis this plan ends, or an earlier one stopped, if they have not answered since. */

@@ -2,6 +2,7 @@ import type { NodeAtEpoch } from '../../crd/annotations.ts';
 import { acceptDataOfAnnotation, confirmFencedAnnotation, formatNodeAtEpoch } from '../../crd/annotations.ts';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
+import { withFields } from '../facts/fields.ts';
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { Overrides, Situation } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
@@ -13,18 +14,16 @@ import { Reason } from '../reasons.ts';
  */
 export function withoutExpired(situation: Situation): Situation {
   const { status } = situation;
-  const { acceptDataOf, confirmedFenced, ...others } = situation.overrides;
+  const { acceptDataOf, confirmedFenced } = situation.overrides;
   const before = status.expiredOverrides ?? [];
   const isGone = acceptDataOf !== undefined && isDataGone(situation, acceptDataOf.node);
   const expired = isGone ? [...before, accepts(acceptDataOf)] : before;
   if (expired.length === 0) return situation;
-  const overrides: Overrides = {
-    ...others,
-    ...(acceptDataOf === undefined || expired.includes(accepts(acceptDataOf)) ? {} : { acceptDataOf }),
-    ...(confirmedFenced === undefined || expired.includes(confirms(confirmedFenced))
-      ? {}
-      : { confirmedFenced }),
-  };
+  const overrides = withFields(situation.overrides, {
+    acceptDataOf: acceptDataOf && expired.includes(accepts(acceptDataOf)) ? undefined : acceptDataOf,
+    confirmedFenced:
+      confirmedFenced && expired.includes(confirms(confirmedFenced)) ? undefined : confirmedFenced,
+  });
   return { ...situation, overrides, status: isGone ? { ...status, expiredOverrides: expired } : status };
 }
 

@@ -4,6 +4,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import type { Progress } from '../facts/memory.ts';
+import { unitsOn } from '../facts/observation.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { isResting } from '../facts/programs/unit-run.ts';
 import { isPowerOff } from '../fencing/fence-orders.ts';
@@ -64,14 +65,10 @@ const awaitsFence = (group: GroupFacts, action: Effect): boolean =>
   (isPowerOff(action) && nodeOf(group, action.node).powerFence?.failure === undefined);
 
 /** Where programs are brought back to they ran well before. */
-function areUnitsStarting(node: NodeFacts): boolean {
-  const { host } = node;
-  if (host.state !== 'answers') return false;
-  return host.units.some(
-    (unit) =>
-      unit.state === 'starting' && !isCrashLooping(node, unit.name) && !isResting(node.memory, unit.name),
+const areUnitsStarting = (node: NodeFacts): boolean =>
+  unitsOn(node.host).some(
+    ({ name, state }) => state === 'starting' && !isCrashLooping(node, name) && !isResting(node.memory, name),
   );
-}
 
 /** Other replicas, copies and settings are upkeep, and may wait for nodes that are away. */
 function belongsToChange(action: Effect): boolean {
@@ -96,11 +93,12 @@ export function closeTransition(group: GroupFacts): Status {
     ...disconnectedSubscribers(group, open),
     ...(open.userDifferences && { userDifferences: open.userDifferences }),
   };
-  const kept =
-    failedAttempt === undefined || failedAttempt.to === open.to
-      ? {}
-      : { failedAttempt: withoutReturn(failedAttempt) };
-  return { ...rest, ...kept, ...withRecord(rest, record) };
+  const isKept = failedAttempt !== undefined && failedAttempt.to !== open.to;
+  return {
+    ...rest,
+    ...(isKept && { failedAttempt: withoutReturn(failedAttempt) }),
+    ...withRecord(rest, record),
+  };
 }
 
 function timings(progress: Progress | undefined): Partial<TransitionRecord> {

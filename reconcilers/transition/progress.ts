@@ -1,6 +1,7 @@
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { LastSeen, Transition } from '../../crd/status.ts';
 import type { Effect, Outcome } from '../action.ts';
+import { withFields } from '../facts/fields.ts';
 import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
 import { type Memory, nodeMemory, type Progress } from '../facts/memory.ts';
 import { isPowerOff } from '../fencing/fence-orders.ts';
@@ -33,17 +34,14 @@ export function noteProgress(
 export function takeUp(memory: Memory, open: Transition | undefined, now: number): Memory {
   if (open === undefined || memory.progress?.epoch === open.epoch) return memory;
   const detectedAt = open.from === undefined ? undefined : nodeMemory(memory, open.from).redisDownSince;
-  return {
-    ...memory,
-    progress: {
-      epoch: open.epoch,
-      handedOver: false,
-      persisted: [],
-      decidedAt: now,
-      unknowns: 0,
-      ...(detectedAt === undefined ? {} : { detectedAt }),
-    },
+  const progress: Progress = {
+    epoch: open.epoch,
+    handedOver: false,
+    persisted: [],
+    decidedAt: now,
+    unknowns: 0,
   };
+  return { ...memory, progress: withFields(progress, { detectedAt }) };
 }
 
 function advance(before: Progress, action: Effect, outcome: Outcome, now: number): Progress {
@@ -133,11 +131,8 @@ function figures({
 }
 
 /** A probe that stands in for one of another node. The sizes of their files are unrelated. */
-export function ofAnotherNode(probe: LastSeen | undefined): LastSeen | undefined {
-  if (probe === undefined) return undefined;
-  const { aofBytes: _own, ...position } = probe;
-  return position;
-}
+export const ofAnotherNode = (probe: LastSeen | undefined): LastSeen | undefined =>
+  probe && withFields(probe, { aofBytes: undefined });
 
 /** What the open change has handed to its new primary. It may die before anybody sees it as the primary. */
 export function handedTo(

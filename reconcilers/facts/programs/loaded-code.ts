@@ -76,8 +76,8 @@ function codeAfter(before: LoadedCode | undefined, { files, instance, isHashed, 
 }
 
 /** Status keeps the versions, so that a new controller notices a deployment that it did not see. */
-export function loadedCodeOnRecord({ nodes }: Pick<GroupFacts, 'nodes'>): Pick<Status, 'loadedCode'> {
-  const loadedCode = nodes.flatMap(({ name: node, memory }) =>
+export function loadedCodeOnRecord({ nodes }: Pick<GroupFacts, 'nodes'>): Status['loadedCode'] {
+  return nodes.flatMap(({ name: node, memory }) =>
     Object.entries(memory.loadedCode ?? {}).map(([name, { files, since }]) => ({
       node,
       name,
@@ -85,5 +85,4 @@ export function loadedCodeOnRecord({ nodes }: Pick<GroupFacts, 'nodes'>): Pick<S
       since: isoTime(since),
     })),
   );
-  return loadedCode.length === 0 ? {} : { loadedCode };
 }

@@ -1,3 +1,4 @@
+import { withFields } from '../fields.ts';
 import type { CheckView, RehearsalView } from '../observation.ts';
 
 /** The host's clock is read over the network (ms). */
@@ -76,10 +77,5 @@ function checkAfter(
   if (state === 'running') return before;
   const endedAt = endedSeconds === undefined ? undefined : now - endedSeconds * 1000;
   const failingSince = state === 'failed' ? (before?.failingSince ?? endedAt) : undefined;
-  return {
-    state,
-    ...(endedAt === undefined ? {} : { endedAt }),
-    ...(failingSince === undefined ? {} : { failingSince }),
-    ...(log === undefined ? {} : { log }),
-  };
+  return withFields<CheckMemory>({ state }, { endedAt, failingSince, log });
 }

@@ -18,7 +18,8 @@ const mostFailures = 3;
 
 /** The preserved snapshots, each with the result of its comparison, or the time until which that is awaited. */
 export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
-  const { snapshotReports: reports, status, now } = group;
+  const { status, now } = group;
+  const reports = group.reports.snapshotReports;
   return preservedCopies(group).map(({ pendingUntil: recordedUntil, ...snapshot }) => {
     const { content, failures = 0 } = reports?.find((one) => isSameSnapshot(one, snapshot)) ?? {};
     const comparison =

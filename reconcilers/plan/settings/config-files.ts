@@ -1,7 +1,14 @@
 import type { Action, Effect, Outcome } from '../../action.ts';
 import { backoffMs } from '../../backoff.ts';
+import { withFields } from '../../facts/fields.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { type Memory, type NodeMemory, nodeMemory } from '../../facts/memory.ts';
+import {
+  type Memory,
+  type NodeMemory,
+  nodeMemory,
+  type Unwritable,
+  withNodeMemory,
+} from '../../facts/memory.ts';
 import { hasTrait } from '../action-order.ts';
 
 /** Actions that set something on a node and then have its config file written. A controller may die between the two. */
@@ -99,25 +106,17 @@ export const errnoDetail = 'errno';
 /** Notes in memory whether the node's config file is up to date after this action. */
 export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: number): Memory {
   if (!(writes(action) || isPassing(action)) || !('node' in action)) return memory;
-  const before = nodeMemory(memory, action.node);
-  const becomes = (now: NodeMemory): Memory => ({
-    ...memory,
-    nodes: { ...memory.nodes, [action.node]: now },
-  });
-  if (outcome.kind !== 'done' || isPassing(action))
-    return sets(action) ? becomes({ ...before, saved: false }) : memory;
-  const { unwritable, isRoleWritten: _written, ...known } = before;
-  const message = outcome.detail?.[unsavedDetail];
-  if (message === undefined) return becomes({ ...known, saved: true });
-  const count = (unwritable?.count ?? 0) + 1;
-  const includedFile = outcome.detail?.[includedDetail];
-  const included = includedFile === undefined ? {} : { includedFile: String(includedFile) };
-  const skipped = outcome.detail?.[skippedDetail] === undefined ? {} : { isSkipped: true };
-  const errno = outcome.detail?.[errnoDetail];
-  const cause = errno === undefined ? {} : { errno: String(errno) };
-  return becomes({
-    ...known,
-    saved: false,
-    unwritable: { message: String(message), ...cause, ...included, ...skipped, count, at },
-  });
+  const note = (change: Partial<NodeMemory>): Memory => withNodeMemory(memory, action.node, change);
+  if (outcome.kind !== 'done' || isPassing(action)) return sets(action) ? note({ saved: false }) : memory;
+  const detail = (key: string): string | undefined => outcome.detail?.[key]?.toString();
+  const message = detail(unsavedDetail);
+  if (message === undefined) return note({ saved: true, isRoleWritten: undefined, unwritable: undefined });
+  const count = (nodeMemory(memory, action.node).unwritable?.count ?? 0) + 1;
+  const why = {
+    errno: detail(errnoDetail),
+    includedFile: detail(includedDetail),
+    isSkipped: detail(skippedDetail) !== undefined || undefined,
+  };
+  const unwritable = withFields<Unwritable>({ message, count, at }, why);
+  return note({ saved: false, isRoleWritten: undefined, unwritable });
 }

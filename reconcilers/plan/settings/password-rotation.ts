@@ -97,7 +97,7 @@ const isTakenUp = (nodes: Nodes): boolean =>
  * The recorded rotation. It begins when a node is seen that accepts the previous password, and ends when every node
  * accepts only the present one. Passwords that we never had are nobody's business but the operator's. So even a controller that does not know the previous password knows that there is one.
  */
-export function passwordRotation(group: GroupFacts): Pick<Status, 'passwordRotation'> {
+export function passwordRotation(group: GroupFacts): Status['passwordRotation'] {
   const { status, nodes, now } = group;
   const open = status.passwordRotation;
   // A node may return with a password that the primary has revoked. No client uses that one, so it gets no time.
@@ -107,14 +107,12 @@ export function passwordRotation(group: GroupFacts): Pick<Status, 'passwordRotat
   const begun = { startTime: isoTime(now), ...(isRevoked && { formerUntil: isoTime(now) }) };
   if (behind(nodes).length > 0) {
     const goesOn = open !== undefined && (open.formerUntil === undefined || isRevoked);
-    return { passwordRotation: goesOn ? open : begun };
+    return goesOn ? open : begun;
   }
-  if (open === undefined)
-    return nodes.some(({ data }) => data?.password === 'both') ? { passwordRotation: begun } : {};
-  if (isRetired(nodes) && disconnects(group).length === 0) return {};
-  if (open.formerUntil !== undefined || !isTakenUp(nodes)) return { passwordRotation: open };
-  const formerUntil = isoTime(now + keepFormerMs(group));
-  return { passwordRotation: { ...open, formerUntil } };
+  if (open === undefined) return nodes.some(({ data }) => data?.password === 'both') ? begun : undefined;
+  if (isRetired(nodes) && disconnects(group).length === 0) return undefined;
+  if (open.formerUntil !== undefined || !isTakenUp(nodes)) return open;
+  return { ...open, formerUntil: isoTime(now + keepFormerMs(group)) };
 }
 
 const isRetired = (nodes: Nodes): boolean =>

@@ -1,6 +1,6 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import type { Effect } from '../../action.ts';
+import type { Effect, EffectOf, Refused } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { logSettings } from '../../facts/causes/redis-log.ts';
@@ -194,20 +194,19 @@ function whyNotSet(
     : `it does not know ${unknown}. Fix that name, or remove it.`;
 }
 
-interface Refusal {
-  /** All settings of the action. */
-  readonly settings: Readonly<Record<string, string>>;
-  /** Those that were refused. undefined: any of them. */
-  readonly names: readonly string[] | undefined;
-  readonly message: string;
-}
-
 /** After a server refused settings of an applyConfig: they are tried again later, together with earlier refusals. */
-export function refuseConfig(before: Memory, node: string, refusal: Refusal, at: number): Memory {
-  const { names, message } = refusal;
+export function refuseConfig(
+  before: Memory,
+  action: EffectOf<'applyConfig'>,
+  refusal: Refused,
+  at: number,
+): Memory {
+  const { node } = action;
+  // Without names, any of them may be the cause.
+  const { settings: names, message } = refusal;
   const those = (isRefused: boolean) =>
     Object.fromEntries(
-      Object.entries(refusal.settings).filter(([name]) => (names?.includes(name) ?? true) === isRefused),
+      Object.entries(action.settings).filter(([name]) => (names?.includes(name) ?? true) === isRefused),
     );
   const memory = acceptConfig(before, node, those(false));
   const earlier = nodeMemory(memory, node).refusedConfig;
@@ -224,9 +223,11 @@ export function acceptConfig(
 ): Memory {
   const accepted: Record<string, AcceptedSetting> = { ...nodeMemory(memory, node).acceptedConfig };
   for (const [name, wanted] of Object.entries(settings)) accepted[name] = { wanted };
-  const { refusedConfig: refused, ...known } = nodeMemory(memory, node);
+  const { refusedConfig: refused } = nodeMemory(memory, node);
   const stillRefused =
     refused !== undefined && Object.keys(settings).every((name) => refused.settings[name] !== settings[name]);
-  const kept = { ...known, ...(stillRefused ? { refusedConfig: refused } : {}), acceptedConfig: accepted };
-  return { ...memory, nodes: { ...memory.nodes, [node]: kept } };
+  return withNodeMemory(memory, node, {
+    refusedConfig: stillRefused ? refused : undefined,
+    acceptedConfig: accepted,
+  });
 }

@@ -4,6 +4,7 @@
  */
 import type { Status } from '../../../crd/status.ts';
 import { say } from '../../facts/advice.ts';
+import { withFields } from '../../facts/fields.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { wholeSecond } from '../../facts/iso-time.ts';
 import { lastingRedisCommand } from '../../facts/redis-command.ts';
@@ -20,10 +21,8 @@ const reportMs = 24 * 3_600_000;
 /** The controller goes on managing an implicit setting, and status must hold no password. */
 const isTracked = (name: string): boolean => !implicitSettings.includes(name) && !/(-pass|auth)$/.test(name);
 
-export function settingsOnRecord(group: GroupFacts): Pick<Status, 'settings'> {
-  const settings = group.nodes.flatMap((node) => [...inSpec(group, node), ...leftOver(group, node)]);
-  return settings.length === 0 ? {} : { settings };
-}
+export const settingsOnRecord = (group: GroupFacts): Setting[] =>
+  group.nodes.flatMap((node) => [...inSpec(group, node), ...leftOver(group, node)]);
 
 /** Status is written before the plan runs, so a new entry has the value that the plan overwrites. */
 function inSpec(group: GroupFacts, facts: NodeFacts): Setting[] {
@@ -31,10 +30,8 @@ function inSpec(group: GroupFacts, facts: NodeFacts): Setting[] {
   return Object.entries(spec.redis.config).flatMap(([name, wanted]) => {
     const recorded = status.settings?.find((one) => one.node === node && one.name === name);
     const edited = editOnRecord(group, facts, name);
-    if (recorded !== undefined) {
-      const { leftOver: _report, edit: _edit, ...setting } = recorded;
-      return { ...setting, ...edited };
-    }
+    if (recorded !== undefined)
+      return withFields(recorded, { leftOver: undefined, edit: undefined, ...edited });
     const shown = data?.config[name];
     // An edit waits for a node that is unreachable.
     if (shown === undefined) return edited.edit === undefined ? [] : { node, name, ...edited };

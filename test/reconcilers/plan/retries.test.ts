@@ -17,7 +17,7 @@ function play(result: Omit<BackupReport, 'time'>, spec: GroupTerms['spec'] = {})
   for (let now = dueAt; now < dueAt + 1_800_000; now += 10_000) {
     if (now === startedAt + 20_000)
       status = { ...status, backups: { last: { ...result, time: isoTime(startedAt) } } };
-    const group = { ...groupOf({ spec, status }), now, backupDue: { at: dueAt, before: 0 } };
+    const group = { ...groupOf({ spec, status }), now, reports: { backupDue: { at: dueAt, before: 0 } } };
     const { repairs } = planFor(group, decidePrimary(group));
     if (repairs === undefined) continue;
     const after = { ...status, ...repairsOnRecord(group, repairs) };

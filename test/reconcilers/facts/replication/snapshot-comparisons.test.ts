@@ -62,7 +62,7 @@ function groupWith({ content, failures = 0, status, copy, primary = {} }: Terms)
   }));
   const nodes = { ct100: primary, ct101: { host: machine('stopped', { copies }) } };
   const report = { ...snapshot, failures, content: content && { ...equal, ...content } };
-  return { ...groupOf({ nodes, status: { ...status, preserved } }), snapshotReports: [report] };
+  return { ...groupOf({ nodes, status: { ...status, preserved } }), reports: { snapshotReports: [report] } };
 }
 
 const subset = { hasPrimaryMore: true };

@@ -89,5 +89,5 @@ for (const [what, password, ct101, open, actions, record] of cases)
     const status = open === undefined ? {} : { passwordRotation: { ...begun, ...open } };
     const group = groupOf({ spec, status, nodes: { ct100: { redis: ct100 }, ct101: { redis: ct101 } } });
     assert.deepEqual(rotationActions(group).map(words), actions);
-    assert.deepEqual(passwordRotation(group).passwordRotation, record);
+    assert.deepEqual(passwordRotation(group), record);
   });

@@ -1,0 +1,10 @@
+type Changes<T> = { readonly [Name in keyof T]?: undefined extends T[Name] ? T[Name] | undefined : T[Name] };
+
+/** The record with these changes. A field that changes to undefined or to an empty list is left out. */
+export function withFields<T extends object>(record: T, changes: NoInfer<Changes<T>>): T {
+  const changed: Record<string, unknown> = {};
+  for (const name in record) if (!(name in changes)) changed[name] = record[name];
+  for (const [name, value] of Object.entries(changes))
+    if (Array.isArray(value) ? value.length > 0 : value !== undefined) changed[name] = value;
+  return changed as T;
+}
