@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { checkAcross } from './partial-check.ts';
+import { checkAcross, checkText } from './partial-check.ts';
 
 /*
  * The formats of single fields. Every value ends up in an argument list, a file or a connection, so each pattern lists the
@@ -45,15 +45,15 @@ const hostPattern =
   /^([A-Za-z0-9_][A-Za-z0-9._-]*|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%[A-Za-z0-9._-]+)?)$/;
 const ipv4Pattern = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.|$)){4}$/;
 
-export const host = checkAcross(
+export const host = checkText(
   z
     .string()
     .max(253)
     .regex(hostPattern, 'must be a host name or an IP address, without a port, spaces or other characters'),
   (value) =>
-    typeof value === 'string' && /^[0-9.]+$/.test(value) && !ipv4Pattern.test(value)
-      ? [{ path: [], message: 'is not an IPv4 address: that has four numbers from 0 to 255' }]
-      : [],
+    /^[0-9.]+$/.test(value) && !ipv4Pattern.test(value)
+      ? 'is not an IPv4 address: that has four numbers from 0 to 255'
+      : undefined,
 ).meta({ example: '10.92.3.27' });
 
 /** Not z.int(): after a finding of its own, zod would skip the checks over several fields. */
@@ -112,3 +112,7 @@ export const utcTime = z.string().describe('Timestamp (RFC 3339, UTC)');
 /** Seconds, fractions allowed: for the waits that a person tunes below a second. */
 export const seconds = z.number().min(0).max(daySeconds);
 export const bytes = wholeNumber.min(0).max(Number.MAX_SAFE_INTEGER);
+
+/** A list of records in status. `item` describes one of them. */
+export const listOf = <Shape extends z.ZodRawShape>(item: string, shape: Shape) =>
+  z.array(z.strictObject(shape).describe(item));

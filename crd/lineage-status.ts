@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { utcTime as time } from './field-formats.ts';
+import { listOf, utcTime as time } from './field-formats.ts';
 
 const seconds = z.number().min(0);
 const bytes = z.int().min(0);
@@ -9,18 +9,13 @@ export const lastSeenSchema = z
     replicationId: z.string().describe('Its replication ID'),
     offset: bytes.describe('Its replication offset'),
     aofBytes: bytes.optional().describe('Size of its AOF, if it has one'),
-    replicaFiles: z
-      .array(
-        z
-          .strictObject({
-            node: z.string().optional().describe('Name of the replica'),
-            runId: z.string().describe('run_id of the replica'),
-            offset: bytes.describe('Its replication offset'),
-            aofBytes: bytes.describe('Size of its AOF, if it has one'),
-            aofBaseBytes: bytes.describe('Size of that file after its last rewrite'),
-          })
-          .describe('The append-only file of a replica'),
-      )
+    replicaFiles: listOf('The append-only file of a replica', {
+      node: z.string().optional().describe('Name of the replica'),
+      runId: z.string().describe('run_id of the replica'),
+      offset: bytes.describe('Its replication offset'),
+      aofBytes: bytes.describe('Size of its AOF, if it has one'),
+      aofBaseBytes: bytes.describe('Size of that file after its last rewrite'),
+    })
       .optional()
       .describe(
         "The replicas' append-only files then. Their growth shows whether the primary's lost its tail",
@@ -62,16 +57,11 @@ const entrySchema = z
       })
       .optional()
       .describe('Where it branched off by a promotion or a restart. Its offsets continue from there'),
-    includes: z
-      .array(
-        z
-          .strictObject({
-            replicationId: z.string().describe('The other replication ID'),
-            offset: bytes.describe('Up to which offset its data is included'),
-            since: bytes.describe('From which offset of this ID on'),
-          })
-          .describe('Data of another replication ID'),
-      )
+    includes: listOf('Data of another replication ID', {
+      replicationId: z.string().describe('The other replication ID'),
+      offset: bytes.describe('Up to which offset its data is included'),
+      since: bytes.describe('From which offset of this ID on'),
+    })
       .optional()
       .describe('Data that it was proved to have, although Redis names no shared history'),
     restart: restartSchema.optional(),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { utcTime as time } from './field-formats.ts';
+import { listOf, utcTime as time } from './field-formats.ts';
 import { noticeKinds } from './spec/notify-spec.ts';
 
 const sinkName = z.string().describe('Name of a sink: an entry of spec.notify');
@@ -58,24 +58,15 @@ const incidentSchema = z
     wellSince: time.optional().describe('Since when everything has worked again'),
     lastTime: time.describe('Its latest notification'),
     happened: z.array(title).describe('What its summary lists'),
-    outages: z
-      .array(
-        z
-          .strictObject({ startTime: time, downtime: z.string().describe('Its downtime in words') })
-          .describe('An outage'),
-      )
-      .describe('Its latest outages that have ended'),
-    sinks: z
-      .array(
-        z
-          .strictObject({
-            name: sinkName,
-            kind,
-            sent: z.int().min(0).describe('Notifications so far. Not counted for a webhook'),
-          })
-          .describe('A sink'),
-      )
-      .describe('The sinks that get its summary'),
+    outages: listOf('An outage', {
+      startTime: time,
+      downtime: z.string().describe('Its downtime in words'),
+    }).describe('Its latest outages that have ended'),
+    sinks: listOf('A sink', {
+      name: sinkName,
+      kind,
+      sent: z.int().min(0).describe('Notifications so far. Not counted for a webhook'),
+    }).describe('The sinks that get its summary'),
   })
   .describe('A failure and its consequences, from the first notification until the summary');
 

@@ -9,6 +9,7 @@ import { formatPath, formatProblem, type Path, type Problem, sortProblems } from
 import { addressUnit } from './spec/address-spec.ts';
 import { misleadingTimes } from './spec/schedule-spec.ts';
 import { withinBounds } from './spec/schema-fields.ts';
+import { namesOf } from './spec/spec-checks.ts';
 import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
 
 export { formatProblem };
@@ -64,10 +65,7 @@ function annotationExplanations(document: unknown): readonly Explanation[] {
   const texts = Object.entries(annotations).filter(
     (entry): entry is [string, string] => typeof entry[1] === 'string',
   );
-  const nodes = listAt(document, 'spec', 'nodes').flatMap((node) => {
-    const name = valueAt(node, 'name');
-    return typeof name === 'string' ? [name] : [];
-  });
+  const nodes = namesOf(listAt(document, 'spec', 'nodes')).map(({ name }) => name);
   return annotationFaults(Object.fromEntries(texts), [...new Set(nodes)]).map((fault) => ({
     ...fault,
     path: ['metadata', 'annotations', ...fault.path],

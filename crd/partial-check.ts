@@ -4,7 +4,7 @@ import { z } from 'zod';
 export interface Fault {
   readonly path: (string | number)[];
   readonly message: string;
-  readonly suggestion?: string;
+  readonly suggestion?: string | undefined;
 }
 
 /**
@@ -14,20 +14,26 @@ export interface Fault {
 export function checkAcross<T extends z.ZodType>(schema: T, find: (value: unknown) => readonly Fault[]): T {
   const check = z.superRefine(
     (value: unknown, context) => {
-      for (const { path, message, suggestion } of find(value)) {
-        context.addIssue({
-          code: 'custom',
-          path,
-          message,
-          input: value,
-          params: suggestion === undefined ? {} : { suggestion },
-        });
-      }
+      for (const { path, message, suggestion } of find(value))
+        context.addIssue({ code: 'custom', path, message, input: value, params: { suggestion } });
     },
     { when: () => true },
   );
   return schema.check(check) as T;
 }
+
+/** The same for a text. `why` says what is wrong with it. */
+export const checkText = (schema: z.ZodString, why: (text: string) => string | undefined): z.ZodString =>
+  checkAcross(schema, (value) => {
+    const message = typeof value === 'string' ? why(value) : undefined;
+    return message === undefined ? [] : [{ path: [], message }];
+  });
+
+/** The entries whose key an earlier one has, with the index of the first. undefined is no key. */
+export const repeats = <Key>(keys: readonly Key[]): { key: Key; index: number; first: number }[] =>
+  keys
+    .map((key, index) => ({ key, index, first: keys.indexOf(key) }))
+    .filter(({ key, index, first }) => key !== undefined && first !== index);
 
 /** The value at a path inside a document of unknown shape, or undefined. */
 export function valueAt(value: unknown, ...path: readonly PropertyKey[]): unknown {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { eventsSchema } from './event-status.ts';
-import { utcTime as time } from './field-formats.ts';
+import { listOf, utcTime as time } from './field-formats.ts';
 import { findingsSchema, remediesSchema } from './finding-status.ts';
 import { sourceStatus } from './git-source.ts';
 import { keyCollapseSchema } from './key-collapse-status.ts';
@@ -121,13 +121,6 @@ const transitionRecordSchema = z.strictObject({
     .describe('Preserved snapshot of the data that only the old primary had, as node:path'),
 });
 
-const unitStatusSchema = z
-  .strictObject({
-    name: z.string().describe('Name of the unit'),
-    state: z.string().describe('State of the unit, as last seen'),
-  })
-  .describe('A unit on the node');
-
 const leaseSchema = z
   .strictObject({
     state: z
@@ -239,7 +232,12 @@ const nodeFields = z.strictObject({
   server: serverSchema.optional(),
   integrity: integritySchema.optional(),
   lease: leaseSchema.optional(),
-  units: z.array(unitStatusSchema).optional().describe('The units of the group on this node'),
+  units: listOf('A unit on the node', {
+    name: z.string().describe('Name of the unit'),
+    state: z.string().describe('State of the unit, as last seen'),
+  })
+    .optional()
+    .describe('The units of the group on this node'),
 });
 const nodeStatusSchema = nodeFields.describe('A node as last seen');
 
@@ -283,23 +281,6 @@ const hungUnitSchema = z
   })
   .describe('A unit whose heartbeat went stale, or that could not run. Kept for a while after it recovers');
 
-const loadedCodeSchema = z
-  .strictObject({
-    node: nodeName,
-    name: z.string().describe('Name of the unit'),
-    files: z.string().describe('Short hashes of its sameFiles when it started'),
-    since: time,
-  })
-  .describe('The version of a warm program on a standby');
-
-const heldUnitSchema = z
-  .strictObject({
-    name: z.string().describe('Name of the unit'),
-    until: time.optional(),
-    bySpec: z.boolean().optional().describe('Held by hold: true in the spec'),
-  })
-  .describe('A unit that is kept stopped');
-
 export const statusSchema = z.strictObject({
   observedGeneration: z.int().min(0).optional().describe('The generation of the spec that was last acted on'),
   epoch: epoch.optional().describe('+1 for every change of primary'),
@@ -334,28 +315,23 @@ export const statusSchema = z.strictObject({
     .array(nodeName)
     .optional()
     .describe('Nodes whose config file may lack the latest settings'),
-  settings: z
-    .array(
-      z
-        .strictObject({
-          node: nodeName,
-          name: z.string().describe('Name of the Redis setting'),
-          previous: z.string().optional().describe('The value that the spec replaced, if it is known'),
-          wanted: z.string().optional().describe('The value in the spec, if a change of it can have a cost'),
-          edit: z
-            .strictObject({
-              from: z.string().optional().describe('The value that the spec had before'),
-              replaces: z.string().optional().describe('The value that Redis had at the edit'),
-            })
-            .optional()
-            .describe('The value was edited in the spec, and is yet to be applied whatever it costs'),
-          leftOver: z
-            .strictObject({ value: z.string().describe('The value that Redis still has'), until: time })
-            .optional()
-            .describe('The setting has left the spec, which is reported until this time'),
-        })
-        .describe('One setting on one node'),
-    )
+  settings: listOf('One setting on one node', {
+    node: nodeName,
+    name: z.string().describe('Name of the Redis setting'),
+    previous: z.string().optional().describe('The value that the spec replaced, if it is known'),
+    wanted: z.string().optional().describe('The value in the spec, if a change of it can have a cost'),
+    edit: z
+      .strictObject({
+        from: z.string().optional().describe('The value that the spec had before'),
+        replaces: z.string().optional().describe('The value that Redis had at the edit'),
+      })
+      .optional()
+      .describe('The value was edited in the spec, and is yet to be applied whatever it costs'),
+    leftOver: z
+      .strictObject({ value: z.string().describe('The value that Redis still has'), until: time })
+      .optional()
+      .describe('The setting has left the spec, which is reported until this time'),
+  })
     .optional()
     .describe('The settings of spec.redis.config on each node, kept to notice an edit or a removal'),
   raisedBuffer: z
@@ -366,16 +342,11 @@ export const statusSchema = z.strictObject({
     })
     .optional()
     .describe('The client-output-buffer-limit for replicas, while it is raised for a full resync'),
-  raisedBacklogs: z
-    .array(
-      z
-        .strictObject({
-          node: nodeName,
-          previous: z.int().min(0).describe('The size to restore, in bytes'),
-          raised: z.int().min(0).describe('The size until then'),
-        })
-        .describe('One node'),
-    )
+  raisedBacklogs: listOf('One node', {
+    node: nodeName,
+    previous: z.int().min(0).describe('The size to restore, in bytes'),
+    raised: z.int().min(0).describe('The size until then'),
+  })
     .optional()
     .describe('The repl-backlog-size of nodes, while it is raised for a switchover or a restore'),
   stoppedRedis: z
@@ -403,51 +374,43 @@ export const statusSchema = z.strictObject({
     .array(hungUnitSchema)
     .optional()
     .describe('Units that hung or could not run recently, and the actions taken'),
-  loadedCode: z.array(loadedCodeSchema).optional().describe('What the waiting warm programs have loaded'),
-  unitExits: z
-    .array(
-      z
-        .strictObject({
-          name: z.string().describe('Name of the unit'),
-          node: nodeName,
-          time,
-          result: z.string().optional().describe("systemd's Result, such as watchdog"),
-        })
-        .describe('An unexpected exit on the primary'),
-    )
+  loadedCode: listOf('The version of a warm program on a standby', {
+    node: nodeName,
+    name: z.string().describe('Name of the unit'),
+    files: z.string().describe('Short hashes of its sameFiles when it started'),
+    since: time,
+  })
+    .optional()
+    .describe('What the waiting warm programs have loaded'),
+  unitExits: listOf('An unexpected exit on the primary', {
+    name: z.string().describe('Name of the unit'),
+    node: nodeName,
+    time,
+    result: z.string().optional().describe("systemd's Result, such as watchdog"),
+  })
     .optional()
     .describe("The last notified exit of each unit that has a heartbeat, or that systemd's watchdog killed"),
-  heartbeats: z
-    .array(
-      z
-        .strictObject({
-          name: z.string().describe('Name of the unit'),
-          source: z.string().describe('Short fingerprint of its source'),
-          writer: z
-            .string()
-            .optional()
-            .describe('Boot ID and PID of the last process that finished starting up'),
-        })
-        .describe('A heartbeat that works'),
-    )
+  heartbeats: listOf('A heartbeat that works', {
+    name: z.string().describe('Name of the unit'),
+    source: z.string().describe('Short fingerprint of its source'),
+    writer: z.string().optional().describe('Boot ID and PID of the last process that finished starting up'),
+  })
     .optional()
     .describe(
       'Heartbeats that have been seen since they were configured. The others never make the controller act',
     ),
-  heldUnits: z
-    .array(heldUnitSchema)
+  heldUnits: listOf('A unit that is kept stopped', {
+    name: z.string().describe('Name of the unit'),
+    until: time.optional(),
+    bySpec: z.boolean().optional().describe('Held by hold: true in the spec'),
+  })
     .optional()
     .describe('Units that an operator keeps stopped. They run nowhere until they are released'),
-  drainedNodes: z
-    .array(
-      z
-        .strictObject({
-          name: nodeName,
-          until: time.optional(),
-          bySpec: z.boolean().optional().describe('By drain: true in the spec'),
-        })
-        .describe('A node that may be switched off once it has neither the primary nor programs'),
-    )
+  drainedNodes: listOf('A node that may be switched off once it has neither the primary nor programs', {
+    name: nodeName,
+    until: time.optional(),
+    bySpec: z.boolean().optional().describe('By drain: true in the spec'),
+  })
     .optional()
     .describe('Nodes drained for maintenance'),
   repairs: repairsStatus.optional(),

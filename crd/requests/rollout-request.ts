@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { utcTime as time } from '../field-formats.ts';
+import { listOf, utcTime as time } from '../field-formats.ts';
 import type { Parsed } from '../parsed.ts';
 import { refusalStatus, requestTime, type TimedRequest } from './timed-request.ts';
 
@@ -27,13 +27,10 @@ const stepFields = {
 const common = {
   request,
   startTime: time,
-  steps: z
-    .array(
-      z
-        .strictObject({ ...stepFields, seconds: z.number().min(0).describe('How long it took') })
-        .describe('A completed step'),
-    )
-    .describe('Completed steps'),
+  steps: listOf('A completed step', {
+    ...stepFields,
+    seconds: z.number().min(0).describe('How long it took'),
+  }).describe('Completed steps'),
 };
 
 export const rolloutsStatus = z

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { checkAcross } from '../partial-check.ts';
+import { checkText } from '../partial-check.ts';
 
 const isNetworkAddress = (text: string): boolean =>
   [z.cidrv4(), z.cidrv6()].some((format) => format.safeParse(text).success);
@@ -15,7 +15,7 @@ function strayReason(text: string): string | undefined {
   return isWhole ? 'is that of a whole network' : undefined;
 }
 
-const networkAddress = checkAcross(
+const networkAddress = checkText(
   z
     .string()
     .max(43)
@@ -24,11 +24,10 @@ const networkAddress = checkAcross(
       'must be an IP address with the length of its network: 10.92.3.30/32',
     ),
   (value) => {
-    if (typeof value !== 'string' || !/^[0-9A-Fa-f.:]+\/\d{1,3}$/.test(value)) return [];
-    const stray = isNetworkAddress(value)
+    if (!/^[0-9A-Fa-f.:]+\/\d{1,3}$/.test(value)) return undefined;
+    return isNetworkAddress(value)
       ? strayReason(value)
       : 'is not an IP address with the length of its network';
-    return stray === undefined ? [] : [{ path: [], message: stray }];
   },
 );
 
@@ -51,6 +50,10 @@ export const addressSpec = z.strictObject({
 });
 
 export type AddressSpec = z.infer<typeof addressSpec>;
+
+/** All addresses of the group, without the lengths of their networks. */
+export const ipsOf = (address: AddressSpec | undefined): string[] =>
+  address === undefined ? [] : [address.ip, ...(address.also ?? [])].map((ip) => ip.replace(/\/.*/, ''));
 
 const prefix = 'understudy-address-';
 

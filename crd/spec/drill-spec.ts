@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { utcTime as time, wholeSeconds } from '../field-formats.ts';
+import { listOf, utcTime as time, wholeSeconds } from '../field-formats.ts';
 import { refusalStatus } from '../requests/timed-request.ts';
 import { scheduleFields } from './schedule-spec.ts';
 
@@ -30,15 +30,12 @@ const common = {
   request: z.string().optional().describe('The annotation that requested it; absent for a scheduled drill'),
   from: z.string().describe('Node that was primary'),
   startTime: time,
-  steps: z
-    .array(
-      z
-        .strictObject({ step: z.enum(drillSteps).describe('What was done'), seconds })
-        .describe('A step that is done'),
-    )
-    .describe(
-      'Completed steps. Watch: a test client began to write. Strike: the fault was injected. TakeOver: another node became primary. Restore: the group recovered. Return: the original node became primary again',
-    ),
+  steps: listOf('A step that is done', {
+    step: z.enum(drillSteps).describe('What was done'),
+    seconds,
+  }).describe(
+    'Completed steps. Watch: a test client began to write. Strike: the fault was injected. TakeOver: another node became primary. Restore: the group recovered. Return: the original node became primary again',
+  ),
 };
 
 const clientsSaw = {

@@ -2,10 +2,12 @@ import { z } from 'zod';
 import { dnsLabel, wholeSeconds } from '../field-formats.ts';
 import {
   checkAcross,
+  checkText,
   exactlyOneFaults,
   exactlyOneRule,
   type Fault,
   isRecord,
+  repeats,
   valueAt,
 } from '../partial-check.ts';
 import { secretSource } from './secret-source.ts';
@@ -109,17 +111,19 @@ export function namesIn(statement: string): readonly string[] {
   return names;
 }
 
-const statement = checkAcross(z.string().min(1).max(4096), (value) => {
-  if (typeof value !== 'string') return [];
+const statement = checkText(z.string().min(1).max(4096), (value) => {
   const names = namesIn(value);
   const known: readonly string[] = statementNames;
   const unknown = names.find((name) => !known.includes(name));
   const all = known.map((name) => `$${name}`).join(' ');
-  if (unknown !== undefined) return [{ path: [], message: `uses $${unknown}, but there are only ${all}` }];
-  return names.length > 0
-    ? []
-    : [{ path: [], message: `must use at least one of ${all}, not within quotes` }];
+  if (unknown !== undefined) return `uses $${unknown}, but there are only ${all}`;
+  return names.length > 0 ? undefined : `must use at least one of ${all}, not within quotes`;
 });
+
+const emailAddress = z
+  .string()
+  .max(254)
+  .regex(/^[^\s<>,;:"]+@[^\s<>,;:"]+$/, 'must be an e-mail address');
 
 const others = {
   email: z
@@ -128,21 +132,12 @@ const others = {
         'Source of the SMTP URL, such as smtps://user:password@mail.example.org, percent-encoded. For STARTTLS, use smtp: and add ?requireTLS=true.',
       ),
       to: z
-        .array(
-          z
-            .string()
-            .max(254)
-            .regex(/^[^\s<>,;:"]+@[^\s<>,;:"]+$/, 'must be an e-mail address')
-            .meta({ example: 'ops@example.org' }),
-        )
+        .array(emailAddress.meta({ example: 'ops@example.org' }))
         .min(1)
         .max(16)
         .describe('Recipients.')
         .meta({ example: ['ops@example.org'] }),
-      from: z
-        .string()
-        .max(254)
-        .regex(/^[^\s<>,;:"]+@[^\s<>,;:"]+$/, 'must be an e-mail address')
+      from: emailAddress
         .optional()
         .describe('Sender address. Default: the SMTP user.')
         .meta({ example: 'understudy@example.org' }),
@@ -231,14 +226,12 @@ export function sinkFaults(sinks: readonly unknown[]): readonly Fault[] {
   const names = sinks.map(
     (sink) => valueAt(sink, 'name') ?? sinkKinds.find((kind) => valueAt(sink, kind) !== undefined),
   );
-  return names.flatMap((name, index) => {
-    const first = names.indexOf(name);
-    if (name === undefined || first === index) return [];
+  return repeats(names).map(({ key: name, index, first }) => {
     const isNamed = valueAt(sinks[index], 'name') !== undefined;
     const message = isNamed
       ? `is "${name}", as spec.notify[${first}] is called: names must differ`
       : `is missing, and spec.notify[${first}] is called ${name}, too: give each a name`;
-    return [{ path: ['notify', index, 'name'], message }];
+    return { path: ['notify', index, 'name'], message };
   });
 }
 

@@ -1,6 +1,6 @@
 import { Cron } from 'croner';
 import { z } from 'zod';
-import { checkAcross, type Fault, valueAt } from '../partial-check.ts';
+import { checkText, type Fault, valueAt } from '../partial-check.ts';
 
 /** When something is done by itself. */
 export interface Schedule {
@@ -47,20 +47,14 @@ function faultOf(words: string): string | undefined {
 
 const wanted = 'must be minute, hour, day, month and weekday, such as "0 6 * * SAT"';
 
-const checked = (shape: z.ZodString, why: (value: string) => string | undefined) =>
-  checkAcross(shape, (value) => {
-    const message = typeof value === 'string' ? why(value) : undefined;
-    return message === undefined ? [] : [{ path: [], message }];
-  });
-
 const isTimeZone = (name: string): boolean => firstRun('0 0 * * *', name) !== undefined;
 
-export const timeZoneName = checked(z.string().max(64), (value) =>
+export const timeZoneName = checkText(z.string().max(64), (value) =>
   isTimeZone(value) ? undefined : `must be a time zone such as Europe/Berlin, but is "${value}"`,
 );
 
 export const scheduleFields = {
-  schedule: checked(z.string().max(100), (value) => {
+  schedule: checkText(z.string().max(100), (value) => {
     const fault = faultOf(value);
     return fault === undefined ? undefined : `${wanted}: ${fault}`;
   })

@@ -59,11 +59,7 @@ function namesOf(schema: Schema): Pick<SchemaField, 'names' | 'namesToShow'> {
 
 /** The field of the schema that a path leads to, or undefined when it leads out of it. */
 export function schemaFieldAt(root: Schema, path: Path): SchemaField | undefined {
-  let schema: Schema | undefined = root;
-  for (const key of path) {
-    if (schema === undefined) return undefined;
-    schema = childOf(schema, key);
-  }
+  const schema = path.reduce<Schema | undefined>((parent, key) => parent && childOf(parent, key), root);
   if (schema === undefined) return undefined;
   const description = metaOf(schema, 'description');
   const inner = unwrapped(schema);

@@ -1,5 +1,5 @@
 import { nearest } from '../nearest-name.ts';
-import { type Fault, listAt, valueAt } from '../partial-check.ts';
+import { type Fault, listAt, repeats, valueAt } from '../partial-check.ts';
 import { sinkFaults } from './notify-spec.ts';
 import { isTimer } from './unit-spec.ts';
 
@@ -8,25 +8,21 @@ interface Named {
   readonly name: string;
 }
 
-function namesOf(list: readonly unknown[]): readonly Named[] {
+export function namesOf(list: readonly unknown[]): readonly Named[] {
   return list.flatMap((item, index) => {
     const name = valueAt(item, 'name');
     return typeof name === 'string' ? [{ index, name }] : [];
   });
 }
 
-function repeated(names: readonly Named[], list: string): readonly Fault[] {
-  return names.flatMap(({ name, index }) => {
-    const first = names.find((other) => other.name === name);
-    return first === undefined || first.index === index
-      ? []
-      : [
-          {
-            path: [list, index, 'name'],
-            message: `is "${name}", as spec.${list}[${first.index}] is: names must differ`,
-          },
-        ];
-  });
+function repeatedNames(spec: unknown, list: 'nodes' | 'units'): readonly Fault[] {
+  const names = listAt(spec, list).map((item) => valueAt(item, 'name'));
+  return repeats(names)
+    .filter(({ key }) => typeof key === 'string')
+    .map(({ key, index, first }) => ({
+      path: [list, index, 'name'],
+      message: `is "${key}", as spec.${list}[${first}] is: names must differ`,
+    }));
 }
 
 /** Two nodes must not share a folder of unit files: a program started for one would count as running on both. */
@@ -35,33 +31,22 @@ function sharedFolders(nodes: readonly unknown[]): readonly Fault[] {
     const directory = valueAt(node, 'local', 'directory');
     return typeof directory === 'string' ? `${directory}/`.replace(/\/+/g, '/') : undefined;
   });
-  return folders.flatMap((folder, index) => {
-    const first = folders.indexOf(folder);
-    if (folder === undefined || first === index) return [];
-    const message = `is that of spec.nodes[${first}] as well: each node needs a folder of its own`;
-    return [{ path: ['nodes', index, 'local', 'directory'], message }];
-  });
+  return repeats(folders).map(({ index, first }) => ({
+    path: ['nodes', index, 'local', 'directory'],
+    message: `is that of spec.nodes[${first}] as well: each node needs a folder of its own`,
+  }));
 }
 
 /** Two nodes must not share an address: the later of two is reported. `field` is `redis` or `ssh`. */
 function sharedAddresses(nodes: readonly unknown[], field: 'redis' | 'ssh', why: string): readonly Fault[] {
-  const firstAt = new Map<string, number>();
-  return nodes.flatMap((node, index) => {
+  const addresses = nodes.map((node) => {
     const [host, port] = [valueAt(node, field, 'host'), valueAt(node, field, 'port')];
-    if (typeof host !== 'string' || typeof port !== 'number') return [];
-    const address = `${host.toLowerCase()}:${port}`;
-    const first = firstAt.get(address);
-    if (first !== undefined) {
-      return [
-        {
-          path: ['nodes', index, field],
-          message: `is ${address}, as spec.nodes[${first}].${field} is: ${why}`,
-        },
-      ];
-    }
-    firstAt.set(address, index);
-    return [];
+    return typeof host === 'string' && typeof port === 'number' ? `${host.toLowerCase()}:${port}` : undefined;
   });
+  return repeats(addresses).map(({ key, index, first }) => ({
+    path: ['nodes', index, field],
+    message: `is ${key}, as spec.nodes[${first}].${field} is: ${why}`,
+  }));
 }
 
 function primaryFaults(spec: unknown, names: readonly Named[]): readonly Fault[] {
@@ -71,49 +56,30 @@ function primaryFaults(spec: unknown, names: readonly Named[]): readonly Fault[]
   const known = [...new Set(names.map(({ name }) => name))];
   const suggestion = nearest(primary, known);
   const message = `is "${primary}", which is none of the nodes: ${known.join(', ')}`;
-  return [{ path: ['primary'], message, ...(suggestion === undefined ? {} : { suggestion }) }];
+  return [{ path: ['primary'], message, suggestion }];
 }
 
 function unitFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] {
   const units = listAt(spec, 'units');
   const redisUnit = valueAt(spec, 'redis', 'unit');
-  const names = namesOf(units);
-  const own = names.flatMap(({ name, index }) =>
-    name === redisUnit
-      ? [
-          {
-            path: ['units', index, 'name'],
-            message: `is spec.redis.unit: Redis runs on every node and is no unit of the group`,
-          },
-        ]
-      : [],
-  );
-  const hostless = nodes.flatMap((node, index) =>
-    units.length > 0 &&
-    typeof node === 'object' &&
-    valueAt(node, 'ssh') === undefined &&
-    valueAt(node, 'local') === undefined
-      ? [
-          {
-            path: ['nodes', index],
-            message: 'needs ssh (or local), because the group has units to run on it',
-          },
-        ]
-      : [],
-  );
-  const taken = [...names.map(({ name }) => name), redisUnit];
-  const checks = units.flatMap((unit, index) =>
-    taken.includes(valueAt(unit, 'check') ?? '')
-      ? [
-          {
-            path: ['units', index, 'check'],
-            message:
-              'is a unit that runs beside the primary: a check is a unit of its own, with Type=oneshot',
-          },
-        ]
-      : [],
-  );
-  return [...repeated(names, 'units'), ...own, ...checks, ...hostless];
+  const taken = [...namesOf(units).map(({ name }) => name), redisUnit];
+  const faults = [...repeatedNames(spec, 'units')];
+  for (const { name, index } of namesOf(units)) {
+    const message = 'is spec.redis.unit: Redis runs on every node and is no unit of the group';
+    if (name === redisUnit) faults.push({ path: ['units', index, 'name'], message });
+  }
+  for (const [index, unit] of units.entries()) {
+    const message = 'is a unit that runs beside the primary: a check is a unit of its own, with Type=oneshot';
+    if (taken.includes(valueAt(unit, 'check') ?? ''))
+      faults.push({ path: ['units', index, 'check'], message });
+  }
+  for (const [index, node] of nodes.entries()) {
+    const hasHost = valueAt(node, 'ssh') !== undefined || valueAt(node, 'local') !== undefined;
+    const message = 'needs ssh (or local), because the group has units to run on it';
+    if (units.length > 0 && typeof node === 'object' && !hasHost)
+      faults.push({ path: ['nodes', index], message });
+  }
+  return faults;
 }
 
 /** A local host has no systemd. */
@@ -155,10 +121,9 @@ function addressFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault
 /** The rules of a spec that concern several fields. The spec may have any other mistake as well. */
 export function specFaults(spec: unknown): readonly Fault[] {
   const nodes = listAt(spec, 'nodes');
-  const names = namesOf(nodes);
   return [
-    ...primaryFaults(spec, names),
-    ...repeated(names, 'nodes'),
+    ...primaryFaults(spec, namesOf(nodes)),
+    ...repeatedNames(spec, 'nodes'),
     ...sharedAddresses(nodes, 'redis', 'every node has its own Redis'),
     ...sharedAddresses(nodes, 'ssh', 'units and fences could not tell the two apart'),
     ...sharedFolders(nodes),

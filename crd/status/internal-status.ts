@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { utcTime } from '../field-formats.ts';
+import { listOf, utcTime } from '../field-formats.ts';
 import { restoreBookkeeping } from '../requests/restore-request.ts';
 
 export const faultReasons = [
@@ -30,55 +30,35 @@ const faultSchema = z
 
 export const internalSchema = z
   .strictObject({
-    members: z
-      .array(
-        z
-          .strictObject({
-            name: z.string().describe('Name of the node'),
-            node: z.string().describe('How it is reached, as JSON'),
-          })
-          .describe('One node'),
-      )
+    members: listOf('One node', {
+      name: z.string().describe('Name of the node'),
+      node: z.string().describe('How it is reached, as JSON'),
+    })
       .optional()
       .describe(
         'The nodes that the group cannot do without. They stay in the group even if they leave spec.nodes',
       ),
-    earlierSettings: z
-      .array(
-        z
-          .strictObject({
-            node: z.string().describe('Name of the node'),
-            values: z
-              .record(z.string(), z.string().describe('The earlier value'))
-              .describe('By name of the setting'),
-          })
-          .describe('One node'),
-      )
+    earlierSettings: listOf('One node', {
+      node: z.string().describe('Name of the node'),
+      values: z
+        .record(z.string(), z.string().describe('The earlier value'))
+        .describe('By name of the setting'),
+    })
       .optional()
       .describe('The Redis settings that a node gets back when it is no longer managed'),
-    temporarySettings: z
-      .array(
-        z
-          .strictObject({
-            node: z.string().describe('Name of the node'),
-            name: z.string().describe('Name of the Redis setting'),
-            earlier: z.string().describe('The value to restore'),
-            value: z.string().describe('The value until then'),
-          })
-          .describe('One setting on one node'),
-      )
+    temporarySettings: listOf('One setting on one node', {
+      node: z.string().describe('Name of the node'),
+      name: z.string().describe('Name of the Redis setting'),
+      earlier: z.string().describe('The value to restore'),
+      value: z.string().describe('The value until then'),
+    })
       .optional()
       .describe('The Redis settings that the controller has changed for a while'),
-    absentPods: z
-      .array(
-        z
-          .strictObject({
-            node: z.string().describe('Name of the node'),
-            replicationId: z.string().describe('Its last replication ID'),
-            offset: z.int().min(0).describe('The offset that the primary must have reached in it'),
-          })
-          .describe('A pod that is unreachable'),
-      )
+    absentPods: listOf('A pod that is unreachable', {
+      node: z.string().describe('Name of the node'),
+      replicationId: z.string().describe('Its last replication ID'),
+      offset: z.int().min(0).describe('The offset that the primary must have reached in it'),
+    })
       .optional()
       .describe('The data of unreachable pods, to judge whether the group can do without their volumes'),
     faults: z.array(faultSchema).optional().describe('The faults of nodes that a single probe cannot show'),

@@ -32,6 +32,10 @@ export const acceptDataOf = (target: Target, node: string): Remedy =>
 /** The operator's word that a node is switched off. */
 export const confirmOff = (target: Target, node: string): Remedy => understudy(target, 'confirm-off', node);
 
+/** Whether the command is one of these two. Status stores a remedy only as its arguments. */
+export const isAnswer = ({ args }: Remedy): boolean =>
+  args[1] === 'accept-data-of' || args[1] === 'confirm-off';
+
 type Installed = Target & { readonly spec?: Pick<FailoverGroupSpec, 'nodes' | 'ssh'> | undefined };
 
 /** `setup`, only for a group of the service: it needs no option but --group, and has its key where `setup` puts it. */

@@ -1,4 +1,6 @@
+import type { Due } from '../../crd/spec/schedule-spec.ts';
 import type { Status } from '../../crd/status.ts';
+import { withFields } from './fields.ts';
 import { isoTime } from './iso-time.ts';
 
 interface Recorded {
@@ -25,16 +27,11 @@ export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'resto
   name: K,
   outcome: Status[K],
 ): Status {
-  if (outcome === status[name]) return status;
-  const { [name]: _before, ...others } = status;
-  return outcome === undefined ? others : { ...others, [name]: outcome };
+  return outcome === status[name] ? status : withFields(status, { [name]: outcome });
 }
 
 /** The last two times at which a schedule was due, in ms. */
-export interface LastDue {
-  readonly at: number;
-  readonly before: number;
-}
+export type LastDue = Pick<Due, 'at' | 'before'>;
 
 /** Returns `from` (the last success, or the start of the schedule) if two runs have come due since then. */
 export function overdueSince(from: string | undefined, due: LastDue | undefined): string | undefined {

@@ -2,6 +2,7 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { isAnswer } from '../facts/operator-command.ts';
 import { findingId, isLatent, underCauses, wholeGroup } from '../findings/reported.ts';
 import { hasMoved, Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
@@ -167,8 +168,7 @@ const waits: readonly string[] = [Reason.PrimaryUnverified, Reason.WaitingForLea
 const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
   reason === Reason.RedisCrashLooping ||
   reason === Reason.ResyncFailing ||
-  (!waits.includes(reason) &&
-    remedies.some(({ args }) => args[1] === 'accept-data-of' || args[1] === 'confirm-off'));
+  (!waits.includes(reason) && remedies.some(isAnswer));
 
 /** Whether the sink knows of the incident, and these findings are only its next stage. */
 function isHeld(

@@ -3,6 +3,7 @@ import type { Repairing } from '../action.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
+import { mayRunCommands } from '../facts/replication/server-abilities.ts';
 
 const shortestWaitMs = 60_000;
 /** A run that fails this long (ms) after the first one is the last retry. */
@@ -52,8 +53,8 @@ export function saveRetries(group: GroupFacts, primary: NodeFacts): Repairing {
 /** Without room, the attempt would fill the disk again for everything else on it. */
 function couldSaveNow({ data, host }: NodeFacts): boolean {
   if (data?.diskFailing !== true || data.isSaving === true || host.state !== 'answers') return false;
-  const { deniedCommands = [], renamedCommands = [], usedMemoryBytes } = data;
-  const isAllowed = ![...deniedCommands, ...renamedCommands].includes('bgsave');
+  const { usedMemoryBytes } = data;
+  const isAllowed = mayRunCommands(data, 'bgsave');
   // safeguard: retry-save
   return isAllowed && host.freeDiskBytes !== undefined && host.freeDiskBytes >= usedMemoryBytes;
 }

@@ -1,5 +1,6 @@
 import type { PreservedSnapshot, Status } from '../../crd/status.ts';
 import type { Action, Pruning } from '../action.ts';
+import { withFields } from '../facts/fields.ts';
 import type { HostCopy, ServerView, SnapshotDisk } from '../facts/observation.ts';
 import { oldestListed } from '../facts/replication/kept-copies.ts';
 import { hasReached } from '../lineage/compare.ts';
@@ -60,7 +61,6 @@ export function withPruningMarks(
   return snapshots.map((snapshot) => {
     const copy = copies.find(({ node }) => node === snapshot.node);
     if (copy === undefined) return snapshot;
-    const { pruning: _earlier, ...unmarked } = snapshot;
-    return copy.prune?.paths.includes(snapshot.path) === true ? { ...unmarked, pruning: true } : unmarked;
+    return withFields(snapshot, { pruning: copy.prune?.paths.includes(snapshot.path) || undefined });
   });
 }

@@ -2,9 +2,10 @@ import type { EffectOf } from '../action.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { fastestPace } from '../facts/last-seen.ts';
-import type { PrimaryView, ServerView } from '../facts/observation.ts';
+import type { PrimaryView } from '../facts/observation.ts';
 import { isStalled, lagBytes } from '../facts/replication/replication-link.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
+import { mayRunCommands } from '../facts/replication/server-abilities.ts';
 
 type Reconnect = EffectOf<'reconnectReplica'>;
 
@@ -38,7 +39,7 @@ function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Re
   if (replica === undefined || primary?.backlog === undefined || follows !== source.name) return undefined;
   // Only its host can show that the partition has healed. A silent one may be about to answer again.
   if (!isStalled(replica, primary) || host.state === 'none' || host.state === 'unusable') return undefined;
-  if (!mayKillClients(replica) || !mayKillClients(primary)) return undefined;
+  if (!mayRunCommands(replica, 'client|kill') || !mayRunCommands(primary, 'client|kill')) return undefined;
   if (!couldReconnect(node, source)) return undefined;
   // Its clients would see NOREPLICAS until the replica is back. The controller lifts that setting during a stall.
   if (refusesAlone(primary)) return undefined;
@@ -58,9 +59,6 @@ export function couldReconnect(node: NodeFacts, source: NodeFacts): boolean {
     isAdmitted && node.data?.replicationLogin !== 'wrong' && primary !== undefined && acceptsReplica(primary)
   );
 }
-
-const mayKillClients = ({ deniedCommands = [], renamedCommands = [] }: ServerView): boolean =>
-  ![...deniedCommands, ...renamedCommands].includes('client|kill');
 
 /** A primary that cannot save answers a replica's handshake with MISCONF. */
 function acceptsReplica({ diskFailing, clients = 0, replicas, config }: PrimaryView): boolean {

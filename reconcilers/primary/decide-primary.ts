@@ -1,8 +1,8 @@
-import { blockedBy } from '../checklist.ts';
 import { joined, runOn, say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
+import { withFields } from '../facts/fields.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isRemoved } from '../facts/members.ts';
 import type { HostView } from '../facts/observation.ts';
@@ -53,36 +53,28 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
     return { ...known, settled: false, blocked: { reason: Reason.OtherFailoverAgent, ...advice } };
   }
   const expected = expectedPrimary(group);
-  if (expected.kind === 'none') {
-    const remedy = firstStart(group);
-    return { settled: false, blocked: expected.finding, ...(remedy === undefined ? {} : { remedy }) };
-  }
+  if (expected.kind === 'none')
+    return withFields<PrimaryVerdict>(
+      { settled: false, blocked: expected.finding },
+      { remedy: firstStart(group) },
+    );
   const current = nodeOf(group, expected.node);
   const isAsked = wouldMeetRequest(group, current);
   const analysis = aboutNode(group, current, analyse(evidenceOf(group, current), spec.failover, isAsked));
-  const base = {
-    current: current.name,
-    analysis,
-    ...(expected.adopted === undefined ? {} : { adopted: expected.adopted }),
-  };
+  const base = withFields<PrimaryVerdict>(
+    { current: current.name, analysis, settled: false },
+    { adopted: expected.adopted },
+  );
   if (analysis.verdict === 'alive') return { ...base, settled: true, ...whileAlive(group, current) };
-  if (analysis.verdict === 'wait') {
-    const decides = analysis.decidesInMs === undefined ? {} : { decidesInMs: analysis.decidesInMs };
-    return { ...base, settled: false, ...whileWaiting(group, current, analysis), ...decides };
-  }
-  return {
-    ...base,
-    settled: false,
-    ...(aliveThere(current, group.now) ?? onceDead(group, current, analysis)),
-  };
+  if (analysis.verdict === 'wait')
+    return withFields(base, { ...whileWaiting(group, current, analysis), decidesInMs: analysis.decidesInMs });
+  return { ...base, ...(aliveThere(current, group.now) ?? onceDead(group, current, analysis)) };
 }
 
 type Answer = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | 'remedy'>;
 
-const blocking = (finding: Finding): Answer => {
-  const { blocked, retryInMs } = blockedBy(finding);
-  return retryInMs === undefined ? { blocked } : { blocked, decidesInMs: retryInMs };
-};
+const blocking = ({ retryInMs, ...blocked }: Finding): Answer =>
+  withFields<Answer>({ blocked }, { decidesInMs: retryInMs });
 
 /** The analysis with a message about this node. A host that refuses the login needs another remedy than a silent one. */
 function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {

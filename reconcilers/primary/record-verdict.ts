@@ -149,10 +149,10 @@ function withPrimary(group: GroupFacts, status: Status, { verdict, current }: Se
   if (status.transition?.to === name) return { ...status, currentPrimary: name };
   const epoch = highestEpoch(group) + 1;
   const { currentPrimary: from } = status;
+  const adopted = { ...status, currentPrimary: name, epoch, configNotSaved: namesOf(group) };
   if (verdict.adopted !== 'byHand') {
     const loss = from === undefined ? restartRecord(group, current) : undefined;
-    const first = { ...status, currentPrimary: name, epoch, configNotSaved: namesOf(group) };
-    return loss === undefined ? first : { ...first, ...withRecord(status, { ...loss, epoch }) };
+    return loss === undefined ? adopted : { ...adopted, ...withRecord(status, { ...loss, epoch }) };
   }
   const time = isoTime(group.now);
   const record = {
@@ -166,10 +166,7 @@ function withPrimary(group: GroupFacts, status: Status, { verdict, current }: Se
     ...lossFound(group, current) /* safeguard: report-found-loss */,
   };
   return {
-    ...status,
-    currentPrimary: name,
-    epoch,
-    configNotSaved: namesOf(group),
+    ...adopted,
     // Whoever changed the roles has left the clients of the former primary there.
     ...(from === undefined ? {} : { demoting: [...new Set([...(status.demoting ?? []), from])] }),
     ...withRecord(status, record),

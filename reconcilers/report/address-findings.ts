@@ -1,4 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import { ipsOf } from '../../crd/spec/address-spec.ts';
 import { type Check, firstAmong } from '../checklist.ts';
 import { joined, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -11,15 +12,12 @@ import type { Place } from './fencing-readiness.ts';
 const everywhere = { ipv4: ['*', '0.0.0.0'], ipv6: ['::*', '::'] } as const;
 const wordsFor = (ip: string): readonly string[] => [ip, ...everywhere[ip.includes(':') ? 'ipv6' : 'ipv4']];
 
-const addressesOf = ({ address }: FailoverGroupSpec): readonly string[] =>
-  address === undefined ? [] : [address.ip, ...(address.also ?? [])].map((ip) => ip.replace(/\/.*/, ''));
-
 /** The addresses that Redis there does not listen on: one that comes after its start is none of them. */
 function unserved({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string[] {
   const bind = data?.config.bind;
   if (bind === undefined || bind === '') return [];
   const listens = bind.split(/\s+/).map((word) => word.replace(/^-/, ''));
-  return addressesOf(spec).filter((ip) => !wordsFor(ip).some((word) => listens.includes(word)));
+  return ipsOf(spec.address).filter((ip) => !wordsFor(ip).some((word) => listens.includes(word)));
 }
 
 /** For every node at once: each needs the same. */
@@ -37,7 +35,7 @@ export const doesNotListen: Check<{ readonly group: GroupFacts }> = ({ group }) 
   const deaf = nodes.filter((node) => unserved(node, spec).length > 0);
   if (deaf.length === 0) return undefined;
   const names = deaf.map(({ name }) => name).join(' and ');
-  const missing = addressesOf(spec).filter((ip) => deaf.some((node) => unserved(node, spec).includes(ip)));
+  const missing = ipsOf(spec.address).filter((ip) => deaf.some((node) => unserved(node, spec).includes(ip)));
   const advice = say`Redis on ${names} does not listen on ${missing.join(' and ')}, so clients find nobody there.\n${joined(howToListen(group), '\n')}`;
   return { reason: Reason.AddressNotServed, ...advice };
 };

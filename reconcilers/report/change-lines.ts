@@ -1,4 +1,5 @@
 import type { Severity } from '../../crd/finding-status.ts';
+import type { Notice } from '../../crd/notice-status.ts';
 import type { Outage } from '../../crd/outage-status.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
@@ -106,11 +107,6 @@ const secondsInto = (outage: Outage | undefined, time: string | undefined): numb
 /** A shorter outage (s) is reported only as part of a change of primary. */
 const notableSeconds = 5;
 
-interface OutageText {
-  readonly title: string;
-  readonly text: string;
-}
-
 const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status): TransitionRecord[] =>
   [last ?? [], history.slice(1)].flat().filter((one) => one.outage?.startTime === outage?.startTime);
 
@@ -125,7 +121,7 @@ export function outageDowntime(status: Status): string[] {
 }
 
 /** The last outage in words; undefined while it lasts, or if it was brief. */
-export function describeOutage(status: Status): OutageText | undefined {
+export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> | undefined {
   const { outage, currentPrimary } = status;
   const seconds = secondsInto(outage, outage?.endTime);
   const [changes, downtime] = [changesInOutage(status), outageDowntime(status)];

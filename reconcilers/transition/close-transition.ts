@@ -94,11 +94,8 @@ export function closeTransition(group: GroupFacts): Status {
     ...(open.userDifferences && { userDifferences: open.userDifferences }),
   };
   const isKept = failedAttempt !== undefined && failedAttempt.to !== open.to;
-  return {
-    ...rest,
-    ...(isKept && { failedAttempt: withoutReturn(failedAttempt) }),
-    ...withRecord(rest, record),
-  };
+  const kept = isKept ? { failedAttempt: withoutReturn(failedAttempt) } : {};
+  return { ...rest, ...kept, ...withRecord(rest, record) };
 }
 
 function timings(progress: Progress | undefined): Partial<TransitionRecord> {

@@ -1,3 +1,4 @@
+import { ipsOf } from '../../crd/spec/address-spec.ts';
 import type { Transition, TransitionRecord } from '../../crd/status.ts';
 import type { KeptSubscribers } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -8,10 +9,7 @@ export function subscriberTerms(
   { spec: { address } }: Pick<GroupFacts, 'spec'>,
   from: NodeFacts,
 ): { readonly keepSubscribers?: KeptSubscribers } {
-  const addresses = address === undefined ? [] : [address.ip, ...(address.also ?? [])];
-  return from.isLeaving
-    ? {}
-    : { keepSubscribers: { exceptAt: addresses.map((ip) => ip.replace(/\/\d+$/, '')) } };
+  return from.isLeaving ? {} : { keepSubscribers: { exceptAt: ipsOf(address) } };
 }
 
 const oldPrimary = ({ nodes }: GroupFacts, { from }: Transition): NodeFacts | undefined =>

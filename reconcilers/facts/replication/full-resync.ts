@@ -1,8 +1,7 @@
 /** When a full resync is the remedy for a replica that lacks data, or may. */
 import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
-import type { ServerView } from '../observation.ts';
 import { isRepairOn } from '../repairs.ts';
-import { lacksCommands, mayNotLoad } from './server-abilities.ts';
+import { lacksCommands, mayNotLoad, mayRunCommands } from './server-abilities.ts';
 
 type Group = Pick<GroupFacts, 'spec' | 'nodes'>;
 
@@ -32,13 +31,9 @@ export function resyncObstacle(
   const stillRejects = integrity?.fault === 'RejectedWrites' && lacksCommands(data, source);
   const stillEvicts = integrity?.evictedAs === 'replica' && data.evictsAsReplica === true;
   if (stillRejects || stillEvicts || (integrity?.resyncs ?? 0) >= mostResyncs) return 'causeRemains';
-  return spec.paused || !isRepairOn(spec, 'incompleteData') || !mayChangeRole(data)
-    ? 'notAllowed'
-    : undefined;
+  const mayChangeRole = mayRunCommands(data, 'replicaof', 'client|pause');
+  return spec.paused || !isRepairOn(spec, 'incompleteData') || !mayChangeRole ? 'notAllowed' : undefined;
 }
-
-const mayChangeRole = ({ deniedCommands = [], renamedCommands = [] }: ServerView): boolean =>
-  ![...deniedCommands, ...renamedCommands].some((name) => name === 'replicaof' || name === 'client|pause');
 
 /** The replicas that the controller is about to resync. The link shows that the primary has admitted them, and has their history. */
 export const awaitingResync = (group: Group, primary: NodeFacts): NodeFacts[] =>

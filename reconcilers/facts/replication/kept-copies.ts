@@ -1,6 +1,7 @@
 import type { PreservedSnapshot } from '../../../crd/status.ts';
 import { hasReached, type Position } from '../../lineage/compare.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
+import { withFields } from '../fields.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { HostCopy, ServerView, SnapshotDisk } from '../observation.ts';
 import { epochOf } from '../situation.ts';
@@ -147,7 +148,7 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
   return all.flatMap((snapshot) => {
     if (!own.includes(snapshot)) return snapshot;
     if (!left.includes(snapshot)) return [];
-    return mayPrune(folder) ? snapshot : unmarked(snapshot);
+    return mayPrune(folder) ? snapshot : withFields(snapshot, { pruning: undefined });
   });
 }
 
@@ -156,8 +157,6 @@ function mayPrune({ disk, node }: Folder): boolean {
   if (disk?.copies === undefined) return true;
   return disk.copying === undefined ? node.memory.preserving !== undefined : disk.copying.state === 'running';
 }
-
-const unmarked = ({ pruning: _planned, ...snapshot }: PreservedSnapshot): PreservedSnapshot => snapshot;
 
 /** A snapshot that status lacks goes behind the next newer one of its host, or first if there is none. */
 function merged(

@@ -48,3 +48,7 @@ export const lacksCommands = (replica: Abilities, primary: Abilities): boolean =
 
 export const mayDropWrites = (replica: ServerRecord, primary: Abilities): boolean =>
   replica.evicts === true || mayNotLoad(replica, primary) || lacksCommands(replica, primary);
+
+/** Whether the controller's user may run all of these commands, under their own names. */
+export const mayRunCommands = (view: ServerView, ...names: readonly string[]): boolean =>
+  !names.some((name) => view.deniedCommands?.includes(name) || view.renamedCommands?.includes(name));

@@ -1,8 +1,9 @@
-import type { EffectOf } from '../../action.ts';
+import type { Effect, EffectOf } from '../../action.ts';
 import { runOn, say } from '../../facts/advice.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 import { wholeSecond } from '../../facts/iso-time.ts';
 import type { UnitView } from '../../facts/observation.ts';
+import { unitsOn } from '../../facts/observation.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 
 /** The verb after a list of units. */
@@ -41,18 +42,20 @@ export function endUnits(
   units: readonly string[],
   now: number,
 ): EffectOf<'beginStop' | 'stopUnits'>[] {
-  const { name, host, activeUnits: active = [] } = node;
-  if (host.state !== 'answers') return [];
-  const ending = host.units.filter((unit) => units.includes(unit.name) && active.includes(unit.name));
-  const begin = ending.filter(({ state }) => state !== 'stopping').map((unit) => unit.name);
+  const { host, activeUnits: active = [] } = node;
+  const ending = unitsOn(host).filter((unit) => units.includes(unit.name) && active.includes(unit.name));
+  const begin = ending.filter(({ state }) => state !== 'stopping');
   const finish = ending.filter((unit) => unit.state === 'stopping' && killedBy(node, unit) <= now);
-  return [
-    ...(begin.length === 0 ? [] : [{ kind: 'beginStop' as const, node: name, units: begin }]),
-    ...(finish.length === 0
-      ? []
-      : [{ kind: 'stopUnits' as const, node: name, units: finish.map((unit) => unit.name) }]),
-  ];
+  return [...unitOrder('beginStop', node, begin), ...unitOrder('stopUnits', node, finish)];
 }
+
+/** One order for these units, if there are any. */
+export const unitOrder = <Kind extends Effect['kind']>(
+  kind: Kind,
+  { name }: NodeFacts,
+  units: readonly UnitView[],
+): { kind: Kind; node: string; units: string[] }[] =>
+  units.length === 0 ? [] : [{ kind, node: name, units: units.map((unit) => unit.name) }];
 
 /** When (ms) its host has killed a unit that is stopping; 0 where it has not been asked to stop. */
 function killedBy({ memory }: NodeFacts, { name, state, stopSeconds }: UnitView): number {

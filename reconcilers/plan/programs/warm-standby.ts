@@ -8,6 +8,7 @@ import { isHeld } from '../../facts/programs/held-units.ts';
 import { rolloutAt } from '../../facts/programs/rolling-out.ts';
 import { processSince } from '../../facts/programs/unit-exit.ts';
 import { watchedMs } from '../../facts/time/watched-time.ts';
+import { unitOrder } from './unit-stop.ts';
 
 /** How long a program may load where its heartbeat does not say (s). */
 export const usualStartupSeconds = 120;
@@ -19,22 +20,17 @@ type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'held' | 'drained' |
 /** Keeps the programs of the standbys loaded and waiting, and stops those that do not wait. */
 export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
   return othersThan(group.nodes, primary).flatMap((node) => {
-    if (node.host.state !== 'answers') return [];
-    const { units } = node.host;
+    const units = unitsOn(node.host);
     const ignoring = units.filter((unit) => ignoresItsGate(group, node, unit));
     const keepsNone = isDrained(group, node) || rolloutAt(group.status, 'Stop', node.name) !== undefined;
-    const unwanted = units.filter((unit) => isBehindGate(unit) && (keepsNone || !isWarm(group, unit.name)));
+    const unwanted = units.filter((unit) => isWaiting(unit) && (keepsNone || !isWarm(group, unit.name)));
     const isTime = backoffLeftMs(node.memory.warmUps, group.now) === 0;
     const cold =
       isTime && !keepsNone ? units.filter((unit) => isWarm(group, unit.name) && canWait(unit)) : [];
     return [
-      ...order('shutOut', node, ignoring),
-      ...order(
-        'beginStop',
-        node,
-        unwanted.filter(({ state }) => state !== 'stopping'),
-      ),
-      ...order('warmUp', node, cold),
+      ...unitOrder('shutOut', node, ignoring),
+      ...unitOrder('beginStop', node, unwanted),
+      ...unitOrder('warmUp', node, cold),
     ];
   });
 }
@@ -50,12 +46,13 @@ export function withWaitingRestarted(
 ): readonly Effect[] {
   if (!rotation.some((action) => action.kind === 'rotatePassword' && action.stage === 'retire'))
     return rotation;
-  const stops = othersThan(group.nodes, primary).flatMap((node) => {
-    const waiting = unitsOn(node.host).filter((unit) => isBehindGate(unit) && unit.state !== 'stopping');
-    return order('beginStop', node, waiting);
-  });
+  const stops = othersThan(group.nodes, primary).flatMap((node) =>
+    unitOrder('beginStop', node, unitsOn(node.host).filter(isWaiting)),
+  );
   return [...stops, ...rotation];
 }
+
+const isWaiting = (unit: UnitView): boolean => isBehindGate(unit) && unit.state !== 'stopping';
 
 const isWarm = (group: Group, name: string): boolean =>
   specOf(group, name)?.standby === 'Warm' && !isHeld(group, name);
@@ -76,12 +73,4 @@ function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate
   if (run?.gate !== undefined) return watchedMs(group, run.gate.leftAt ?? group.now) > awayMs;
   const since = run === undefined ? group.now : processSince(run);
   return watchedMs(group, since) > startupSeconds * 1000;
-}
-
-function order(
-  kind: 'shutOut' | 'beginStop' | 'warmUp',
-  { name }: NodeFacts,
-  units: readonly UnitView[],
-): Effect[] {
-  return units.length === 0 ? [] : [{ kind, node: name, units: units.map((unit) => unit.name) }];
 }

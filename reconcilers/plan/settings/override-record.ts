@@ -1,5 +1,7 @@
 /** Where status keeps the values that the controller has replaced. */
+
 import type { Status } from '../../../crd/status.ts';
+import { withFields } from '../../facts/fields.ts';
 import { withInternal } from '../../facts/internal.ts';
 import { isSame } from '../../facts/is-same.ts';
 
@@ -44,16 +46,11 @@ export const temporaryOn = (status: Status, node: string, name: string): Tempora
 
 export function withTemporaryValues(status: Status, values: TemporaryValue[]): Status {
   if (isSame(temporaryValues(status), values)) return status;
-  const { raisedBuffer: _buffer, raisedBacklogs: _backlogs, ...rest } = status;
   const view = <T>(setting: string, read: (value: string) => T) =>
     values.flatMap(({ node, name, earlier, value }) =>
       name === setting ? { node, previous: read(earlier), raised: read(value) } : [],
     );
   const [raisedBuffer] = view(bufferLimit, (value) => value.replace('replica ', ''));
   const raisedBacklogs = view(backlogSize, Number);
-  return {
-    ...withInternal(rest, { temporarySettings: values }),
-    ...(raisedBuffer && { raisedBuffer }),
-    ...(raisedBacklogs.length > 0 && { raisedBacklogs }),
-  };
+  return withFields(withInternal(status, { temporarySettings: values }), { raisedBuffer, raisedBacklogs });
 }

@@ -1,10 +1,8 @@
+import type { Notice } from '../../../crd/notice-status.ts';
 import type { RepairKind, RepairRecord } from '../../../crd/spec/repair-spec.ts';
 
 /** The announcement of a repair: what was wrong, and what the controller does. */
-interface RepairText {
-  readonly title: string;
-  readonly text: string;
-}
+type RepairText = Pick<Notice, 'title' | 'text'>;
 
 const texts: Readonly<Partial<Record<string, (repair: RepairRecord) => RepairText>>> = {
   crashedRedis: ({ node }) => ({
