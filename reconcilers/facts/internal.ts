@@ -1,6 +1,6 @@
 import type { Fault, Internal } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
-import { withFields } from './fields.ts';
+import { withFields } from '../fields.ts';
 
 /** The status with these fields of `internal`. Empty ones are left out. */
 export function withInternal(status: Status, fields: Internal): Status {

@@ -1,6 +1,6 @@
 import type { Due } from '../../crd/spec/schedule-spec.ts';
 import type { Status } from '../../crd/status.ts';
-import { withFields } from './fields.ts';
+import { withFields } from '../fields.ts';
 import { isoTime } from './iso-time.ts';
 
 interface Recorded {

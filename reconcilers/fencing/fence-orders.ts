@@ -3,11 +3,11 @@ import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Action, Effect, EffectOf, Outcome } from '../action.ts';
-import { withFields } from '../facts/fields.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isoTime, wholeSecond } from '../facts/iso-time.ts';
 import { type FenceMemory, type Memory, nodeMemory, withNodeMemory } from '../facts/memory.ts';
 import { awaitsPowerOff, showsLife } from '../facts/power-fence.ts';
+import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** How long (ms) after its timeout an unconfirmed order is still expected to act. */

@@ -1,13 +1,13 @@
 import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
-import { withFields } from '../facts/fields.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
 import type { NodeMemory } from '../facts/memory.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
+import { withFields } from '../fields.ts';
 import { hasRegained, keyCountsAfter, keysBeforeCollapse } from '../lineage/key-collapse.ts';
 import { Reason } from '../reasons.ts';
 import { type Found, isAcknowledged } from './reported.ts';

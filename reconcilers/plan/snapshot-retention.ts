@@ -1,8 +1,8 @@
 import type { PreservedSnapshot, Status } from '../../crd/status.ts';
 import type { Action, Pruning } from '../action.ts';
-import { withFields } from '../facts/fields.ts';
 import type { HostCopy, ServerView, SnapshotDisk } from '../facts/observation.ts';
 import { oldestListed } from '../facts/replication/kept-copies.ts';
+import { withFields } from '../fields.ts';
 import { hasReached } from '../lineage/compare.ts';
 
 /** A snapshot may be much smaller than the data is in memory, but hardly ever by more than this. */

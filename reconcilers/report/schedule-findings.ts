@@ -1,10 +1,10 @@
 import { misleadingTimes } from '../../crd/spec/schedule-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
-import { withFields } from '../facts/fields.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { overdueSince, scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
+import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { formatTime } from './quantities.ts';
 

@@ -2,9 +2,9 @@ import type { NodeAtEpoch } from '../../crd/annotations.ts';
 import { acceptDataOfAnnotation, confirmFencedAnnotation, formatNodeAtEpoch } from '../../crd/annotations.ts';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
-import { withFields } from '../facts/fields.ts';
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { Overrides, Situation } from '../facts/situation.ts';
+import { withFields } from '../fields.ts';
 import { Reason } from '../reasons.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { LastSeen, Transition } from '../../crd/status.ts';
 import type { Effect, Outcome } from '../action.ts';
-import { withFields } from '../facts/fields.ts';
 import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
 import { type Memory, nodeMemory, type Progress } from '../facts/memory.ts';
 import { isPowerOff } from '../fencing/fence-orders.ts';
+import { withFields } from '../fields.ts';
 import { entryOf, type History } from '../lineage/history.ts';
 
 /** When an action ended (ms, of the same clock as `now`), and the epoch that it was done under. */

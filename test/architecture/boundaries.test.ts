@@ -37,6 +37,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'reasons.ts',
     'checklist.ts',
     'backoff.ts',
+    'fields.ts',
     'lineage',
     'facts',
     'action.ts',

@@ -86,8 +86,7 @@ test('the searches find each way to read the report or its words, and no mere pa
 test('nothing that chooses the primary, plans or fences reads findings, conditions, events or notices', () => {
   const deciding = reachedFrom(/^reconcilers\/(?:primary|plan|fencing|transition|restore)\//);
   assert.ok(deciding.some(({ path }) => path === 'reconcilers/facts/causes/setbacks.ts'));
-  // These are on their way into the report, from other parts of the controller.
-  assert.deepEqual(deciding.flatMap(reportReads), ['reconcilers/facts/derive.ts: observation.findings']);
+  assert.deepEqual(deciding.flatMap(reportReads), []);
 });
 
 test('nothing that decides or finds compares or searches a message or its advice', () => {

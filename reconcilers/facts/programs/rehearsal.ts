@@ -1,4 +1,4 @@
-import { withFields } from '../fields.ts';
+import { withFields } from '../../fields.ts';
 import type { CheckView, RehearsalView } from '../observation.ts';
 
 /** The host's clock is read over the network (ms). */

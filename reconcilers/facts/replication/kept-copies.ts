@@ -1,7 +1,7 @@
 import type { PreservedSnapshot } from '../../../crd/status.ts';
+import { withFields } from '../../fields.ts';
 import { hasReached, type Position } from '../../lineage/compare.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
-import { withFields } from '../fields.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { HostCopy, ServerView, SnapshotDisk } from '../observation.ts';
 import { epochOf } from '../situation.ts';

@@ -1,6 +1,5 @@
 import type { Action, Effect, Outcome } from '../../action.ts';
 import { backoffMs } from '../../backoff.ts';
-import { withFields } from '../../facts/fields.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import {
   type Memory,
@@ -9,6 +8,7 @@ import {
   type Unwritable,
   withNodeMemory,
 } from '../../facts/memory.ts';
+import { withFields } from '../../fields.ts';
 import { hasTrait } from '../action-order.ts';
 
 /** Actions that set something on a node and then have its config file written. A controller may die between the two. */

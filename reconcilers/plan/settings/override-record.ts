@@ -1,9 +1,9 @@
 /** Where status keeps the values that the controller has replaced. */
 
 import type { Status } from '../../../crd/status.ts';
-import { withFields } from '../../facts/fields.ts';
 import { withInternal } from '../../facts/internal.ts';
 import { isSame } from '../../facts/is-same.ts';
+import { withFields } from '../../fields.ts';
 
 export const backlogSize = 'repl-backlog-size';
 export const bufferLimit = 'client-output-buffer-limit';

@@ -4,10 +4,10 @@
  */
 import type { Status } from '../../../crd/status.ts';
 import { say } from '../../facts/advice.ts';
-import { withFields } from '../../facts/fields.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { wholeSecond } from '../../facts/iso-time.ts';
 import { lastingRedisCommand } from '../../facts/redis-command.ts';
+import { withFields } from '../../fields.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { editOnRecord } from './costly-settings.ts';
 import { implicitSettings } from './overrides.ts';
