@@ -20,6 +20,6 @@ test('an API server that drops the field is not written to for it', async () => 
   const conditions = (status.conditions ?? []).filter(
     ({ type }) => type !== 'SettingsAlike' && type !== 'ResyncGuarded',
   );
-  group.status = { ...status, conditions };
+  group.status = { ...status, conditions, internal: { ...status.internal, resyncGuard: undefined } };
   assert.equal(await seconds(group, 600, 1), 0);
 });
