@@ -1,10 +1,10 @@
 /** The service follows a repository, which the hypervisor serves over SSH. */
 import assert from 'node:assert/strict';
-import { withFields } from '../../../../reconcilers/fields.ts';
 import { hypervisorNode } from '../../lab/lab-nodes.ts';
 import { nodeNames, redisUnit } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Site } from '../shipped/site.ts';
+import { withFields } from '../shipped/target.ts';
 
 const url = `ssh://git@${hypervisorNode.address}:2222/home/git/redis.git`;
 const setup = ['setup', '--git', url, '--git-path', 'prod', '--git-interval', '2'];
