@@ -171,16 +171,16 @@ function allowStop(
   const mayStop = (node: NodeFacts): boolean => {
     if (group.spec.paused) return true;
     if (isBusy(node)) return false;
-    return node.name === current ? hasNobody(group) : node.primary === undefined;
+    return node.name === current ? hasNobody(group, node) : node.primary === undefined;
   };
   return group.nodes
     .filter((node) => node.host.state === 'answers' && node.host.leaving === 'waits' && mayStop(node))
     .map(({ name: node }) => ({ kind: 'allowStop', node }));
 }
 
-/** A standby has been out of sync for a while, so the primary would wait in vain. */
-const hasNobody = ({ nodes, now }: GroupFacts): boolean =>
-  nodes.some(({ memory }) => now - (memory.outOfSyncSince ?? now) >= mayComeBackMs);
+/** Every standby has been out of sync for a while, so the primary would wait in vain. */
+const hasNobody = ({ nodes, now }: GroupFacts, primary: NodeFacts): boolean =>
+  othersThan(nodes, primary).every(({ memory }) => now - (memory.outOfSyncSince ?? now) >= mayComeBackMs);
 
 /** A change of primary, from its record to the last repointed replica. */
 function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | undefined): Plan {

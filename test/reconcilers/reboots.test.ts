@@ -47,3 +47,21 @@ test('a primary waits a minute for a standby that is away, and then its host may
     group.world.advance(1000);
   assert.equal(Math.round((group.world.now - begunAt) / 20_000), 3);
 });
+
+test('a primary waits for a standby that has just stalled, however long a third node has been out of sync', async () => {
+  const group = await settledGroup(['a', 'b', 'c']);
+  const { world } = group;
+  const host = world.host('a');
+  const runFor = async (ms: number, stepMs: number): Promise<void> => {
+    for (const end = world.now + ms; world.now < end; world.advance(stepMs)) await group.pass();
+  };
+  world.hang('c');
+  await runFor(70_000, 1000);
+  world.hang('b');
+  host.leaving = 'waits';
+  await runFor(3_000, 500);
+  assert.equal(host.leaving, 'waits');
+  world.wake('b');
+  await runFor(10_000, 500);
+  assert.equal(group.status.currentPrimary, 'b');
+});
