@@ -21,7 +21,7 @@ export function withEarlier(status: Status, node: string, values: Record<string,
   });
 }
 
-/** Releases up to 0.3.0 write only the two views. */
+/** Releases up to 0.3.0 write only the two views, and keep the record as it was. So a view wins. */
 export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }: Status): TemporaryValue[] {
   const viewed = (
     name: string,
@@ -33,12 +33,12 @@ export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }:
     earlier: `${prefix}${one.previous}`,
     value: `${prefix}${one.raised}`,
   });
-  return (
-    internal?.temporarySettings ?? [
-      ...(raisedBuffer === undefined ? [] : [viewed(bufferLimit, 'replica ', raisedBuffer)]),
-      ...raisedBacklogs.map((one) => viewed(backlogSize, '', one)),
-    ]
-  );
+  const all = [
+    ...(internal?.temporarySettings ?? []),
+    ...(raisedBuffer === undefined ? [] : [viewed(bufferLimit, 'replica ', raisedBuffer)]),
+    ...raisedBacklogs.map((one) => viewed(backlogSize, '', one)),
+  ];
+  return [...new Map(all.map((one) => [`${one.node} ${one.name}`, one])).values()];
 }
 
 export const temporaryOn = (status: Status, node: string, name: string): TemporaryValue | undefined =>

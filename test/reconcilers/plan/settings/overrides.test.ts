@@ -116,3 +116,16 @@ test('a switchover records the backlog before it raises it, and restores it afte
   assert.ok(await group.settle());
   assert.deepEqual([shown(group, backlog), group.status.raisedBacklogs], [['1048576', '1048576'], undefined]);
 });
+
+test('what 0.3.0 has raised is restored although it has kept an older record of ours', async () => {
+  const group = await adopted({ [backlog]: '1048576' });
+  group.world.get('a').config[backlog] = '67108864';
+  const temporarySettings = [{ node: 'b', name: backlog, earlier: '1048576', value: '67108864' }];
+  group.status = {
+    ...group.status,
+    raisedBacklogs: [{ node: 'a', previous: 1048576, raised: 67108864 }],
+    internal: { ...group.status.internal, temporarySettings },
+  };
+  await runPasses(group, 3);
+  assert.deepEqual([shown(group, backlog), group.status.raisedBacklogs], [['1048576', '1048576'], undefined]);
+});
