@@ -65,14 +65,14 @@ const withoutReplicas = (group: GroupFacts): GroupFacts => ({
   nodes: group.nodes.map((node) => ({ ...node, primary: node.primary && { ...node.primary, replicas: [] } })),
 });
 
-/** The only copy was saved as closed to writes, and stays so: after a crash it must not open with older data. */
+/** The only copy was saved as closed to writes, and stays so until it has a replica: it may restart with older data. */
 function withClosedRestart({ status }: GroupFacts, plan: Plan): Plan {
   const holder = status.internal?.onlyCopy?.node;
   if (holder === undefined) return plan;
   const actions = plan.actions.flatMap((action): Effect[] => {
     if (action.kind === 'persistRole' && action.node === holder) return [];
-    return action.kind === 'applyConfig' && action.node === holder
-      ? [{ ...action, isTransient: true }]
+    return action.kind === 'applyConfig' && action.node === holder && action.isTransient !== true
+      ? [{ ...action, mayPass: true }]
       : [action];
   });
   return { ...plan, actions };

@@ -73,12 +73,15 @@ const abortable =
     const isLost = state === 'lost' || node.isLeaving || group.status.transition !== undefined;
     // A restore that replaces a lost copy has no primary to begin with.
     const needsPrimary = restore.before === undefined;
+    const target = holderOf(group, restore);
     const failure =
       cancelled(group, restore) ??
       (needsPrimary && isLost
         ? failed(`The primary ${node.name} failed or changed meanwhile.`)
         : undefined) ??
-      (restore.loaded && holderOf(group, restore).state === 'lost' ? failedAfterLoad(restore) : undefined) ??
+      (restore.loaded && (target.state === 'lost' || target.node.isLeaving)
+        ? failedAfterLoad(restore)
+        : undefined) ??
       jobOf(group, restore)?.failure ??
       timedOut(group, restore);
     if (failure !== undefined) return abort(restore, failure);

@@ -1,6 +1,7 @@
 /** Keeps track of the nodes on which a restore has left the wrong data (docs/design/restore.md#sidelined-nodes). */
 import type { OnlyCopy, Sidelined } from '../../crd/requests/restore-request.ts';
 import type { Status } from '../../crd/status.ts';
+import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { withInternal } from '../facts/internal.ts';
@@ -35,13 +36,20 @@ export function withReleasedNodes(group: GroupFacts): Status {
   const isChosen = ({ name, data }: NodeFacts): boolean =>
     primary.off !== undefined && data !== undefined && isDataAccepted(group, name);
   const isReleased = (node: NodeFacts): boolean => hasData(node) || isChosen(node);
-  const left = sidelinedIn(status).filter(({ node: name }) =>
-    nodes.some((node) => node.name === name && node !== primary && !isReleased(node)),
-  );
+  const left = sidelinedIn(status).flatMap((entry) => {
+    const node = nodes.find(({ name }) => name === entry.node);
+    if (node === undefined || node === primary || isReleased(node)) return [];
+    // It accepts writes that no backup has, and will not show that once it has been closed.
+    return node.primary === undefined || refusesAlone(node.primary)
+      ? entry
+      : { ...entry, keeps: node.primary.replicationId };
+  });
   const isOver =
     onlyCopy?.node !== primary.name || nodes.some((node) => node !== primary && isReleased(node));
   if (isOver || onlyCopy === undefined) return withSidelined(status, left, undefined);
-  const accepted = isDataAccepted(group, primary.name) ? primary.primary : undefined;
+  // A restarted Redis may change its replication ID again when its first replica connects.
+  const isTrusted = primary.primary?.runId === onlyCopy.runId || isDataAccepted(group, primary.name);
+  const accepted = isTrusted ? primary.primary : undefined;
   return withSidelined(status, left, { ...onlyCopy, ...(accepted && holderAt(primary.name, accepted)) });
 }
 

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptDataOfAnnotation, confirmFencedAnnotation } from '../../../crd/annotations.ts';
 import type { Restore } from '../../../crd/requests/restore-request.ts';
-import { closedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { closedToWrites, fenceOff, fenceSetting } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { offeredReplicas, routesOf } from '../../../reconcilers/routing/routes.ts';
-import { isPart } from '../../support/node/history.ts';
-import { endProcess, takesWrites } from '../../support/node/server.ts';
+import { continued, isPart } from '../../support/node/history.ts';
+import { endProcess, raise, takesWrites } from '../../support/node/server.ts';
 import { RequestRun } from './request-run.ts';
 import { question, requestRestore, restorePoints, restoreUpTo } from './restore-run.ts';
 import type { Setting } from './setting.ts';
@@ -173,6 +173,68 @@ test('an operator may continue with what the crashed new primary has on its disk
     await run.until('a ready group', () => isTrue(store.status, 'Ready'));
     assert.equal(store.status.currentPrimary, 'b');
     assert.equal(store.status.internal?.onlyCopy, undefined);
+  }));
+
+test('a new primary that needs no write fence is saved as open once a replica has its data', () =>
+  play({ leaseSeconds: 0, units: [] }, async (run) => {
+    const server = run.stage.server('b');
+    const finish = await restoreUpTo(run, 'the resync');
+    await run.until('writes on b', () => takesWrites(server, run.stage.now));
+    await run.wait(1_000);
+    assert.equal(server.savedConfig[fenceSetting], closedToWrites[fenceSetting]);
+    await finish();
+    await run.wait(40_000);
+    assert.equal(server.savedConfig[fenceSetting], fenceOff[fenceSetting]);
+  }));
+
+test('a node whose host is shutting down does not become the only copy', () =>
+  play({}, async (run) => {
+    const { stage, store } = run;
+    await restoreUpTo(run, 'StopPrograms');
+    const machine = stage.machines.get('b');
+    assert.ok(machine);
+    Object.assign(machine, { leaving: 'waits', leavingSeenAt: stage.now });
+    await run.until(
+      'a result',
+      () => (store.status.restores?.last ?? store.status.internal?.onlyCopy) !== undefined,
+    );
+    assert.deepEqual(
+      [store.status.restores?.last?.failure?.kind, store.status.currentPrimary],
+      ['Failed', 'a'],
+    );
+    await run.until('writes on a', () => takesWrites(stage.server('a'), stage.now));
+  }));
+
+test('writes that a sidelined node has accepted are preserved, also after the controller has closed it', () =>
+  play({}, async (run) => {
+    const { stage, store } = run;
+    await restoreUpTo(run, 'StopPrograms');
+    stage.power('a', false);
+    await run.until('a result', () => store.status.restores?.last !== undefined);
+    const server = stage.server('b');
+    raise(server, 'by-hand');
+    Object.assign(server.config, fenceOff);
+    server.data = { ...server.data, offset: server.data.offset + 5_000 };
+    await run.wait(run.disturbNode('a', 'power'));
+    await run.until('a ready group', () => isTrue(store.status, 'Ready'));
+    assert.deepEqual(
+      store.status.preserved?.map(({ node }) => node),
+      ['b'],
+    );
+  }));
+
+test('a resync counts although the only copy has got another replication ID meanwhile', () =>
+  play({}, async (run) => {
+    const { stage, store } = run;
+    await restoreUpTo(run, 'the resync');
+    stage.cut('a', 'b', true);
+    await run.wait(5_000);
+    // A Redis that has restarted without a backlog does this when its first replica connects.
+    const server = stage.server('b');
+    server.data = continued(server.data, 'renamed');
+    stage.cut('a', 'b', false);
+    await run.until('a second copy', () => store.status.internal?.onlyCopy === undefined);
+    assert.equal(store.status.internal?.sidelined, undefined);
   }));
 
 for (const step of ['StopPrograms', 'SaveCurrent', 'Load', 'Replicate'] as const)
