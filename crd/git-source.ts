@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { attempt } from './attempt.ts';
 
 /** JSON: where the stored copy of a group comes from. It is in the document, so that both change in one write. */
 export const originAnnotation = 'source.understudy.dev/git';
@@ -54,11 +55,9 @@ interface Group {
 
 /** undefined: the group does not come from Git. */
 export function gitOriginOf({ metadata }: Group): Origin | undefined {
-  try {
-    return originSchema.safeParse(JSON.parse(metadata.annotations?.[originAnnotation] ?? 'null')).data;
-  } catch {
-    return undefined;
-  }
+  return attempt(
+    () => originSchema.safeParse(JSON.parse(metadata.annotations?.[originAnnotation] ?? 'null')).data,
+  );
 }
 
 /** The values that commands have set against Git. Of a group that Git has not taken over yet, only a pause counts. */

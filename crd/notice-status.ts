@@ -97,7 +97,6 @@ export const noticesSchema = z
   })
   .describe('Delivery state of notifications (spec.notify)');
 
-export type NoticeRecord = z.infer<typeof noticesSchema>;
 export type Notice = z.infer<typeof noticeSchema>;
 export type Trouble = z.infer<typeof troubleSchema>;
 export type FailingSink = z.infer<typeof failingSinkSchema>;

@@ -6,7 +6,6 @@ import { sourceStatus } from './git-source.ts';
 import { keyCollapseSchema } from './key-collapse-status.ts';
 import { lastSeenSchema, lineageSchema } from './lineage-status.ts';
 import { noticesSchema } from './notice-status.ts';
-import { outageSchema } from './outage-status.ts';
 import { newPasswordStatus } from './requests/password-request.ts';
 import { restoresStatus } from './requests/restore-request.ts';
 import { rolloutsStatus } from './requests/rollout-request.ts';
@@ -17,6 +16,7 @@ import { repairsStatus } from './spec/repair-spec.ts';
 import { addressesSchema } from './status/address-status.ts';
 import { integritySchema, serverSchema } from './status/integrity-status.ts';
 import { internalSchema } from './status/internal-status.ts';
+import { outageSchema } from './status/outage-status.ts';
 import { powerFenceSchema } from './status/power-fence-status.ts';
 
 /** The steps a change of primary goes through; `status.transition.step` names the next one to do. */

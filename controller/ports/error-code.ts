@@ -1,6 +1,8 @@
 import { writeRemedy } from '../../reconcilers/facts/causes/file-errors.ts';
 import { UnderstudyError } from './understudy-error.ts';
 
+export { attempt } from '../../crd/attempt.ts';
+
 /** Why a call of the system failed, such as ENOENT, for messages to people. */
 export const codeOf = (cause: unknown): string => (cause as NodeJS.ErrnoException).code ?? 'unknown error';
 
@@ -19,15 +21,6 @@ export const writeFailure = (file: string, cause: unknown): UnderstudyError =>
     `${file} cannot be written (${codeOf(cause)}). ${writeRemedy(codeOf(cause), 'Run this command as root, or fix the permissions.')}`,
     { cause },
   );
-
-/** The result of `work`; undefined if it throws. */
-export function attempt<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
-}
 
 /** Whether it resolves. */
 export const succeeds = (work: Promise<unknown>): Promise<boolean> =>

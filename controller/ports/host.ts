@@ -2,21 +2,12 @@ import type { HostOrder, Outcome } from '../../reconcilers/action.ts';
 import type { SurveyedProgram } from '../../reconcilers/adopt/surveyed-host.ts';
 import type { Leftover } from '../../reconcilers/doctor/patient.ts';
 import type { HostView, RehearsalView, SnapshotDisk } from '../../reconcilers/facts/observation.ts';
+import type { LeaseTerms } from '../../reconcilers/fencing/lease.ts';
 import type { Declaration } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { Endpoint, Reply } from './redis-node.ts';
 import type { HostSource, SignOfLife } from './sign-of-life.ts';
 
-/** The terms of a node's lease: how long its programs may run without the controller. */
-export interface LeaseTerms {
-  /**
-   * Counted from when the renewal was sent, also if it arrives late. 0: the group uses no leases, and the host removes its
-   * watch.
-   */
-  readonly seconds: number;
-  readonly epoch: number;
-  /** The watchdog leaves a dormant write fence to the controller for `leaseTimes.fenceHoldMs`. */
-  readonly holdsFence?: true;
-}
+export type { LeaseTerms };
 
 /** A program on a host, and its own end of the connection to a Redis. */
 export interface ConnectedProgram extends SurveyedProgram {

@@ -29,14 +29,9 @@ export interface StoredGroup {
 }
 
 /** A document without a usable group, and its problem. */
-export interface RejectedGroup {
-  readonly key: string;
+export interface RejectedGroup extends Pick<StoredGroup, 'key' | 'status' | 'version' | 'retiring'> {
   readonly generation: number;
-  readonly status: Status;
-  readonly version: string;
   readonly problem: string;
-  /** The group is being deleted. */
-  readonly retiring?: boolean;
 }
 
 /** Where specs come from and where status goes. Spec is never written through it. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { attempt } from '../attempt.ts';
 import { utcTime } from '../field-formats.ts';
 import type { Parsed } from '../parsed.ts';
 import { refusalStatus } from './timed-request.ts';
@@ -47,12 +48,10 @@ export type RestoreRequest = z.infer<typeof requestSchema>;
 
 /** Reads the value of `understudy.dev/restore`. */
 export function parseRestoreRequest(value: string): Parsed<RestoreRequest> {
-  try {
-    return { ok: true, value: requestSchema.parse(JSON.parse(value)) };
-  } catch {
-    const problem = `must be JSON such as {"time":"2026-12-24T18:00:00Z","backup":"latest"}, but is "${value}". To request a restore, run: understudy restore`;
-    return { ok: false, problem };
-  }
+  const request = attempt(() => requestSchema.parse(JSON.parse(value)));
+  if (request !== undefined) return { ok: true, value: request };
+  const problem = `must be JSON such as {"time":"2026-12-24T18:00:00Z","backup":"latest"}, but is "${value}". To request a restore, run: understudy restore`;
+  return { ok: false, problem };
 }
 
 export const restoreSteps = ['Prepare', 'Load', 'StopPrograms', 'SaveCurrent', 'Replicate'] as const;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { attempt } from '../attempt.ts';
 
 /** Followed by an ID. Each request is an annotation of its own, so concurrent commands do not interfere. */
 export const taskAnnotationPrefix = 'task.understudy.dev/';
@@ -44,11 +45,8 @@ export function taskRequestsIn(
 ): ReadonlyMap<string, TaskRequest> {
   const entries = Object.entries(annotations).flatMap(([name, value]) => {
     if (!name.startsWith(taskAnnotationPrefix)) return [];
-    try {
-      return [[name.slice(taskAnnotationPrefix.length), requestSchema.parse(JSON.parse(value))] as const];
-    } catch {
-      return [];
-    }
+    const request = attempt(() => requestSchema.parse(JSON.parse(value)));
+    return request === undefined ? [] : [[name.slice(taskAnnotationPrefix.length), request] as const];
   });
   return new Map(entries);
 }

@@ -1,5 +1,6 @@
 import { Cron } from 'croner';
 import { z } from 'zod';
+import { attempt } from '../attempt.ts';
 import { checkText, type Fault, valueAt } from '../partial-check.ts';
 
 /** When something is done by itself. */
@@ -11,11 +12,7 @@ export interface Schedule {
 
 /** null: never. undefined: the library refuses it. */
 function firstRun(words: string, timeZone = 'UTC'): Date | null | undefined {
-  try {
-    return new Cron(words, { mode: '5-part', timezone: timeZone }).nextRun(new Date(0));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => new Cron(words, { mode: '5-part', timezone: timeZone }).nextRun(new Date(0)));
 }
 
 const ranges = [

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, isAlias, isMap, isScalar, LineCounter, type Pair, Scalar, type YAMLMap } from 'yaml';
+import { attempt } from '../attempt.ts';
 import { valueAt } from '../partial-check.ts';
 import { exceededExpansion, exceededLimit } from './limits.ts';
 import { groupPath, yamlDocuments } from './yaml-source.ts';
@@ -37,11 +38,9 @@ interface Read {
 
 function plain(document: Document.Parsed): unknown {
   if (exceededExpansion(document) !== undefined) return undefined;
-  try {
-    return JSON.parse(JSON.stringify(valueAt(document.toJS({ maxAliasCount: -1 }), ...groupPath(document))));
-  } catch {
-    return undefined;
-  }
+  return attempt(() =>
+    JSON.parse(JSON.stringify(valueAt(document.toJS({ maxAliasCount: -1 }), ...groupPath(document)))),
+  );
 }
 
 function read(text: string): Read {
@@ -54,13 +53,7 @@ function read(text: string): Read {
   throw new EditError('the text is not one valid YAML map: fix it first');
 }
 
-function dataOf(text: string): unknown {
-  try {
-    return read(text).data;
-  } catch {
-    return undefined;
-  }
-}
+const dataOf = (text: string): unknown => attempt(() => read(text).data);
 
 function withEntry(value: unknown, { path, value: wanted }: Entry): unknown {
   const [key, ...rest] = path;

@@ -4,6 +4,7 @@ import { drainedNodes } from './drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from './group-facts.ts';
 import type { Memory } from './memory.ts';
 import {
+  acknowledging,
   type HostView,
   isBehindGate,
   isItsRole,
@@ -288,16 +289,9 @@ const longestQuietSeconds = 10;
  * may go on acknowledging writes when the primary is cut off from the whole group. Replicas are counted, not matched by
  * address: behind NAT, or with a second address, a node of the group appears under another address.
  */
-function hasMoreReplicas(
-  { replicas }: PrimaryView,
-  primary: NodeFacts,
-  nodes: readonly NodeFacts[],
-): boolean {
-  const attached = replicas.filter(
-    ({ state, lagSeconds }) => state === 'online' && lagSeconds <= longestQuietSeconds,
-  );
+function hasMoreReplicas(view: PrimaryView, primary: NodeFacts, nodes: readonly NodeFacts[]): boolean {
   const explained = othersThan(nodes, primary).filter((node) => mayBeAttached(node, primary));
-  return attached.length > explained.length;
+  return acknowledging(view, longestQuietSeconds) > explained.length;
 }
 
 /** A node may be attached even if it does not answer the controller, or follows the primary under another address. */

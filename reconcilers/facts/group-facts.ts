@@ -16,7 +16,6 @@ import type {
   ServerView,
   SnapshotDisk,
 } from './observation.ts';
-import type { HeldUnit } from './programs/held-units.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
 import { epochOf, type Situation } from './situation.ts';
 import type { Absence } from './time/watched-time.ts';
@@ -87,7 +86,7 @@ export interface GroupFacts
   /** When the controller was not watching: see `watchedMs`. */
   readonly absences?: readonly Absence[] | undefined;
   /** The group's units that an operator keeps stopped. */
-  readonly held: readonly HeldUnit[];
+  readonly held: readonly InForce[];
   /** Nodes that an operator wants to switch off. */
   readonly drained: readonly InForce[];
   /** What hosts have just said about their checks and files, by node. */

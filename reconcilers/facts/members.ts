@@ -1,3 +1,4 @@
+import { attempt } from '../../crd/attempt.ts';
 import type { FailoverGroup, FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
 import { nodeSpec } from '../../crd/spec/node-spec.ts';
 import type { Status } from '../../crd/status.ts';
@@ -68,11 +69,7 @@ const hasName = (nodes: readonly { readonly name: string }[] | undefined, name: 
   nodes?.some((node) => node.name === name) === true;
 
 function readNode(name: string, text: string): NodeSpec | undefined {
-  try {
-    return nodeSpec.safeParse({ ...JSON.parse(text), name }).data;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => nodeSpec.safeParse({ ...JSON.parse(text), name }).data);
 }
 
 /** The SSH credentials may have left the spec together with the last host. */

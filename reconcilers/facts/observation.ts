@@ -23,6 +23,10 @@ export interface AttachedReplica {
   readonly lagSeconds: number;
 }
 
+/** How many replicas of a primary are online, and have acknowledged within so many seconds. */
+export const acknowledging = ({ replicas }: PrimaryView, seconds: number): number =>
+  replicas.filter(({ state, lagSeconds }) => state === 'online' && lagSeconds <= seconds).length;
+
 /** The validity period of a TLS certificate (ms). */
 export interface Validity {
   readonly from: number;

@@ -9,10 +9,15 @@ import { lastReception, lastReplicaContact } from './replica-contact.ts';
 import type { Watchdog } from './watchdog-times.ts';
 import { endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
 
-export interface LeaseRenewal {
+/** The terms of a node's lease: how long its programs may run without the controller. */
+export interface LeaseTerms {
+  /**
+   * Counted from when the renewal was sent, also if it arrives late. 0: the group uses no leases, and the host removes its
+   * watch.
+   */
   readonly seconds: number;
   readonly epoch: number;
-  /** Redis answered the last probe, so the controller can lift its write fence, and the watchdog need not wake it. */
+  /** Redis answered the last probe, so the watchdog leaves a dormant write fence to the controller for `leaseTimes.fenceHoldMs`. */
   readonly holdsFence?: true;
 }
 
@@ -24,9 +29,9 @@ export function renewals(
   spec: FailoverGroupSpec,
   status: Status,
   memory: Memory,
-): ReadonlyMap<string, LeaseRenewal> {
+): ReadonlyMap<string, LeaseTerms> {
   const { leaseSeconds } = spec.failover;
-  const due = new Map<string, LeaseRenewal>();
+  const due = new Map<string, LeaseTerms>();
   const wanted = leaseSeconds > 0 && spec.units.length > 0;
   const agent = Object.values(memory.nodes).some(({ previousView }) => previousView?.otherAgent === true);
   for (const { name } of spec.nodes) {

@@ -1,4 +1,5 @@
 import { refused, unknown } from '../action.ts';
+import type { RedisData } from '../facts/observation.ts';
 import { lacksKeys } from '../facts/replication/integrity.ts';
 import { hasReached } from '../lineage/compare.ts';
 import { pingBytes } from '../lineage/history.ts';
@@ -21,13 +22,10 @@ export type HandOverCommand =
   | { readonly run: 'dropClients'; readonly node: 'from' };
 
 /** Where a node stands in a replication history. */
-export interface Position {
+export interface Position
+  extends Pick<RedisData, 'replicationId' | 'offset' | 'errorReplies' | 'evictedKeys'> {
   readonly role: 'primary' | 'replica';
-  readonly replicationId: string;
-  readonly offset: number;
   readonly persistentKeys?: number;
-  readonly errorReplies?: number;
-  readonly evictedKeys?: number;
 }
 
 /** The reply to a command; `position` is there when the command asked for one. */

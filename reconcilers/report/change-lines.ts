@@ -1,7 +1,7 @@
 import type { Severity } from '../../crd/finding-status.ts';
 import type { Notice } from '../../crd/notice-status.ts';
-import type { Outage } from '../../crd/outage-status.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
+import type { Outage } from '../../crd/status/outage-status.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { isSameSnapshot, keptId, placeOf } from '../facts/replication/kept-copies.ts';
 import { Reason, traitsOf } from '../reasons.ts';

@@ -2,7 +2,7 @@ import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import { maxLagSeconds, requiredReplicas } from '../facts/closed-to-writes.ts';
 import { nodeAt } from '../facts/derive.ts';
-import type { NodeObservation, ServerView } from '../facts/observation.ts';
+import { acknowledging, type NodeObservation, type ServerView } from '../facts/observation.ts';
 import { hears } from '../facts/replication/replication-link.ts';
 import { Reason } from '../reasons.ts';
 import { recordedRival } from '../report/unconnected.ts';
@@ -77,8 +77,5 @@ function hasForeignAddress({ spec, status, probe }: Knowledge, node: string): bo
 
 function lacksReplicas(view: ServerView): boolean {
   if (view.role !== 'primary') return false;
-  const good = view.replicas.filter(
-    ({ state, lagSeconds }) => state === 'online' && lagSeconds <= maxLagSeconds,
-  );
-  return good.length < requiredReplicas(view);
+  return acknowledging(view, maxLagSeconds) < requiredReplicas(view);
 }

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
 import { isLarge, jobKey } from '../../../reconcilers/facts/replication/restoring.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
+import { succeeds } from '../../ports/error-code.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RedisNodePort } from '../../ports/redis-node.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
@@ -79,10 +80,7 @@ async function check(job: Job): Promise<void> {
     const tail = new Tail(undoTerms(job).primary, first, lifetime);
     tails.set(lifetime, {
       tail,
-      stored: inStore(storeOf(job), (store) => tail.storeIn(store)).then(
-        () => true,
-        () => false,
-      ),
+      stored: succeeds(inStore(storeOf(job), (store) => tail.storeIn(store))),
     });
   }
   job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes } });

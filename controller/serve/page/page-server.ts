@@ -32,15 +32,7 @@ export interface PageTerms {
 }
 
 /** The page's own files. Nothing comes from elsewhere, so it works without the internet. */
-const files: Readonly<Record<string, string>> = {
-  '/': 'index.html',
-  '/page.css': 'page.css',
-  '/page.js': 'page.js',
-  '/chart.js': 'chart.js',
-  '/control.js': 'control.js',
-  '/element.js': 'element.js',
-  '/icon.svg': 'icon.svg',
-};
+const files = ['page.css', 'page.js', 'chart.js', 'control.js', 'element.js', 'icon.svg'];
 const types: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
@@ -72,8 +64,9 @@ export class PageServer {
   /** Whether the request was for the page; it is answered then. */
   async answer(request: IncomingMessage, response: ServerResponse): Promise<boolean> {
     const url = new URL(request.url ?? '/', 'http://page');
-    if (request.method === 'GET' && Object.hasOwn(files, url.pathname)) {
-      await sendFile(response, files[url.pathname] ?? '');
+    const file = url.pathname === '/' ? 'index.html' : files.find((name) => url.pathname === `/${name}`);
+    if (request.method === 'GET' && file !== undefined) {
+      await sendFile(response, file);
       return true;
     }
     if (request.method === 'GET' && url.pathname === '/events') {

@@ -13,24 +13,27 @@ export const idOf = (name: string): string => createHash('sha1').update(name).di
 export const primaryOf = ({ spec, primary }: ListedGroup): NodeSpec | undefined =>
   spec.nodes.find(({ name }) => name === primary);
 
+const redisOf = ({ spec }: ListedGroup, node: string): Endpoint | undefined =>
+  spec.nodes.find(({ name }) => name === node)?.redis;
+
 /** A Sentinel says these of every instance. */
-const linkFields: Fields = {
+const instanceFields = (name: string, { host, port }: Endpoint, identity: string, flags: string): Fields => ({
+  name,
+  ip: host,
+  port: String(port),
+  runid: idOf(identity),
+  flags,
   'link-pending-commands': '0',
   'link-refcount': '1',
   'last-ping-sent': '0',
   'last-ok-ping-reply': '0',
   'last-ping-reply': '0',
   'down-after-milliseconds': '1000',
-};
+});
 
 /** What a Sentinel says of a primary. All values are texts, as clients expect them. */
 export const primaryFields = (group: ListedGroup, node: NodeSpec, peers: number): Fields => ({
-  name: group.name,
-  ip: node.redis.host,
-  port: String(node.redis.port),
-  runid: idOf(`${group.key} ${node.name}`),
-  flags: 'master',
-  ...linkFields,
+  ...instanceFields(group.name, node.redis, `${group.key} ${node.name}`, 'master'),
   'info-refresh': '0',
   'role-reported': 'master',
   'role-reported-time': '0',
@@ -52,13 +55,9 @@ export const listedReplicas = (group: ListedGroup): readonly Fields[] =>
 function replicaFields(group: ListedGroup, node: NodeSpec, reader: Reader): Fields {
   const { host, port } = node.redis;
   const primary = primaryOf(group);
+  const flags = reader.hasData ? 'slave' : 'slave,s_down';
   return {
-    name: `${host}:${port}`,
-    ip: host,
-    port: String(port),
-    runid: idOf(`${group.key} ${node.name}`),
-    flags: reader.hasData ? 'slave' : 'slave,s_down',
-    ...linkFields,
+    ...instanceFields(`${host}:${port}`, node.redis, `${group.key} ${node.name}`, flags),
     'info-refresh': '0',
     'role-reported': 'slave',
     'role-reported-time': '0',
@@ -73,12 +72,7 @@ function replicaFields(group: ListedGroup, node: NodeSpec, reader: Reader): Fiel
 }
 
 export const peerFields = ({ host, port }: Endpoint): Fields => ({
-  name: idOf(`${host}:${port}`),
-  ip: host,
-  port: String(port),
-  runid: idOf(`${host}:${port}`),
-  flags: 'sentinel',
-  ...linkFields,
+  ...instanceFields(idOf(`${host}:${port}`), { host, port }, `${host}:${port}`, 'sentinel'),
   'last-hello-message': '0',
   'voted-leader': '?',
   'voted-leader-epoch': '0',
@@ -97,9 +91,7 @@ export interface MoveNews {
  * already on its way to the new one: any event makes it begin again, and its writes wait. So that comes when it has arrived.
  */
 export function moveNews({ group, from, to }: Move): readonly MoveNews[] {
-  const [before, after] = [from, to].map(
-    (wanted) => group.spec.nodes.find(({ name }) => name === wanted)?.redis,
-  );
+  const [before, after] = [redisOf(group, from), redisOf(group, to)];
   if (before === undefined || after === undefined) return [];
   const [old, now] = [`${before.host} ${before.port}`, `${after.host} ${after.port}`];
   return [
@@ -112,9 +104,7 @@ const replicaText = ({ name }: ListedGroup, { host, port }: Endpoint, primary: E
   `slave ${host}:${port} ${host} ${port} @ ${name} ${primary.host} ${primary.port}`;
 
 export function replicaNews({ group, node, primary, isDown }: ReplicaChange): readonly MoveNews[] {
-  const [replica, of] = [node, primary].map(
-    (wanted) => group.spec.nodes.find(({ name }) => name === wanted)?.redis,
-  );
+  const [replica, of] = [redisOf(group, node), redisOf(group, primary)];
   if (replica === undefined || of === undefined) return [];
   return [{ channel: isDown ? '+sdown' : '-sdown', text: replicaText(group, replica, of), afterMs: 0 }];
 }

@@ -1,22 +1,19 @@
 import { type InForce, inForce } from '../in-force.ts';
 import type { Situation } from '../situation.ts';
 
-/** A unit of the group that an operator keeps stopped. */
-export type HeldUnit = InForce;
-
 /** The group's units that an operator keeps stopped now. */
 export const heldUnits = ({
   spec,
   overrides: { holds = [] },
   now,
-}: Pick<Situation, 'spec' | 'overrides' | 'now'>): HeldUnit[] =>
+}: Pick<Situation, 'spec' | 'overrides' | 'now'>): InForce[] =>
   spec.units.flatMap(({ name, hold }) => {
     const commands = holds.filter(({ unit }) => unit === name);
     return inForce({ name, bySpec: hold === true }, commands, now);
   });
 
 interface Held {
-  readonly held: readonly HeldUnit[];
+  readonly held: readonly InForce[];
 }
 
 export const isHeld = ({ held }: Held, unit: string): boolean => held.some(({ name }) => name === unit);

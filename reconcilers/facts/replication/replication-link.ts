@@ -2,7 +2,7 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { isShortOf } from '../../lineage/compare.ts';
 import { pingBytes } from '../../lineage/history.ts';
 import { configuredReplicas } from '../closed-to-writes.ts';
-import type { PrimaryView, ReplicaView } from '../observation.ts';
+import { acknowledging, type PrimaryView, type ReplicaView } from '../observation.ts';
 
 type Policy = FailoverGroupSpec['failover'];
 
@@ -61,8 +61,5 @@ export function isStalled(
 
 /** Whether the primary would refuse writes with one replica less (redis.conf: min-replicas-to-write). */
 export function needsEveryReplica(primary: PrimaryView): boolean {
-  const good = primary.replicas.filter(
-    ({ state, lagSeconds }) => state === 'online' && lagSeconds <= acknowledgedWithinSeconds,
-  );
-  return configuredReplicas(primary) > Math.max(0, good.length - 1);
+  return configuredReplicas(primary) > Math.max(0, acknowledging(primary, acknowledgedWithinSeconds) - 1);
 }

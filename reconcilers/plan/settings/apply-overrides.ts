@@ -4,6 +4,7 @@ import type { Effect, Repairing } from '../../action.ts';
 import { fenceNamed, fenceSetting, fenceValues, hasWriteFence } from '../../facts/closed-to-writes.ts';
 import { nodeOf } from '../../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import { acknowledging } from '../../facts/observation.ts';
 import { mayRepair, type Repair } from '../../facts/repairs.ts';
 import { isOfEarlierRelease } from './imposed-keepalive.ts';
 import {
@@ -117,10 +118,7 @@ function harmless(group: GroupFacts, node: NodeFacts, name: string, earlier: str
     node.name === group.status.currentPrimary ||
     group.spec.nodes.every((one) => one.name === node.name || nodeOf(group, one.name).replica !== undefined);
   if (hasWriteFence(primary) && !isRightOne) return undefined;
-  const acknowledging = primary.replicas.filter(
-    ({ state, lagSeconds }) => state === 'online' && lagSeconds <= 1,
-  );
-  return name === fenceSetting && acknowledging.length < Number(earlier) ? fenceValues.off : earlier;
+  return name === fenceSetting && acknowledging(primary, 1) < Number(earlier) ? fenceValues.off : earlier;
 }
 
 /** Sets the temporary values that are wanted, for the running process only, and takes back the others. */

@@ -1,4 +1,4 @@
-import type { Outage } from '../../../crd/outage-status.ts';
+import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';

@@ -33,14 +33,12 @@ export function fastestPingMs({ host, port }: Endpoint): Promise<number | undefi
  * Whether a server speaks Redis's protocol without TLS. Such a server stays silent when a client starts TLS, just like a
  * server that hangs. Only this check tells the two apart. It ends with the signal at the latest.
  */
-export async function answersPlainly({ host, port }: Endpoint, signal: AbortSignal): Promise<boolean> {
+export function answersPlainly({ host, port }: Endpoint, signal: AbortSignal): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const socket = connect({ host, port, signal }, () => socket.write('PING\r\n'));
   // +PONG, or -NOAUTH and the like; TLS begins its alerts with 0x15.
   socket.once('data', (data) => resolve(data[0] === 0x2b || data[0] === 0x2d));
   socket.on('error', () => resolve(false));
   socket.on('close', () => resolve(false));
-  const answer = await promise;
-  socket.destroy();
-  return answer;
+  return promise.finally(() => socket.destroy());
 }

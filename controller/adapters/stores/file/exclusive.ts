@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { access, mkdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { codeOf, succeeds } from '../../../ports/error-code.ts';
+import { attempt, codeOf, succeeds } from '../../../ports/error-code.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { onBeat } from '../../time/shared-beat.ts';
 import { Announcement, isControllerRunning } from './announcement.ts';
@@ -50,11 +50,8 @@ class Locks {
   readonly #held = new Map<string, LockFile>();
 
   holds(path: string): boolean {
-    try {
-      return this.#held.get(path)?.isAt(path) || [...this.#held.values()].some((lock) => lock.isAt(path));
-    } catch {
-      return false;
-    }
+    const isAt = (lock: LockFile | undefined): boolean => lock?.isAt(path) === true;
+    return attempt(() => isAt(this.#held.get(path)) || [...this.#held.values()].some(isAt)) ?? false;
   }
 
   /** False if another process holds it. */

@@ -11,26 +11,22 @@ import { writeDurably } from '../../files/durable-write.ts';
 import { readOrAbsent, stampNow } from '../../files/stamp.ts';
 import type { PreparedDrafts } from './prepared-drafts.ts';
 
-const recordSchema = z.looseObject({
+const recordFields = z.object({
   generation: z.int().min(0),
+  /** Hash of the parsed spec with this generation. */
   specHash: z.string(),
   status: z.unknown(),
+  /** Grows with every write, so that the newer of two copies is known. */
   revision: z.number().optional(),
+  /** The group's name and Redis addresses, which identify the record after a rename. */
   group: z.string().optional(),
   servers: z.array(z.string()).optional(),
 });
+const recordSchema = recordFields.loose();
 
 /** The content of a group's status file. */
-export interface StatusRecord {
-  readonly generation: number;
-  /** Hash of the parsed spec with this generation. */
-  readonly specHash: string;
+export interface StatusRecord extends Readonly<z.infer<typeof recordFields>> {
   readonly status: Status;
-  /** Grows with every write, so that the newer of two copies is known. */
-  readonly revision?: number | undefined;
-  /** The group's name and Redis addresses, which identify the record after a rename. */
-  readonly group?: string | undefined;
-  readonly servers?: readonly string[] | undefined;
 }
 
 export interface ReadStatus {

@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { didYouMean } from '../../../../crd/nearest-name.ts';
-import { formatProblem, type ParsedGroup } from '../../../../crd/parse.ts';
+import { formatProblem } from '../../../../crd/parse.ts';
 import { recordFileOf } from '../../../adapters/stores/file/find-state.ts';
 import { groupFilesIn, readGroupFile, readGroupText } from '../../../adapters/stores/file/group-text.ts';
 import {
@@ -15,6 +15,7 @@ import {
 import { withRequests } from '../../../adapters/stores/file/request-files.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import type { ParsedFile } from '../file-checks.ts';
 import { missingGroupAdvice, pathError } from './missing-group.ts';
 
 /** One group's file as it is now. */
@@ -24,11 +25,6 @@ interface GroupDocument {
   readonly file: string;
   readonly folder: string;
   readonly group: FailoverGroup;
-}
-
-interface ReadDocument {
-  readonly file: string;
-  readonly parsed: ParsedGroup;
 }
 
 /** The arguments that select the group of a file, in a command that is pasted into this shell. */
@@ -72,7 +68,7 @@ async function mayBeGroup(file: string, { stateDir }: GroupChoice): Promise<bool
 /** Reads every YAML file that the path names. Throws UnderstudyError when there is nothing to read. */
 export async function readDocuments(
   path: string,
-): Promise<{ isFolder: boolean; documents: readonly ReadDocument[] }> {
+): Promise<{ isFolder: boolean; documents: readonly ParsedFile[] }> {
   try {
     const isFolder = (await stat(path)).isDirectory();
     const files = isFolder ? await groupFilesIn(path) : [path];
@@ -84,13 +80,13 @@ export async function readDocuments(
 }
 
 /** The problems of the documents, one line each. */
-function problemLines(documents: readonly ReadDocument[]): string[] {
+function problemLines(documents: readonly ParsedFile[]): string[] {
   return documents.flatMap(({ parsed }) => (parsed.ok ? [] : parsed.problems.map(formatProblem)));
 }
 
 async function notFound(
   path: string,
-  documents: readonly ReadDocument[],
+  documents: readonly ParsedFile[],
   wanted?: string,
 ): Promise<UnderstudyError> {
   const problems = problemLines(documents);
@@ -110,7 +106,7 @@ export async function emptyFolderText(path: string): Promise<string> {
   return `${path} has no YAML file with a group.${advice}`;
 }
 
-function ambiguous(path: string, documents: readonly ReadDocument[], valid: FailoverGroup): UnderstudyError {
+function ambiguous(path: string, documents: readonly ParsedFile[], valid: FailoverGroup): UnderstudyError {
   const advice = `${path} has an invalid file that may be another group. Fix it, or choose the valid group with --group ${valid.metadata.name}.`;
   return new UnderstudyError('GroupInvalid', [...problemLines(documents), advice].join('\n'));
 }

@@ -1,4 +1,5 @@
 import type { LookupFunction } from 'node:net';
+import type { NodeSpec } from '../../../../../crd/failover-group.ts';
 import type { Secret } from '../../../../ports/secret.ts';
 
 /**
@@ -7,11 +8,7 @@ import type { Secret } from '../../../../ports/secret.ts';
  */
 export const loginMs = 15_000;
 
-export interface SshTarget {
-  readonly host: string;
-  readonly port: number;
-  readonly user: string;
-}
+export type SshTarget = Readonly<NonNullable<NodeSpec['ssh']>>;
 
 /** The keys of both sides. They are read again for every connection, since an operator may have fixed the files. */
 export interface SshCredentials {
