@@ -3,6 +3,7 @@ import { globSync } from 'node:fs';
 import { test } from 'node:test';
 import { read, root } from '../../docs/pages.ts';
 import { restartExcuses } from '../restarts/excuses.ts';
+import { restoreExcuses } from '../simulator/restore-run.ts';
 import { allowances, fenceAllowances } from './allowances.ts';
 import { type Excuse, excuses } from './table.ts';
 
@@ -16,7 +17,7 @@ test('every excuse and allowance names one of the known limits', () => {
   );
   const uncovered = [
     ...table,
-    ...Object.entries({ ...allowances, ...fenceAllowances, ...restartExcuses }),
+    ...Object.entries({ ...allowances, ...fenceAllowances, ...restartExcuses, ...restoreExcuses }),
   ].filter(([, { row }]) => !rows.includes(row));
   assert.deepEqual(uncovered, []);
 });

@@ -26,6 +26,9 @@ export class RequestRun {
   /** The backup that the restore made of the current data. */
   saved: Data | undefined;
   isStoreDown = false;
+  hasServedBackup = false;
+  /** The IDs of the tolerances that this run has needed. */
+  readonly excused = new Set<string>();
   readonly #network: Network;
   readonly #seats: readonly ControllerSeat[];
   #ids = 0;
@@ -154,6 +157,7 @@ export class RequestRun {
       if (step !== 'Load') return report({ backup: { id: step, memoryBytes: 0 } });
       const host = `feed${++this.#ids}`;
       const feed = stage.addFeed(host);
+      this.hasServedBackup = true;
       feed.data = continued((failure && this.saved) ?? this.backup, stepTime);
       const close = (): void => {
         stage.servers.delete(host);

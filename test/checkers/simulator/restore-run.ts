@@ -11,6 +11,12 @@ import type { RequestRun } from './request-run.ts';
 export const restorePoints = [...restoreSteps, 'mid-load', 'the resync'] as const;
 type Point = (typeof restorePoints)[number];
 
+/** What the check of a restore tolerates, and in which share of the seeds at most. */
+export const restoreExcuses = {
+  // The primary of two nodes restarted after its standby was offered the backup. It has all that was on its disk.
+  'crash-while-standby-loads': { row: 'A full restore uses the standby', mostShare: 0.2 },
+} as const;
+
 export function requestRestore({ store, stage }: RequestRun): void {
   store.annotate({ [restoreAnnotation]: JSON.stringify({ time: isoTime(stage.now), backup: 'latest' }) });
 }
@@ -32,20 +38,24 @@ function isAt({ store: { status }, stage }: RequestRun, point: Point): boolean {
 /** Requests a restore and runs it up to this point. Returns the check of its end, which answers a question with a new request. */
 export async function restoreUpTo(run: RequestRun, point: Point): Promise<() => Promise<string>> {
   const { stage, store, backup } = run;
-  const { data: earlier, incarnation } = stage.server('a');
+  const { data: earlier, snapshot, incarnation } = stage.server('a');
   const wrong: string[] = [];
   const check = (node: string): void => {
     const { data } = stage.server(node);
     const { undo, last } = store.status.restores ?? {};
     const today = last?.before === undefined ? undefined : run.saved;
-    // With two nodes, a primary that restarts while its standby loads has only its own disk.
-    const isFromDisk =
-      today === undefined &&
-      stage.options.names.length === 2 &&
-      stage.server('a').incarnation !== incarnation;
-    const isToday = isFromDisk || missingFrom(data, today ?? earlier) === 0;
-    if (undo === undefined ? isPart(backup.segment, data) || !isToday : !isPart(backup.segment, data))
-      wrong.push(`${node} has ${data.segment.id}@${data.offset} at ${isoTime(stage.now)}`);
+    const isRestored = undo !== undefined;
+    const isRight = isPart(backup.segment, data) === isRestored;
+    if (isRight && (isRestored || missingFrom(data, today ?? earlier) === 0)) return;
+    const isAlone = run.hasServedBackup && today === undefined && stage.options.names.length === 2;
+    if (
+      isRight &&
+      isAlone &&
+      stage.server('a').incarnation !== incarnation &&
+      missingFrom(data, snapshot) === 0
+    )
+      run.excused.add('crash-while-standby-loads');
+    else wrong.push(`${node} has ${data.segment.id}@${data.offset} at ${isoTime(stage.now)}`);
   };
   stage.watcher = { started: check };
   await run.wait(2_000);
