@@ -21,7 +21,7 @@ const waitMs = 200;
 export function restoreStepText({ step, backup, before, to, failure, bytes }: Restore): string {
   const isWayBack = failure !== undefined;
   return {
-    Prepare: `checking the backup${isLarge(bytes) ? ', and preparing the undo' : ''}`,
+    Prepare: `checking the backup${isLarge(bytes) && before === undefined ? ', and preparing the undo' : ''}`,
     Load: isWayBack ? `rolling back: loading ${before} into ${to}` : `copying the data of ${backup} to ${to}`,
     StopPrograms: 'stopping the programs',
     SaveCurrent: "backing up today's data",
@@ -65,7 +65,7 @@ export function lostCopyVerdict(
       : understudy(group, 'restore', id, '--to', directory);
   const undo =
     backup === before ? '' : say`\nTo return to the data from before the restore, run: ${load(before)}`;
-  const advice = say`Redis on ${node} stopped before a replica had the restored data. Every node may now hold older data, so the group stays closed.\nTo load ${backup} again, run: ${load(backup)}${undo}\nTo continue with whatever ${node} loads from its disk, which may be the replaced data, run: ${acceptDataOf(group, node)}`;
+  const advice = say`Redis on ${node} stopped before a replica had the restored data. Every node may now hold older data, so the group stays closed. Each choice may give up the writes since the restore.\nTo load ${backup} again, run: ${load(backup)}${undo}\nTo continue with whatever ${node} loads from its disk, which may be the replaced data, run: ${acceptDataOf(group, node)}`;
   const blocked: Finding = {
     reason: Reason.RestoreInProgress,
     severity: 'critical',

@@ -64,6 +64,9 @@ describe("a restore ends with the backup's data or today's, and programs start o
             await assert.rejects(stage.node(name).withClient((admin) => admin.set('lost', 1)));
           const again = await start('restore', id, '--yes').ended;
           assert.equal(again.code, 0, again.err);
+          assert.match(out + err, /may give up the writes since the restore/);
+          assert.match(again.err, /no new backup is taken/);
+          assert.doesNotMatch(again.out + again.err, /today's data|stopping the programs/i);
           await endsWith(sizes.backup);
           assert.equal((await start('restore', '--undo', '--yes').ended).code, 0);
           return void (await endsWith(sizes.today));

@@ -23,6 +23,8 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 export interface FollowedRestore extends RestoreResult {
   /** The last that was seen of it while it ran. */
   readonly running?: Restore | undefined;
+  /** It replaced the lost only copy of an earlier restore, so it stopped and saved nothing. */
+  readonly isSecondAttempt: boolean;
 }
 
 /**
@@ -78,17 +80,20 @@ async function resultOf(
   let result: RestoreResult | undefined;
   let running: Restore | undefined;
   let isOpen = false;
+  let isSecondAttempt = false;
   let shown = 0;
   const isOver = (status: Status): boolean => {
     const { open, last, refused } = status.restores ?? {};
     isOpen = open?.request === time;
     if (open !== undefined && isOpen) {
       running = open;
+      isSecondAttempt ||= open.original.runId === status.internal?.onlyCopy?.runId;
       onOpen(status);
       const at = restoreSteps.indexOf(open.step);
       // Short steps pass between two reads.
       for (const step of restoreSteps.slice(open.failure === undefined ? shown : at, at + 1))
-        say(restoreStepText({ ...open, step }));
+        if (!isSecondAttempt || (step !== 'StopPrograms' && step !== 'SaveCurrent'))
+          say(restoreStepText({ ...open, step }));
       shown = at;
     }
     if (last?.request === time) result = last;
@@ -112,7 +117,7 @@ async function resultOf(
     if (!isRunning) say('waiting for a controller');
     wasRunning = isRunning;
   }
-  return result && { ...result, running };
+  return result && { ...result, running, isSecondAttempt };
 }
 
 const heartbeatMs = 5_000;

@@ -120,6 +120,14 @@ const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
 const windows =
   'While a standby loads the backup, it cannot take over: with two nodes there is no failover. Then the programs stop briefly.\nThey start again before the other nodes have resynced. Until then the backup is the only second copy, and a crash of the new primary stops the group.';
 
+/** What a restore risks, and what it keeps. A group that has lost the only copy of the last one is closed already. */
+function consequences(status: Status, undo: string): string {
+  const lost = awaitsOperator(status) ? status.internal?.onlyCopy : undefined;
+  return lost === undefined
+    ? `${windows}\nToday's data is backed up. To undo it, run: ${undo}`
+    : `The group stays closed until the backup is loaded, and no new backup is taken. The writes since the last restore are lost, unless ${lost.node} has them on its disk.`;
+}
+
 async function agreedRequest(
   terminal: Terminal,
   options: RestoreOptions,
@@ -140,8 +148,9 @@ async function agreedRequest(
       'BadUsage',
       `Say which backup. To list them, run: ${storeCommand(access, to, 'backups')}`,
     );
-  if (yes === true) terminal.err(`${windows}\n`);
-  const backup = yes === true ? id : await confirmedBackup(terminal, options, { access, status });
+  const warning = consequences(status, storeCommand(access, to, 'restore', '--undo'));
+  if (yes === true) terminal.err(`${warning}\n`);
+  const backup = yes === true ? id : await confirmedBackup(terminal, options, { access, status, warning });
   const time = new Date().toISOString();
   return {
     time,
@@ -154,14 +163,18 @@ async function agreedRequest(
 async function confirmedBackup(
   terminal: Terminal,
   { id, to, node }: RestoreOptions,
-  { access, status }: { readonly access: GroupAccess; readonly status: Status },
+  {
+    access,
+    status,
+    warning,
+  }: { readonly access: GroupAccess; readonly status: Status; readonly warning: string },
 ): Promise<string | undefined> {
   const { group, secrets } = access;
   // The store may be readable only for the controller, which then resolves the name.
   const copy = await findCopy({ group, secrets, nodes: [], to }, status, id).catch(() => undefined);
   const name =
     copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
-  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. ${node ?? 'A standby'} is primary afterwards.\n${windows}\nToday's data is backed up. To undo it, run: ${storeCommand(access, to, 'restore', '--undo')}`;
+  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. ${node ?? 'A standby'} is primary afterwards.\n${warning}`;
   if (!(await agreed(terminal, plan, 'restore this data')))
     throw new UnderstudyError('BadUsage', 'Nothing was changed.');
   return copy?.id ?? id;
@@ -207,12 +220,13 @@ async function outcomeOf(
     throw new UnderstudyError('BackupFailed', `The backup was not restored. ${failure.message}`);
   const { status } = await access.record();
   const { currentPrimary: primary = '' } = status;
+  const saved = `${result.isSecondAttempt ? 'The data from before the first attempt' : "Today's data"} is in ${before}.`;
   if (!isTrue(status, 'PrimaryAvailable')) {
-    const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}\nToday's data is in ${before}.`;
+    const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}\n${saved}`;
     return { code: ExitCode.failed, text: message, document: { outcome: 'notSettled', id, before, message } };
   }
   const undo = storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo');
-  const text = `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${undo}`;
+  const text = `${primary} is primary with the data of ${id}. ${saved} To bring it back, run: ${undo}`;
   return done(text, { id, primary, before });
 }
 

@@ -132,7 +132,8 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
     `the user ${user}, which can run only the node script, and /etc/sudoers.d/understudy`,
     '/usr/local/lib/understudy and /usr/local/bin/understudy-gate',
     `/etc/understudy/${name}.conf`,
-    `the start hook of ${spec.redis.unit}, with a copy of the Redis password in /var/lib/understudy/${name}/start`,
+    `/etc/systemd/system-generators/understudy-${name}, the start hook of ${spec.redis.unit}`,
+    `/var/lib/understudy/${name}/start, with a copy of the Redis password`,
     ...spec.units.map((unit) => `/etc/systemd/system/${unit.name}.d/understudy.conf`),
     ...spec.units
       .filter((unit) => isTimer(unit.name))
