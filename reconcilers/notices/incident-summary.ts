@@ -72,6 +72,10 @@ function downtimeOf({ outages }: Incident, changes: readonly TransitionRecord[])
 }
 
 function lossOf(changes: readonly TransitionRecord[]): string {
-  const texts = changes.map(({ preserved: _listed, ...change }) => sentences(lossTexts(change)));
+  const texts = changes.map(({ preserved: _listed, ...change }) =>
+    change.cause === Reason.Restored
+      ? 'A restore replaced the data, including the writes since its backup.'
+      : sentences(lossTexts(change)),
+  );
   return texts.filter((text) => text !== '').join(' Then: ') || 'Nothing known to be lost.';
 }

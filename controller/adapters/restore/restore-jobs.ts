@@ -16,9 +16,9 @@ import { whyNotLoadable } from '../backup/loadable.ts';
 import { inspectRdb } from '../backup/rdb/read-rdb.ts';
 import { readRedisSecrets } from '../secrets/redis-secrets.ts';
 import { feedAddress, serveRdb } from './rdb-feed.ts';
-import type { RestoreContext } from './restore-work.ts';
+import { type RestoreContext, restoreEnded } from './restore-work.ts';
 import { Tail } from './tail.ts';
-import { saveAhead, saveCurrent } from './undo-backup.ts';
+import { keepFirstPart, saveAhead, saveCurrent } from './undo-backup.ts';
 
 interface Job extends RestoreContext {
   readonly secrets: Pick<SecretsPort, 'read'>;
@@ -78,9 +78,12 @@ async function check(job: Job): Promise<void> {
   if (first !== undefined) {
     const { lifetime } = job;
     const tail = new Tail(undoTerms(job).primary, first, lifetime);
-    tails.set(lifetime, {
-      tail,
-      stored: succeeds(inStore(storeOf(job), (store) => tail.storeIn(store))),
+    const stored = succeeds(inStore(storeOf(job), (store) => tail.storeIn(store)));
+    tails.set(lifetime, { tail, stored });
+    // While the restore is open, another controller may still store the real second part.
+    lifetime.addEventListener('abort', async () => {
+      if (lifetime.reason === restoreEnded && !(await stored))
+        await succeeds(inStore(storeOf(job), (store) => keepFirstPart(store, first)));
     });
   }
   job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes } });

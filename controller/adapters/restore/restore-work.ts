@@ -4,6 +4,9 @@ import type { Status } from '../../../crd/status.ts';
 import type { RestoreJob } from '../../../reconcilers/facts/replication/restoring.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
+/** The reason with which `lifetime` is aborted once status shows the restore as over. */
+export const restoreEnded = 'restoreEnded';
+
 export interface RestoreContext {
   readonly group: FailoverGroup;
   readonly status: Status;
@@ -11,7 +14,7 @@ export interface RestoreContext {
   readonly nodes: readonly GroupNode[];
   /** Aborted when the step is over. */
   readonly signal: AbortSignal;
-  /** The same for all steps of a restore in one process. Aborted when the restore is over. */
+  /** The same for all steps of a restore in one process. Aborted when the restore is over, or this process gives it up. */
   readonly lifetime: AbortSignal;
   readonly report: (result: Omit<RestoreJob, 'key'>) => void;
 }

@@ -3,7 +3,9 @@
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { removeBackup, unfinishedIn } from '../backup/backups.ts';
-import { type Backup, isGood, isRestorable } from '../backup/manifest.ts';
+import { oneChunk } from '../backup/chunks.ts';
+import { gzipped } from '../backup/gzip.ts';
+import { type Backup, isGood, isRestorable, partNames } from '../backup/manifest.ts';
 import { hasServerLike } from '../backup/server-program.ts';
 import { type BackupTerms, takeBackup } from '../backup/take-backup.ts';
 import { canLoad } from '../backup/temporary-server.ts';
@@ -52,4 +54,10 @@ async function finish({ store, primary, signal }: Terms, first: Backup): Promise
   tail.end();
   await tail.storeIn(store);
   return first;
+}
+
+/** Makes a backup of the first part of a failed restore. If the primary has crashed, it may be newer than every disk. */
+export async function keepFirstPart(store: BackupStore, { id }: Backup): Promise<void> {
+  if ((await unfinishedIn(store)).some((one) => one.id === id))
+    await store.write(partNames(id).writes, gzipped(oneChunk('')));
 }

@@ -85,6 +85,9 @@ function resyncsNow(group: GroupFacts, node: NodeFacts, probed: Probed): Episode
   const { name, data, inSyncWith, memory } = node;
   const before = memory.setbacks;
   if (data?.role === 'primary' || group.status.transition !== undefined) return undefined;
+  // The load of a backup is no resync, and ends the episode of earlier ones.
+  const restore = group.status.restores?.open;
+  if (restore?.step === 'Load' && restore.to === name) return undefined;
   const known = before ? before.resyncs : onRecord(group, name, Reason.ResyncFailing);
   // A replica that drops writes again is not in sync, although its resync has succeeded.
   const hasSucceeded = before !== undefined && node.integrity?.resyncs !== memory.integrity?.resyncs;

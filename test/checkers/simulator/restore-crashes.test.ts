@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { acceptDataOfAnnotation, confirmFencedAnnotation } from '../../../crd/annotations.ts';
+import {
+  acceptDataOfAnnotation,
+  confirmFencedAnnotation,
+  restoreAnnotation,
+} from '../../../crd/annotations.ts';
 import type { Restore } from '../../../crd/requests/restore-request.ts';
 import { closedToWrites, fenceOff, fenceSetting } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
@@ -93,6 +97,20 @@ test("a standby that has not dropped today's data yet keeps it from a primary th
     );
   }));
 
+test('the loads of restores that fail one after another are no failing resyncs', () =>
+  play({ fullSyncMs: 3_000 }, async (run) => {
+    const { store } = run;
+    for (const attempt of [1, 2, 3]) {
+      requestRestore(run);
+      await run.until(`load ${attempt}`, () => store.status.restores?.open?.step === 'StopPrograms');
+      const time = store.status.restores?.open?.request;
+      store.annotate({ [restoreAnnotation]: JSON.stringify({ time, backup: 'latest', cancel: true }) });
+      await run.until('a ready group', () => !store.status.restores?.open && isTrue(store.status, 'Ready'));
+      assert.equal(store.status.restores?.last?.failure?.kind, 'Cancelled');
+    }
+    assert.doesNotMatch(JSON.stringify(store.status), /ResyncFailing/);
+  }));
+
 test('with TLS, a restore is refused before any node is touched', () =>
   play({}, async (run) => {
     const { store } = run;
@@ -160,6 +178,20 @@ test('a second attempt that fails does not bring the replaced data back', () =>
     crash(run, 'a');
     assert.equal(await finish(), 'Asked');
     assert.ok(isPart(run.backup.segment, stage.server('a').data));
+  }));
+
+test('the summary of a restore that had to be repeated does not say that nothing was lost', () =>
+  play({}, async (run) => {
+    const { store } = run;
+    store.edit({ notify: [{ afterSeconds: 1, slack: { urlFrom: { env: 'URL' } } }] });
+    const finish = await restoreUpTo(run, 'the resync');
+    crash(run, 'b');
+    await run.wait(30_000);
+    assert.equal(await finish(), 'Asked');
+    const summary = () => store.status.notices?.outbox?.find(({ text }) => text.startsWith('The incident'));
+    await run.until('the summary', () => summary() !== undefined);
+    assert.match(summary()?.text ?? '', /A restore replaced the data/);
+    assert.doesNotMatch(summary()?.text ?? '', /Nothing known/);
   }));
 
 test('an operator may continue with what the crashed new primary has on its disk', () =>

@@ -4,9 +4,14 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
+import { backupsIn } from '../../../controller/adapters/backup/backups.ts';
+import { DirectoryStore } from '../../../controller/adapters/backup/directory-store.ts';
+import { joinParts } from '../../../controller/adapters/backup/join-parts.ts';
+import { hasTwoParts } from '../../../controller/adapters/backup/manifest.ts';
 import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { writeDataSet } from '../../bench/sizes/data-set.ts';
 import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
+import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 
@@ -126,4 +131,40 @@ test('writes that exceed the backlog during the load are saved for the undo, wit
   assert.equal(await a.call('EXISTS', ...acknowledged), acknowledged.length);
   const leftMs = 600_000 - (Date.now() - stoppedAt);
   assert.ok(Number(await a.call('PTTL', 'ack:0')) < leftMs);
+});
+
+test('the data from the start of a restore stays as a backup when the primary crashes during the load', async (t) => {
+  putRedisOnPath();
+  const stage = new RedisStage();
+  t.after(() => stage.stop());
+  await stage.startServers({ inSync: true });
+  const { a, b } = stage;
+  stage.writeGroup({ backup: { to: { directory: join(stage.folder, 'backups') } } });
+  await a.fill(1_000);
+  await stage.command('backup');
+  await writeDataSet(a, { shape: 'values', megabytes: 70 });
+  await b.call('CONFIG', 'SET', 'key-load-delay', 10_000);
+  stage.startController();
+  await stage.untilReady();
+  const [keys, server] = [await a.keys(), await a.info('redis_version')];
+
+  const command = new ControllerProcess(['--file', stage.file, 'restore', 'latest', '--yes']);
+  t.after(() => command.child.kill('SIGKILL'));
+  await stage.untilStatus('the load', ({ restores }) => restores?.open?.step === 'Load', patiently);
+  process.kill(Number(await a.info('process_id')), 'SIGKILL');
+  await stage.untilStatus('the end', ({ restores }) => restores?.last?.failure !== undefined, patiently);
+  // Redis 6.2 saves nothing ahead.
+  const wanted = server?.startsWith('6.') ? [1_000] : [keys, 1_000];
+  const store = new DirectoryStore(join(stage.folder, 'backups', 'stage'));
+  await stage.until('the backup', async () => (await backupsIn(store)).length === wanted.length, patiently);
+  const backups = await backupsIn(store);
+  assert.deepEqual(
+    backups.map((one) => one.keys),
+    wanted,
+  );
+  for (const backup of backups.filter(hasTwoParts)) await joinParts({ store }, backup);
+  assert.deepEqual(
+    (await backupsIn(store)).map((one) => one.keys),
+    wanted,
+  );
 });

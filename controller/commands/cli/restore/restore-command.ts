@@ -118,7 +118,7 @@ const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
   new UnderstudyError(isNew ? 'AlreadyRunning' : 'BadUsage', `No data was restored. ${obstacle}`);
 
 const windows =
-  'While a standby loads the backup, it cannot take over: with two nodes there is no failover. Then the programs stop briefly.\nThey start again before the other nodes have resynced. Until then the backup is the only second copy, and a crash of the new primary stops the group.';
+  'While a standby loads the backup, it cannot take over: with two nodes there is no failover, and the programs need the controller to keep running. Then the programs stop briefly.\nThey start again before the other nodes have resynced. Until then the backup is the only second copy, and a crash of the new primary stops the group.';
 
 /** What a restore risks, and what it keeps. A group that has lost the only copy of the last one is closed already. */
 function consequences(status: Status, undo: string): string {

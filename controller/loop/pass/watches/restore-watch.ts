@@ -2,7 +2,7 @@ import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { Status } from '../../../../crd/status.ts';
 import type { Observation } from '../../../../reconcilers/facts/observation.ts';
 import { jobKey, type RestoreJob } from '../../../../reconcilers/facts/replication/restoring.ts';
-import type { RestoreWork } from '../../../adapters/restore/restore-work.ts';
+import { type RestoreWork, restoreEnded } from '../../../adapters/restore/restore-work.ts';
 import { wordsOf } from '../../../ports/error-code.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
@@ -39,7 +39,7 @@ export class RestoreWatch {
     if (key === this.#job?.key)
       return this.#job?.result === undefined ? {} : { restoreJob: this.#job.result };
     if (restore?.request === this.#restore?.request) this.#job?.abort.abort();
-    else this.close();
+    else this.close(restoreEnded);
     if (restore === undefined || key === undefined) return {};
     this.#restore ??= { request: restore.request, abort: new AbortController() };
     const lifetime = this.#restore.abort.signal;
@@ -63,9 +63,9 @@ export class RestoreWatch {
     return {};
   }
 
-  close(): void {
+  close(reason?: typeof restoreEnded): void {
     this.#job?.abort.abort();
-    this.#restore?.abort.abort();
+    this.#restore?.abort.abort(reason);
     this.#job = undefined;
     this.#restore = undefined;
   }
