@@ -70,6 +70,16 @@ function sightsOfRecorded(group: GroupFacts): LastSeen[] {
 /** Where the ledger relates nothing, a primary that has most of the keys is assumed to have the data up to `keptOffset`. */
 function missingOf(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, keptOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
+  // The file of a restored node has the offset of the backup, which says nothing about the stream since the restore.
+  if (
+    by === 'files' &&
+    group.status.lastTransition?.cause === Reason.Restored &&
+    !hasMoreKeys(lastSeen, view, 2)
+  )
+    return {
+      lastSeen,
+      lostBytes: Math.min(bytes, Math.max(1, lastSeen.offset + 1 - (lastSeen.previousEndOffset ?? 1))),
+    };
   const isUnrelated = kind === 'unknown' && by === 'keys';
   return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - keptOffset) : bytes };
 }

@@ -291,3 +291,21 @@ for (const step of ['StopPrograms', 'SaveCurrent', 'Load', 'Replicate'] as const
       assert.equal(await finish(), 'Restored');
       assert.equal(store.status.preserved, undefined);
     }));
+
+test('a restored primary that restarts from the backup on its disk has lost only the writes since', () =>
+  play({ writesPerSecond: 10 }, async (run) => {
+    const { stage, store } = run;
+    await restoreUpTo(run, 'the resync');
+    const server = stage.server('b');
+    const { snapshot } = server;
+    await run.wait(5_000);
+    // The file names the history and the offset of the backup, and not those under which it was served.
+    server.snapshot = continued(snapshot, 'file', snapshot.offset - 1);
+    const written = server.data.offset - snapshot.offset;
+    crash(run, 'b');
+    await run.wait(30_000);
+    store.annotate({ [acceptDataOfAnnotation]: `b@${store.status.epoch}` });
+    await run.until('a ready group', () => isTrue(store.status, 'Ready'));
+    const { lostBytes = 0 } = store.status.lastTransition ?? {};
+    assert.ok(lostBytes > 0 && lostBytes <= written, `${lostBytes} of ${written}`);
+  }));
