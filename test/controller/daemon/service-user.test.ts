@@ -11,7 +11,7 @@ import { checkout } from '../stores/file/checkout.ts';
 
 const uid = 61_234;
 const source = (name: string): string =>
-  JSON.stringify(import.meta.resolve(`../../../controller/adapters/stores/file${name}.ts`));
+  JSON.stringify(import.meta.resolve(`../../../controller/adapters/stores/file/${name}.ts`));
 
 /** The store under a user without a home, like systemd's DynamicUser. It prints the annotations at each change. */
 const program = `
