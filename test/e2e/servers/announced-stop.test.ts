@@ -23,9 +23,9 @@ test('a primary that is out of memory hands over when a hook repeats its error, 
   const stage = new RedisStage({ probeMs: 100 });
   t.after(() => stage.stop());
   await stage.startServers({ inSync: true });
-  const announce = (server: typeof stage.a) =>
+  const announce = (server: typeof stage.a, reply = /UNDERSTUDYSTOPPING/) =>
     server.withClient((hook) =>
-      assert.rejects(hook.eval("return {err='UNDERSTUDYSTOPPING now'}", 0), /UNDERSTUDYSTOPPING/),
+      assert.rejects(hook.eval("return {err='UNDERSTUDYSTOPPING now'}", 0), reply),
     );
   // What an earlier hook has left does not keep b from taking over.
   await announce(stage.b);
@@ -35,7 +35,8 @@ test('a primary that is out of memory hands over when a hook repeats its error, 
   for (const server of [stage.b, stage.a])
     await server.withClient((client) => client.config('SET', 'maxmemory', 1));
   await stage.until('a handover', async () => {
-    await announce(stage.a);
+    // The handover disconnects its clients, and this may be one of them.
+    await announce(stage.a, /UNDERSTUDYSTOPPING|Connection is closed/);
     return (await stage.status()).lastTransition !== undefined;
   });
   assert.partialDeepStrictEqual((await stage.status()).lastTransition, {
