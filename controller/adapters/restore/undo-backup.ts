@@ -2,6 +2,7 @@
 
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { BackupStore } from '../backup/backup-store.ts';
 import { removeBackup, unfinishedIn } from '../backup/backups.ts';
 import { oneChunk } from '../backup/chunks.ts';
 import { gzipped } from '../backup/gzip.ts';
