@@ -24,9 +24,7 @@ test('a primary that is out of memory hands over when a hook repeats its error, 
   t.after(() => stage.stop());
   await stage.startServers({ inSync: true });
   const announce = (server: typeof stage.a, reply = /UNDERSTUDYSTOPPING/) =>
-    server.withClient((hook) =>
-      assert.rejects(hook.eval("return {err='UNDERSTUDYSTOPPING now'}", 0), reply),
-    );
+    server.withClient((hook) => assert.rejects(hook.eval("return {err='UNDERSTUDYSTOPPING now'}", 0), reply));
   // What an earlier hook has left does not keep b from taking over.
   await announce(stage.b);
   stage.writeGroup({ failover: { fencing: 'BestEffort' } });
