@@ -27,6 +27,8 @@ async function reachOf(context: TestContext, server: RedisServer): Promise<Reach
     password: new Secret(server.password),
     managedSettings: [],
     connectionName: 'understudy:test',
+    // CONFIG REWRITE waits for the disk, which other tests keep busy.
+    commandTimeoutMs: 10_000,
   });
   const machine = new LocalHost({ directory: await folder(context), units: [], redisUnit: 'none.service' });
   context.after(() => {
