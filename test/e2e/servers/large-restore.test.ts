@@ -108,14 +108,13 @@ test('writes that exceed the backlog during the load are saved for the undo, wit
   await stage.untilStatus('the load', ({ restores }) => restores?.open?.step === 'Load', patiently);
   const backlogBytes = Number(await a.info('repl_backlog_size'));
   const fullResyncs = await a.info('sync_full');
-  const script =
-    "redis.call('set', 'big', string.rep('x', 500000), 'px', 50) return redis.call('set', KEYS[1], 1, 'ex', 600)";
+  // No script: before Redis 6.2.7, those pass the write fence.
+  const write = async (key: string) => {
+    await a.call('SET', 'big', 'x'.repeat(500_000), 'PX', 50);
+    return a.call('SET', key, 1, 'EX', 600);
+  };
   const acknowledged: string[] = [];
-  for (
-    let key = 'ack:0';
-    await a.call('EVAL', script, 1, key).catch(() => false);
-    key = `ack:${acknowledged.length}`
-  ) {
+  for (let key = 'ack:0'; await write(key).catch(() => false); key = `ack:${acknowledged.length}`) {
     acknowledged.push(key);
     await delay(50);
   }
