@@ -9,7 +9,7 @@ import { processTerminal } from '../../controller/commands/cli/terminal.ts';
 import { debianPackage } from './debian-package.ts';
 import { defaultBaseImage, imageArchive, NotBuilt } from './image.ts';
 import { helmCharts, installManifest, placeholderImage } from './kubernetes.ts';
-import { type Build, manifest, run, write } from './project.ts';
+import { type Build, maintainer, manifest, run, write } from './project.ts';
 import { sbom } from './sbom.ts';
 
 function npmTarball({ out }: Build): string {
@@ -74,6 +74,10 @@ try {
     }
   }
   write(join(out, 'SHA256SUMS'), checksums.join(''));
+  if (checksums.some((line) => line.endsWith('.deb\n')) && !process.env.DEBEMAIL)
+    console.error(
+      `Warning: the package's Maintainer is ${maintainer()}, from the last commit. Before you publish it, set DEBFULLNAME and DEBEMAIL to someone who reads that mail, and build it again.`,
+    );
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
   process.exitCode = 1;

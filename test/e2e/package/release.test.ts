@@ -33,21 +33,26 @@ const overlay = (name: string): Manifest[] =>
   );
 const kept = { annotations: { 'helm.sh/resource-policy': 'keep' } };
 
+let progress = '';
 before(() => {
   const only = ['deb-amd64', 'manifest', 'chart', 'sbom'];
-  const [deb = ''] = run(process.execPath, [
-    'deploy/release/main.ts',
-    '--fast',
-    '--out',
-    out,
-    '--image',
-    image,
-    '--only',
-    ...only,
-  ]).split('\n');
+  const args = ['deploy/release/main.ts', '--fast', '--out', out, '--image', image, '--only', ...only];
+  const env = { ...process.env, DEBEMAIL: '' };
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+    cwd: repository,
+    encoding: 'utf8',
+    env,
+  });
+  assert.equal(status, 0, stderr);
+  progress = stderr;
+  const [deb = ''] = stdout.split('\n');
   run('dpkg-deb', ['-x', deb, out]);
 });
 after(() => rmSync(out, { recursive: true }));
+
+test('a package that takes its maintainer from a commit is built with a warning', () => {
+  assert.match(progress, /Warning: the package's Maintainer is .+ <.+>, from the last commit.* DEBEMAIL /);
+});
 
 test('the checksums cover every artifact', () => {
   assert.equal(
