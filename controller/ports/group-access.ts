@@ -107,7 +107,7 @@ export interface GroupAccess {
   isControllerRunning(): Promise<boolean>;
   /** Whether the controller holds its lock but does not answer. Absent where it has a lease, which expires. */
   readonly isUnresponsive?: () => Promise<boolean>;
-  /** The tool whose next sync would undo this edit, such as "Argo CD". Ask before making the edit. */
+  /** The tool whose next sync would undo this edit, such as "Argo CD" or `byApply`. Ask before making the edit. */
   revertedBy(edit: SpecEdit): Promise<string | undefined>;
   close(): void;
 }
@@ -128,3 +128,6 @@ export interface Listing {
   /** The message for a listing without documents. */
   readonly whenEmpty: string;
 }
+
+/** What undoes the edit of a group that was applied from a file, which need not be in Git. */
+export const byApply = 'understudy apply';

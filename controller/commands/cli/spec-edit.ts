@@ -1,5 +1,5 @@
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
-import type { GroupAccess, SpecEdit } from '../../ports/group-access.ts';
+import { byApply, type GroupAccess, type SpecEdit } from '../../ports/group-access.ts';
 import { ExitCode } from './exit-code.ts';
 import type { CommandOutcome } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
@@ -14,7 +14,11 @@ export async function withGitWarning(
   const revertedBy = await access.revertedBy(edit);
   if (revertedBy === undefined) return apply();
   const fields = Object.entries(edit).map(([field, value]) => `spec.${field} to ${value}`);
-  const warning = `Warning: ${revertedBy} manages ${access.location}, so the next sync undoes this change. To keep it, set ${fields.join(' and ')} in Git.`;
+  const [undoing, source] =
+    revertedBy === byApply
+      ? [`${access.location} was applied from a file, so the next ${byApply}`, 'that file']
+      : [`${revertedBy} manages ${access.location}, so the next sync`, 'Git'];
+  const warning = `Warning: ${undoing} undoes this change. To keep it, set ${fields.join(' and ')} in ${source}.`;
   terminal.err(`${terminal.errPaint.yellow(warning)}\n`);
   const outcome = await apply();
   return { ...outcome, document: { ...outcome.document, revertedBy } };

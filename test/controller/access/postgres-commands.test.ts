@@ -49,6 +49,18 @@ test('apply creates a group, and applying it again writes nothing', async (t) =>
   assert.match(String((await run('export')).yaml), /^# our policy\n.*primary: b/s);
 });
 
+test('a pause of an applied group warns of the next apply, not of Git', async (t) => {
+  const { run, save, apply } = await emptyDatabase(t);
+  await save('one', group('one').spec);
+  await apply();
+  const err = String((await run('pause')).stderr);
+  assert.match(
+    err,
+    /the next understudy apply undoes this change. To keep it, set spec.paused to true in that file/,
+  );
+  assert.doesNotMatch(err, /Git/);
+});
+
 test('apply takes an ambiguous time zone', async (t) => {
   const { save, apply } = await emptyDatabase(t);
   await save('one', { ...group('one').spec, drill: { schedule: '0 6 * * *', timeZone: 'EST' } });

@@ -21,13 +21,14 @@ import {
 import { changeSpec, validGroup, withDocument } from '../../../adapters/stores/postgres/stored-groups.ts';
 import { ownNode } from '../../../loop/pass/own-machine.ts';
 import { codeOf } from '../../../ports/error-code.ts';
-import type {
-  GroupAccess,
-  GroupChoice,
-  ListedDocument,
-  Listing,
-  SpecEdit,
-  WritableSecret,
+import {
+  byApply,
+  type GroupAccess,
+  type GroupChoice,
+  type ListedDocument,
+  type Listing,
+  type SpecEdit,
+  type WritableSecret,
 } from '../../../ports/group-access.ts';
 import { Secret } from '../../../ports/secret.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
@@ -176,9 +177,7 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
       const { applied } = (await current()).spec;
       const differs = (field: keyof SpecEdit): boolean =>
         (edit[field] ?? applied?.[field]) !== applied?.[field];
-      return applied !== undefined && (differs('primary') || differs('paused'))
-        ? 'understudy apply'
-        : undefined;
+      return applied !== undefined && (differs('primary') || differs('paused')) ? byApply : undefined;
     },
     close: () => {
       secrets.close();
