@@ -43,8 +43,16 @@ for (const [what, write] of Object.entries(lastWrites))
     await group.untilReady();
     await group.until('the program to handle SIGTERM', () => existsSync(`${script}.ready`) || undefined);
     await group.a.fill(1);
-    const { code } = await group.command('switchover', 'b');
+    const { code, err } = await group.command('switchover', 'b');
     assert.notEqual(code, 0);
+    assert.match(err, /needs a full resync/);
     assert.equal(await group.a.info('role'), 'master');
-    await group.untilCondition('FailoverReady', 'CandidateDataIncomplete');
+    // The condition lasts only until the resync that mends it, which may begin before the command has ended.
+    await group.until(
+      'the standby to be reported as incomplete, or resynced for that',
+      ({ conditions = [], repairs = [] }) =>
+        conditions.some(
+          ({ type, reason }) => type === 'FailoverReady' && reason === 'CandidateDataIncomplete',
+        ) || repairs.some(({ kind, node }) => kind === 'incompleteData' && node === 'b'),
+    );
   });
