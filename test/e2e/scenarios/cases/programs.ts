@@ -75,7 +75,8 @@ export const unitStopsSlowly: Scenario = {
   before: (stage) => stage.dropIn('ct100', units[0], slow),
   run: async (stage) => {
     const atHandover = stage
-      .logged('the handover', ({ msg, action }) => msg === 'acted' && action === 'handOver')
+      .logged('the wait for the bot', ({ reason }) => reason === Reason.UnitsStopping)
+      .then(() => stage.logged('the handover', ({ msg, action }) => msg === 'acted' && action === 'handOver'))
       .then(() => stage.on('ct100', `systemctl is-active ${units[0]} || true`));
     const [state] = await Promise.all([atHandover, stage.command('switchover', 'ct101')]);
     assert.match(state, /^(inactive|failed)$/);
