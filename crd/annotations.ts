@@ -14,6 +14,10 @@ export const failbackAnnotation = 'understudy.dev/failback';
 export const confirmFencedAnnotation = 'understudy.dev/confirm-fenced';
 /** `"<node>@<epoch>"`: the operator chooses whose data to keep, when the controller cannot prove which data is right. */
 export const acceptDataOfAnnotation = 'understudy.dev/accept-data-of';
+/** `"<id>"`: the servers with this mark are the group's own. Counts only while the group has no ID on record. */
+export const acceptMarkAnnotation = 'understudy.dev/accept-mark';
+/** `"<time>"`: single keys were restored then, so earlier comparisons of preserved snapshots are out of date. */
+export const keysRestoredAnnotation = 'understudy.dev/keys-restored';
 /** `"<unit>, <unit> until <time>"`: units that an operator keeps stopped. */
 export const holdAnnotation = 'understudy.dev/hold';
 /** `"<node>, <node> until <time>"`: nodes that an operator wants to switch off. */
@@ -65,6 +69,19 @@ export function formatNodeAtEpoch({ node, epoch }: NodeAtEpoch): string {
   return `${node}@${epoch}`;
 }
 
+/** Reads the value of `understudy.dev/accept-mark`. */
+export const parseGroupId = (value: string): Parsed<string> =>
+  /^[0-9a-f]{16}$/.test(value)
+    ? { ok: true, value }
+    : { ok: false, problem: `must be the 16 hex digits that status shows, but is "${value}"` };
+
+/** Reads the value of `understudy.dev/keys-restored`, in ms. */
+export function parseTime(value: string): Parsed<number> {
+  const time = requestTime(value);
+  if (!Number.isNaN(time)) return { ok: true, value: time };
+  return { ok: false, problem: `must be a time such as "2026-12-24T18:00:00Z", but is "${value}"` };
+}
+
 /** What is wrong with the value of an annotation. */
 type Check = (value: string, nodes: readonly string[]) => string | undefined;
 
@@ -90,6 +107,8 @@ const checks: Readonly<Record<string, Check>> = {
   [failbackAnnotation]: (value) => problemOf(parseFailbackEpoch(value)),
   [confirmFencedAnnotation]: nodeAtEpoch,
   [acceptDataOfAnnotation]: nodeAtEpoch,
+  [acceptMarkAnnotation]: request(parseGroupId),
+  [keysRestoredAnnotation]: request(parseTime),
   [holdAnnotation]: (value) => parseHolds(value).problems[0],
   [drainAnnotation]: (value, nodes) => {
     const { names, problems } = parseDrains(value);

@@ -195,9 +195,14 @@ export type RedisView =
   | { readonly state: 'refused' }
   /**
    * No answer in time; the port may be open. `detail`: why the connection failed, if that is known. `isForeign`: another
-   * server answers at its address.
+   * server answers at its address, and `groupId` is the one in its mark.
    */
-  | { readonly state: 'silent'; readonly detail?: string; readonly isForeign?: true }
+  | {
+      readonly state: 'silent';
+      readonly detail?: string;
+      readonly isForeign?: true;
+      readonly groupId?: string;
+    }
   /** `uptimeSeconds`: only if it has been loading since its start. */
   | { readonly state: 'loading'; readonly uptimeSeconds?: number }
   /** A script has run for longer than Redis allows. Until it ends, Redis answers every command with BUSY. */

@@ -15,6 +15,10 @@ export interface Overrides {
   /** These two statements about a node count only for the epoch that they name. */
   readonly confirmedFenced?: NodeAtEpoch;
   readonly acceptDataOf?: NodeAtEpoch;
+  /** The ID of a mark that the group is to take as its own. */
+  readonly acceptedMark?: string;
+  /** When (ms) single keys were last restored. */
+  readonly keysRestoredAt?: number;
   /** Units that an operator keeps stopped, and until when (ms); absent: until they are released. */
   readonly holds?: readonly { readonly unit: string; readonly until?: number }[];
   readonly drill?: DrillRequest;

@@ -1,18 +1,22 @@
 import type { GroupFacts } from '../facts/group-facts.ts';
+import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** A pod of the group takes itself for unlisted until it has its guard, and its announcement lasts this long (ms). */
 const announcementMs = 20_000;
 
 /** Where the spec's names and the servers behind them do not match. */
-export function membershipFindings({ nodes, now }: GroupFacts): Finding[] {
+export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[] {
+  const haveMoved = markOfMovedNodes({ status, nodes }) !== undefined;
   const found: Finding[] = [];
   for (const { name, spec, redis } of nodes)
     if (redis.state === 'silent' && redis.isForeign === true)
       found.push({
         reason: Reason.ForeignServer,
         subject: name,
-        message: `The address of ${name}, ${spec?.redis.host}:${spec?.redis.port}, leads to a Redis that is not this group's ${name}. The controller leaves that server alone, and keeps looking for ${name}. If this lasts, check spec.nodes, DNS and DHCP. For a cloned machine, see docs/troubleshooting.md.`,
+        message: haveMoved
+          ? `${name} carries a mark that was made for another address, so the controller leaves it alone for now.`
+          : `The address of ${name}, ${spec?.redis.host}:${spec?.redis.port}, leads to a Redis that is not this group's ${name}. The controller leaves that server alone, and keeps looking for ${name}. If this lasts, check spec.nodes, DNS and DHCP. For a cloned machine, see docs/troubleshooting.md.`,
       });
   if (nodes.some(({ isDnsSilent }) => isDnsSilent))
     found.push({

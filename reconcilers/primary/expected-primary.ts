@@ -6,9 +6,10 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { askedEpoch, highestEpoch, ledgerOf, othersThan } from '../facts/group-facts.ts';
 import { pastOf } from '../facts/last-seen.ts';
 import type { ReplicaView } from '../facts/observation.ts';
-import { acceptDataOf } from '../facts/operator-command.ts';
+import { acceptDataOf, understudy } from '../facts/operator-command.ts';
+import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { epochOf, isCurrentOverride } from '../facts/situation.ts';
-import { redisCures, redisTrouble } from '../facts/why-silent.ts';
+import { redisCure, redisTrouble } from '../facts/why-silent.ts';
 import { writersSince } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import type { Finding } from '../reasons.ts';
@@ -180,13 +181,7 @@ function firstPrimary(group: GroupFacts): Expected {
     if (node.replica !== undefined && primaryOf(nodes, node, node.replica) === undefined)
       return { kind: 'none', finding: followsUnknownServer(group, node.name, node.replica) };
   const silent = nodes.filter(({ data }) => data === undefined);
-  if (silent.length > 0) {
-    const troubles = silent.map(({ name, redis }) =>
-      `${name} ${redisTrouble(redis)}. ${redisCures[redis.state] ?? ''}`.trim(),
-    );
-    const message = `No primary is recorded yet, and none can be chosen until every node answers: ${troubles.join(' ')}`;
-    return { kind: 'none', finding: { reason: Reason.NoPrimaryKnown, message } };
-  }
+  if (silent.length > 0) return { kind: 'none', finding: awaitsAll(group, silent) };
   const whole = nodes.filter((node) => containsAllOthers(group, node));
   const [only] = whole;
   if (only === undefined) return { kind: 'none', finding: undecided(group) };
@@ -194,6 +189,18 @@ function firstPrimary(group: GroupFacts): Expected {
   const choices = primaries.length > 0 ? primaries : whole;
   const choice = choices.find(({ name }) => name === spec.primary) ?? byPreference(group, choices)[0] ?? only;
   return { kind: 'node', node: choice.name, adopted: 'first' };
+}
+
+function awaitsAll(group: GroupFacts, silent: readonly NodeFacts[]): Finding {
+  const mark = markOfMovedNodes(group);
+  const troubles = silent.map(({ name, redis }) =>
+    `${name} ${redisTrouble(redis)}. ${redisCure(redis)}`.trim(),
+  );
+  const advice =
+    mark === undefined
+      ? say`No primary is recorded yet, and none can be chosen until every node answers: ${troubles.join(' ')}`
+      : say`No primary is recorded yet. All nodes carry the mark of one group, which knew them under other addresses. If they are this group's servers, and no other controller manages them, run: ${understudy(group, 'accept-mark', mark)}`;
+  return { reason: Reason.NoPrimaryKnown, ...advice };
 }
 
 function undecided(group: GroupFacts): Finding {

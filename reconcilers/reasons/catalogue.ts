@@ -19,7 +19,7 @@ export const catalogue = {
   "PrimaryRefusesWrites": {"title":"The primary refuses writes"},
   "WritesPaused": {"title":"Writes are paused on the primary","advice":"safe"},
   "PrimaryUnusable": {},
-  "NoPrimaryKnown": {},
+  "NoPrimaryKnown": {"advice":"judgement"},
   "FollowsUnknownServer": {"advice":"judgement"},
   "SplitBrainUndecided": {"title":"Split brain needs your decision","advice":"judgement"},
   "NoReplica": {},

@@ -114,7 +114,8 @@ reasons:
     repaired: { ground: reach }
   NoPrimaryKnown:
     meaning: No primary is recorded. The first one is chosen only when every node responds.
-    remedy: Start Redis on every node, or fix its address or password in the spec.
+    remedy: Start Redis on every node, or fix its address or password in the spec. If all nodes have new addresses, run the `understudy accept-mark` command that status gives.
+    advice: judgement
     repaired:
       partly: starts a crashed Redis if every other node responds (`repair.crashedRedis`)
       left: an unreachable node, which may have the newest data

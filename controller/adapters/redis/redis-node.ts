@@ -158,7 +158,7 @@ export class RedisNode implements Required<RedisNodePort> {
     const standing = this.#options.membership?.standingOf(this.#options, this.#look);
     if (view.state !== 'answers' || standing !== 'foreign') return view;
     connection.close();
-    return foreignView;
+    return foreignView(this.#look);
   }
 
   /** The options for a further connection to the very server that was checked. Rejects if there is none. */

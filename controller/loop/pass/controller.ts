@@ -28,6 +28,7 @@ import {
 import { firstBackoffMs, longestBackoffMs } from './failing-actions.ts';
 import { impatient } from './impatient-store.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
+import { overridesOf } from './overrides.ts';
 import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
 import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
@@ -227,11 +228,12 @@ export class Controller {
     };
     const keepLeases: KeepLeases = (all, leases, work) => this.#leases.during(all, leases, work);
     const reach = { nodes, observer, slow, failing, store, clock, commandTimeoutMs };
+    const overrides = overridesOf(group.metadata.annotations ?? {});
     const dependencies = {
       ...reach,
       comparisons: (seen: Observation) => ({
         ...held.contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
-        ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes }, seen),
+        ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides }, seen),
       }),
       fences: (seen: Observation) => held.fences.take(nodes, seen),
       programs: () => ({

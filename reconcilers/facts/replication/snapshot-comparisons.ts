@@ -3,10 +3,12 @@ import { compare, extraBytesOf } from '../../lineage/compare.ts';
 import { outweighsPrimary, type SnapshotContent } from '../../lineage/content.ts';
 import { restartsBehind } from '../../lineage/estimate.ts';
 import { entryOf } from '../../lineage/history.ts';
+import { Reason } from '../../reasons.ts';
 import { nodeOf } from '../derive.ts';
 import { type GroupFacts, ledgerOf } from '../group-facts.ts';
 import { isoTime } from '../iso-time.ts';
 import type { HostCopy, PrimaryView } from '../observation.ts';
+import type { Situation } from '../situation.ts';
 import { isDamagedFiles, isSameSnapshot, preservedCopies } from './kept-copies.ts';
 import { journalOf } from './node-journal.ts';
 
@@ -20,12 +22,13 @@ const mostFailures = 3;
 export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
   const { status, now } = group;
   const reports = group.reports.snapshotReports;
+  const restoredAt = lastRestoreAt(group);
   return preservedCopies(group).map(({ pendingUntil: recordedUntil, ...snapshot }) => {
     const { content, failures = 0 } = reports?.find((one) => isSameSnapshot(one, snapshot)) ?? {};
+    const isWanted =
+      content !== undefined && Date.parse(content.time) >= restoredAt && isToCompare(snapshot, restoredAt);
     const comparison =
-      content === undefined || isFinal(snapshot) || !canJudge(group, snapshot)
-        ? snapshot.comparison
-        : judged(group, snapshot, content);
+      isWanted && canJudge(group, snapshot) ? judged(group, snapshot, content) : snapshot.comparison;
     const compared = {
       ...snapshot,
       ...(comparison && { comparison }),
@@ -40,8 +43,24 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
   });
 }
 
-/** The snapshot stays, and is not compared again. A redundant one is, unless this controller deletes it at once. */
-export const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>
+/** When (ms) a restore has last changed the primary's data, or 0. The clock of a command may be ahead. */
+export function lastRestoreAt({
+  status,
+  overrides,
+  now,
+}: Pick<Situation, 'status' | 'overrides' | 'now'>): number {
+  const full = status.history?.find(({ cause }) => cause === Reason.Restored)?.completionTime;
+  const times = [full === undefined ? 0 : Date.parse(full), overrides.keysRestoredAt ?? 0];
+  return Math.max(0, ...times.filter((time) => time <= now));
+}
+
+/** It has no lasting result yet, or it warns of writes that a restore may have brought back since. */
+export const isToCompare = (snapshot: PreservedSnapshot, restoredAt: number): boolean =>
+  !isFinal(snapshot) ||
+  (holdsLostWrites(snapshot) && Date.parse(snapshot.comparison?.time ?? '') < restoredAt);
+
+/** The snapshot stays. A redundant one is compared again, unless this controller deletes it at once. */
+const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>
   isDamagedFiles({ path }) || (comparison !== undefined && comparison.result !== 'Redundant');
 
 export const isPending = ({ pendingUntil }: PreservedSnapshot): boolean => pendingUntil !== undefined;
@@ -93,6 +112,8 @@ function resultOf(
   if (content.isIncomplete) return 'Incomplete';
   if (content.missingKeys + content.changedKeys > 0) return 'KeysDiffer';
   if (content.hasOtherFunctions) return 'FunctionsDiffer';
+  // Status has said that it stays until it is dismissed.
+  if (isFinal(snapshot)) return 'PrimaryHasMore';
   if (!content.hasPrimaryMore) return 'Redundant';
   // Without a key to restore, the snapshot can still be the only record of deletions that the primary has lost.
   const mayLackWrites =
@@ -184,7 +205,7 @@ export function comparisonText({ result, missingKeys, changedKeys }: SnapshotCom
     KeysDiffer: `Keys that differ: ${counts}.`,
     FunctionsDiffer: 'No key differs, but the primary lacks function libraries of the snapshot.',
     PrimaryHasMore:
-      'No key differs. The primary has further keys: new ones, or ones whose deletion was lost.',
+      'No key differs. Further keys on the primary, if any, are new ones or ones whose deletion was lost.',
     Incomplete: `Part of the snapshot cannot be compared. Keys that differ in the rest: ${counts}.`,
     Redundant: 'The primary has all of its data.',
   };

@@ -200,6 +200,11 @@ export const commandTable: Readonly<Record<string, Row>> = {
     const { annotations } = (await group.access.read()).metadata;
     assert.equal(annotations?.[acceptDataOfAnnotation], `${currentPrimary}@${epoch}`);
   },
+  'accept-mark': async (group) => {
+    const { groupId } = await statusOf(group);
+    assert.equal((await run(group, `accept-mark ${'0'.repeat(16)}`, [3])).reason, 'ForeignServer');
+    assert.equal((await run(group, `accept-mark ${groupId}`)).id, groupId);
+  },
   adopt: adoptRow,
   'node install': (group, t) => nodeRow('install', group, t),
   'node uninstall': (group, t) => nodeRow('uninstall', group, t),

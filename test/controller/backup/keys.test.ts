@@ -152,6 +152,9 @@ test('the commands escape key names, list them all in JSON, and explain a primar
     missing: string[];
   };
   assert.deepEqual([new Set(missing).size, missing.includes('x\x1b\n')], [6_002, true]);
+  const unmatched = await servers.command('restore', 'latest', '--keys', 'y*');
+  assert.equal(unmatched.code, 0);
+  assert.match(unmatched.out, /^No key of \S+ matches y\*, so nothing was copied/);
   await servers.a.kill();
   const { err } = await servers.command('restore', 'latest', '--keys', '*');
   assert.match(

@@ -41,7 +41,8 @@ function watched(removal: Outcome = { kind: 'done' }) {
     await setImmediate();
     const seen = Object.entries({ a, b }).map(([name, redis]) => ({ name, redis, host: machine('stopped') }));
     const whole = { epoch: 3, currentPrimary: 'a', preserved: [snapshot], ...status };
-    return watch.take({ spec: { paused }, status: whole, nodes }, { nodes: seen }).snapshotReports?.[0];
+    return watch.take({ spec: { paused }, status: whole, nodes, overrides: {} }, { nodes: seen })
+      .snapshotReports?.[0];
   };
   const compare = async () => {
     await probe();

@@ -63,6 +63,17 @@ for (const hosts of [true, false])
     assert.ok(existsSync(path));
     const { out } = await group.command('status');
     assert.match(out.replace(/\s+/g, ' '), /0 missing on the primary, 2 with another value or TTL/);
+
+    await t.test('and a restore of its keys has it compared again, but not deleted', async () => {
+      assert.equal((await group.command('restore', 'kept', '--keys', '*', '--replace')).code, 0);
+      const finding = await group.until('new counts', ({ findings }) =>
+        findings?.find(
+          ({ reason, message }) => reason === 'DataPreserved' && /nothing to restore/.test(message),
+        ),
+      );
+      assert.equal(finding.severity, 'info');
+      assert.ok(existsSync(path));
+    });
   });
 
 test('a key that the primary has at its first probe may be a lost deletion, so the snapshot stays', async (t) => {

@@ -3,13 +3,13 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
-import { RealGroup } from './real-group.ts';
+import { type GroupOptions, RealGroup } from './real-group.ts';
 
 const setting = async (server: RedisServer, name: string) =>
   ((await server.call('CONFIG', 'GET', name)) as string[])[1];
 
-async function markedGroup(t: TestContext): Promise<RealGroup> {
-  const group = await RealGroup.start(t);
+async function markedGroup(t: TestContext, options?: GroupOptions): Promise<RealGroup> {
+  const group = await RealGroup.start(t, options);
   for (const server of group.nodes)
     await group.until('a mark', async ({ groupId }) =>
       (await setting(server, 'masterauth'))?.includes(`-${groupId}-`),
@@ -61,6 +61,40 @@ test('a group that has lost its record gets its ID back from its servers', async
   await group.untilReady();
   assert.equal((await group.status()).groupId, groupId);
 });
+
+for (const moved of [['a', 'b'], ['a']])
+  test(`a group that has lost its record, with new addresses for ${moved.join(' and ')}, finds its servers again`, async (t) => {
+    const group = await markedGroup(t, { config: { all: ['bind 127.0.0.1 127.0.0.2'] } });
+    const { a, b } = group;
+    const { groupId = '' } = await group.status();
+    await a.fill(7);
+    await group.until('the keys on b', async () => (await b.keys()) === 7);
+    await group.killController();
+    await rm(join(group.folder, 'group.status.json'));
+    await b.call('REPLICAOF', '127.0.0.9', a.port);
+    await a.call('SAVE');
+    await a.call('CONFIG', 'REWRITE');
+    await a.kill('SIGTERM');
+    await a.start();
+    const hostOf = (name: string) => (moved.includes(name) ? '127.0.0.2' : '127.0.0.1');
+    group.writeGroup({
+      nodes: group.nodes.map(({ name, port }) => ({ name, redis: { host: hostOf(name), port } })),
+    });
+    group.startController();
+    if (moved.includes('b')) {
+      const { message } = await group.until('the offer', ({ findings }) =>
+        findings?.find((one) => one.message.includes(`accept-mark ${groupId}`)),
+      );
+      assert.doesNotMatch(message, /network/);
+      assert.equal((await group.command('accept-mark', 'nonsense')).code, 2);
+      assert.notEqual((await group.command('accept-mark', '0'.repeat(16), '--timeout', '1')).code, 0);
+      assert.equal((await group.status()).groupId, undefined);
+      assert.equal((await group.command('accept-mark', groupId)).code, 0);
+    }
+    await group.untilReady();
+    assert.partialDeepStrictEqual(await group.status(), { groupId, currentPrimary: 'a' });
+    assert.deepEqual([await a.keys(), await b.keys()], [7, 7]);
+  });
 
 test('a replica is pinned to an IP address without a refused write or a full resync, and released to the name', async (t) => {
   const group = await RealGroup.withoutController(t);

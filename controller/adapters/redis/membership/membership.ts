@@ -76,12 +76,16 @@ export class Membership {
     return holder && { host: holder.host, port: holder.port };
   }
 
-  /** Without a record, nothing tells whose an earlier address was. A marked replica can only have followed a node. */
+  /**
+   * Without a record, nothing tells whose an earlier address was. A marked replica can only have followed a node. A node with
+   * an IP address in the spec has had no other, unless the group has taken a mark that was made for other addresses.
+   */
   namedWithoutRecord(replica: string, source: Endpoint): Endpoint | undefined {
-    if (this.#status.currentPrimary !== undefined || isIP(source.host) === 0 || this.#at(source))
-      return undefined;
+    const { currentPrimary, groupId } = this.#status;
+    if (currentPrimary !== undefined || isIP(source.host) === 0 || this.#at(source)) return undefined;
+    const mayHaveMoved = ({ host }: Endpoint): boolean => isIP(host) === 0 || groupId !== undefined;
     return this.#nodes.find(
-      ({ name, redis }) => name !== replica && redis.port === source.port && isIP(redis.host) === 0,
+      ({ name, redis }) => name !== replica && redis.port === source.port && mayHaveMoved(redis),
     )?.redis;
   }
 

@@ -2,7 +2,8 @@ import type { ConnectionOptions } from 'node:tls';
 import { Redis, Command as RedisCommand } from 'ioredis';
 import type { Validity } from '../../../../reconcilers/facts/observation.ts';
 import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
-import type { Standing } from '../membership/membership.ts';
+import { markIn } from '../membership/group-mark.ts';
+import type { Credentials, Standing } from '../membership/membership.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
 import { isClosedByPeer, type NoAnswer, viewOfConnectError, viewOfErrorReply } from './classify-fault.ts';
 import { Deadline } from './deadline.ts';
@@ -260,7 +261,7 @@ export class Connection implements Wire {
     this.standing = membership?.standingOf(this.#options, { masterauth, announced });
     if (this.standing === 'foreign') {
       this.close();
-      return { kind: 'none', view: foreignView };
+      return { kind: 'none', view: foreignView({ masterauth }) };
     }
     this.#identity = identityOf(answers.at(-1));
     const ownAddress = /\bladdr=(\S+)/.exec(textOf(answers.at(-1)))?.[1]?.replace(/[[\]]/g, '');
@@ -301,11 +302,11 @@ const longestLoginMs = ({ connectTimeoutMs = defaultTimeoutMs }: RedisNodeOption
 export const garbledView: NoAnswer = { state: 'unusable', detail: 'it does not speak the Redis protocol' };
 
 /** The node itself may be anywhere, and in any state. */
-export const foreignView: NoAnswer = {
-  state: 'silent',
-  detail: 'another server has its address',
-  isForeign: true,
-};
+export function foreignView({ masterauth }: Credentials): NoAnswer {
+  const mark = markIn(masterauth);
+  const view = { state: 'silent', detail: 'another server has its address', isForeign: true } as const;
+  return { ...view, ...(mark && { groupId: mark.groupId }) };
+}
 
 const unresolvedView: NoAnswer = { state: 'silent', detail: 'DNS does not answer for its name' };
 

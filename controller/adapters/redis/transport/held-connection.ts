@@ -2,13 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Answers, type Command, list } from '../answers.ts';
 import { withoutMark } from '../membership/group-mark.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
-import {
-  type ClientIdentity,
-  Connection,
-  type ConnectionTerms,
-  foreignView,
-  type Opened,
-} from './connection.ts';
+import { type ClientIdentity, Connection, type ConnectionTerms, type Opened } from './connection.ts';
 import type { Deadline } from './deadline.ts';
 import { RoundTrip } from './round-trip.ts';
 import { tlsTerms } from './tls-terms.ts';
@@ -27,7 +21,7 @@ export class HeldConnection {
   #opening: Promise<Opened> | undefined;
   #predecessor: ClientIdentity | undefined;
   #closed = false;
-  #isForeign = false;
+  #foreign: Extract<Opened, { kind: 'none' }> | undefined;
 
   constructor(options: RedisNodeOptions) {
     const secure = tlsTerms(options);
@@ -68,9 +62,9 @@ export class HeldConnection {
 
   /** Silence, or a name that has vanished, does not give the node its address back. */
   #stillForeign(opened: Exclude<Opened, { kind: 'closed' }>): Exclude<Opened, { kind: 'closed' }> {
-    const view = opened.kind === 'none' ? opened.view : undefined;
-    this.#isForeign = view?.state === 'silent' && (this.#isForeign || view.isForeign === true);
-    return this.#isForeign ? { kind: 'none', view: foreignView } : opened;
+    if (opened.kind !== 'none' || opened.view.state !== 'silent') this.#foreign = undefined;
+    else if (opened.view.isForeign === true) this.#foreign = opened;
+    return this.#foreign ?? opened;
   }
 
   async #open(): Promise<Opened> {
@@ -83,7 +77,7 @@ export class HeldConnection {
       return noConnection('this controller has closed its connection');
     }
     this.#current = connection;
-    this.#isForeign = false;
+    this.#foreign = undefined;
     this.#predecessor = connection.identity;
     connection.onLost = () => {
       for (const listener of this.#lostListeners) listener();

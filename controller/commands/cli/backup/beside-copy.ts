@@ -33,7 +33,7 @@ interface Compared<T> extends Pick<GroupAccess, 'commandOptions'> {
 export function besideCopy<T>(
   terminal: Terminal,
   options: CopyOptions,
-  work: (selection: KeySelection, primary: LivePrimary) => Promise<T>,
+  work: (selection: KeySelection, primary: LivePrimary, access: GroupAccess) => Promise<T>,
 ): Promise<Compared<T>> {
   return withGroup(options, (access) =>
     withNodes(access, async (nodes) => {
@@ -60,7 +60,7 @@ export function besideCopy<T>(
           status,
           options.id,
         );
-        const result = await work({ copy, pattern: options.keys ?? '*', progress }, primary);
+        const result = await work({ copy, pattern: options.keys ?? '*', progress }, primary, access);
         return { id: copy.id, name: primary.name, commandOptions, result };
       } finally {
         stopGrowth();

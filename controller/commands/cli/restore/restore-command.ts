@@ -7,13 +7,12 @@ import { transferSeconds } from '../../../../reconcilers/facts/replication/resto
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
 import { findCopy } from '../../../adapters/backup/find-copy.ts';
-import { restoreKeys } from '../../../adapters/backup/keys/restore-keys.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { whyNotNow } from '../../operations/who-acts.ts';
-import { besideCopy, type CopyOptions } from '../backup/beside-copy.ts';
+import type { CopyOptions } from '../backup/beside-copy.ts';
 import { agreed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
@@ -22,6 +21,7 @@ import { recordedAfterBackup } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 import { finishUndoBackup } from './finish-undo-backup.ts';
 import { type FollowedRestore, followRestore } from './follow-restore.ts';
+import { restoreKeysCommand } from './restore-keys-command.ts';
 
 /** Copies single keys back while everything runs, or replaces all data by that of a backup. */
 export async function restoreCommand(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
@@ -29,7 +29,7 @@ export async function restoreCommand(terminal: Terminal, options: RestoreOptions
   const mistake = mistakeIn(options);
   if (mistake !== undefined) throw new UnderstudyError('BadUsage', `${mistake} Nothing was changed.`);
   if (wanted === undefined || pattern === undefined) return restoreWhole(terminal, options);
-  return restoreKeysCommand(terminal, { ...options, id: wanted });
+  return restoreKeysCommand(terminal, { ...options, id: wanted, keys: pattern });
 }
 
 /** What would do something else than it says: all data instead of some keys. */
@@ -49,27 +49,6 @@ interface RestoreOptions extends Omit<CopyOptions, 'id'> {
   readonly node?: string | undefined;
   readonly undo?: boolean | undefined;
   readonly yes?: boolean | undefined;
-}
-
-/** `understudy restore --keys`. */
-async function restoreKeysCommand(
-  terminal: Terminal,
-  options: CopyOptions & { readonly replace?: boolean | undefined },
-): Promise<ExitCode> {
-  const { id, name, result } = await besideCopy(terminal, options, (selection, primary) =>
-    restoreKeys(selection, primary, options.replace === true),
-  );
-  const { restored, kept, expired } = result;
-  const text = [
-    `${restored} keys were copied to ${name}.`,
-    ...(expired === 0 ? [] : [`${expired} have expired.`]),
-    ...(kept === 0
-      ? []
-      : [
-          `${kept} were left alone, since ${name} has them. To overwrite them, and give up their newer values, add --replace.`,
-        ]),
-  ].join(' ');
-  return printOutcome(terminal, options, done(text, { id, ...result }));
 }
 
 /** How long the command waits for the programs after the restore. */

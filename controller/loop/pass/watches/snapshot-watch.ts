@@ -4,7 +4,11 @@ import { backoffMs } from '../../../../reconcilers/backoff.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import type { Observation, PrimaryView } from '../../../../reconcilers/facts/observation.ts';
 import { isSameSnapshot, keptId } from '../../../../reconcilers/facts/replication/kept-copies.ts';
-import { isFinal } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
+import {
+  isToCompare,
+  lastRestoreAt,
+} from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
+import type { Overrides } from '../../../../reconcilers/facts/situation.ts';
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
 import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -19,7 +23,7 @@ interface Attempts {
   failures: number;
   /** Nothing is done before this time (ms). */
   dueAt: number;
-  /** The last comparison, and the primary process and epoch that it holds for. */
+  /** The last comparison, and the primary process, epoch and restore that it holds for. */
   proof?: { readonly content: SnapshotContent; readonly basis: string } | undefined;
 }
 
@@ -33,6 +37,7 @@ export interface WatchedGroup {
   readonly spec: Pick<FailoverGroupSpec, 'paused'>;
   readonly status: Status;
   readonly nodes: ReadonlyMap<string, GroupNode>;
+  readonly overrides: Overrides;
 }
 
 /**
@@ -74,10 +79,18 @@ export class SnapshotWatch {
     return !spec.paused && mayStart({ status, now: this.#clock.now() }, 'compareSnapshots');
   }
 
+  #restoredAt(group: WatchedGroup): number {
+    return lastRestoreAt({ ...group, now: this.#clock.now() });
+  }
+
+  #basisOf(group: WatchedGroup, { runId, replicationId }: PrimaryView): string {
+    return `${group.status.epoch} ${runId} ${replicationId} ${this.#restoredAt(group)}`;
+  }
+
   /** A probe that the primary has missed does not end a long comparison. */
   #abortIfOutdated(group: WatchedGroup, seen: Observation): void {
     const primary = primaryIn(group.status, seen);
-    const isSamePrimary = primary === undefined || basisOf(group.status, primary) === this.#running?.basis;
+    const isSamePrimary = primary === undefined || this.#basisOf(group, primary) === this.#running?.basis;
     const isListed = this.#attempts.some((known) => known === this.#running?.of);
     if (!this.#mayCompare(group) || !isSamePrimary || !isListed) this.close();
   }
@@ -87,9 +100,10 @@ export class SnapshotWatch {
     const view = primaryIn(status, seen);
     const compareSnapshot = group.nodes.get(status.currentPrimary ?? '')?.compareSnapshot;
     if (view === undefined || compareSnapshot === undefined || !this.#mayCompare(group)) return;
-    const basis = basisOf(status, view);
+    const basis = this.#basisOf(group, view);
     for (const snapshot of status.preserved ?? []) {
-      if (isFinal(snapshot) || snapshot.pruning === true || !isAvailable(snapshot, view, seen)) continue;
+      if (!isToCompare(snapshot, this.#restoredAt(group)) || snapshot.pruning === true) continue;
+      if (!isAvailable(snapshot, view, seen)) continue;
       const of = this.#attemptsOf(snapshot);
       if (this.#running !== undefined || this.#clock.now() < of.dueAt) continue;
       const nodes = [...group.nodes.values()];
@@ -101,7 +115,10 @@ export class SnapshotWatch {
           return undefined;
         });
       // Only the result of this very comparison allows the deletion, and only once it is on record.
-      else if (snapshot.comparison?.time === of.proof.content.time)
+      else if (
+        snapshot.comparison?.result === 'Redundant' &&
+        snapshot.comparison.time === of.proof.content.time
+      )
         this.#run(of, basis, () => remove(snapshot, nodes, of));
     }
   }
@@ -146,9 +163,6 @@ async function remove(
   of.failures = Number.POSITIVE_INFINITY;
   return { id, problem: 'Its node script is too old to delete snapshots.' };
 }
-
-const basisOf = ({ epoch }: Status, { runId, replicationId }: PrimaryView): string =>
-  `${epoch} ${runId} ${replicationId}`;
 
 function primaryIn({ currentPrimary }: Status, { nodes }: Observation): PrimaryView | undefined {
   const redis = nodes.find(({ name }) => name === currentPrimary)?.redis;

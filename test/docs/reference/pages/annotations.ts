@@ -23,6 +23,16 @@ export const annotations: Readonly<Record<string, Annotation>> = {
     effect:
       "Continues with this node's data and gives up writes that only other nodes have, for this epoch. Set by `understudy accept-data-of`.",
   },
+  'understudy.dev/accept-mark': {
+    example: '0123456789abcdef',
+    effect:
+      'Lets a group without a record take the servers with this mark as its own. Set by `understudy accept-mark`.',
+  },
+  'understudy.dev/keys-restored': {
+    example: '2030-01-01T18:00:00Z',
+    effect:
+      'Has preserved snapshots that were compared before this time compared again. Set by `understudy restore --keys`.',
+  },
   'understudy.dev/hold': {
     example: 'bot.service, report.service until 2030-01-01T18:00:00Z',
     effect:

@@ -207,3 +207,18 @@ test('damaged files await no comparison, and a snapshot of the same node does no
   );
   assert.match(found[1]?.message ?? '', /damaged data files.*dismiss ct101\/2026-01-02T03-04-05Z-damaged/);
 });
+
+test('a restore replaces the counts of an earlier comparison, and the snapshot stays', () => {
+  const old = { ...differing, time: isoTime(now - 9_000) };
+  const preserved = [{ ...snapshot, comparison: old }];
+  const restore = { ...failover, cause: 'Restored', completionTime: isoTime(now - 5_000) };
+  const comparisonIn = (terms: Terms, keysRestoredAt?: number) =>
+    comparedSnapshots({ ...groupWith(terms), overrides: { ...(keysRestoredAt && { keysRestoredAt }) } })[0]
+      ?.comparison;
+  const fresh = { time, result: 'PrimaryHasMore', missingKeys: 0, changedKeys: 0 };
+  assert.deepEqual(comparisonIn({ content: {}, status: { preserved } }), old);
+  assert.deepEqual(comparisonIn({ content: {}, status: { preserved, history: [restore] } }), fresh);
+  assert.deepEqual(comparisonIn({ content: {}, status: { preserved } }, now - 5_000), fresh);
+  assert.deepEqual(comparisonIn({ content: {}, status: { preserved } }, now + 5_000), old);
+  assert.deepEqual(comparisonIn({ content: { time: old.time }, status: { preserved } }, now - 5_000), old);
+});

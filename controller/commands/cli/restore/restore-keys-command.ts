@@ -1,0 +1,48 @@
+import { keysRestoredAnnotation } from '../../../../crd/annotations.ts';
+import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { restoreKeys } from '../../../adapters/backup/keys/restore-keys.ts';
+import { wordsOf } from '../../../ports/error-code.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { terminalText } from '../../../ports/terminal-text.ts';
+import { besideCopy, type CopyOptions } from '../backup/beside-copy.ts';
+import type { ExitCode } from '../exit-code.ts';
+import { done, printOutcome } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** `understudy restore --keys`. */
+export async function restoreKeysCommand(
+  terminal: Terminal,
+  options: CopyOptions & { readonly keys: string; readonly replace?: boolean | undefined },
+): Promise<ExitCode> {
+  const compared = await besideCopy(terminal, options, async (selection, primary, access) => {
+    const counts = await restoreKeys(selection, primary, options.replace === true);
+    if (counts.restored > 0) await outdateComparisons(terminal, access);
+    return counts;
+  });
+  const { id, name, result } = compared;
+  const { restored, kept, expired } = result;
+  const text = [
+    restored + kept + expired === 0
+      ? `No key of ${id} matches ${terminalText(options.keys)}, so nothing was copied. To list the keys that differ, run: ${storeCommand(compared, options.to, 'diff', id)}`
+      : `${restored} keys were copied to ${name}.`,
+    ...(expired === 0 ? [] : [`${expired} have expired.`]),
+    ...(kept === 0
+      ? []
+      : [
+          `${kept} were left alone, since ${name} has them. To overwrite them, and give up their newer values, add --replace.`,
+        ]),
+  ].join(' ');
+  return printOutcome(terminal, options, done(text, { id, ...result }));
+}
+
+/** The keys are back either way, so a caller who may not submit requests gets only a warning. */
+async function outdateComparisons(terminal: Terminal, access: GroupAccess): Promise<void> {
+  try {
+    if ((await access.record()).status.preserved === undefined) return;
+    await access.request(keysRestoredAnnotation, () => new Date().toISOString());
+  } catch (cause) {
+    terminal.err(
+      `Warning: status keeps the counts of its snapshots from before this restore. ${wordsOf(cause)}\n`,
+    );
+  }
+}
