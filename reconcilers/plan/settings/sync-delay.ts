@@ -1,4 +1,4 @@
-/** When Redis's wait before a full resync of a large data set is ended. */
+/** When Redis's wait before it sends a copy is ended. */
 import { isRepeated } from '../../facts/causes/setbacks.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { isLarge } from '../../facts/replication/restoring.ts';
@@ -6,15 +6,26 @@ import { admittedBy, isGuarded } from '../../facts/replication/resync-guard.ts';
 
 export const syncDelay = 'repl-diskless-sync-delay';
 
-/** The wait gathers further replicas, and protects unguarded ones. Here every node is guarded, admitted and connected. */
-export function waitsInVain({ spec, nodes }: Pick<GroupFacts, 'spec' | 'nodes'>, source: NodeFacts): boolean {
+/** The wait gathers further replicas, and protects unguarded ones. */
+export const waitsInVain = (group: GroupFacts, source: NodeFacts): boolean =>
+  !Object.hasOwn(group.spec.redis.config, syncDelay) &&
+  (awaitsUndoBackup(group, source) || hasAllReplicasWaiting(group, source));
+
+/** A restore is about to stop writes for a backup of this primary, so clients would wait too. */
+function awaitsUndoBackup({ status }: GroupFacts, source: NodeFacts): boolean {
+  const open = status.restores?.open;
+  if (open?.original.node !== source.name || open.step === 'Prepare') return false;
+  return open.before === undefined && open.failure === undefined && isGuarded(source);
+}
+
+/** A large resync is due, and every other node is guarded, admitted and connected. */
+function hasAllReplicasWaiting({ nodes }: GroupFacts, source: NodeFacts): boolean {
   const { name, primary } = source;
   if (primary === undefined || primary.isSaving === true || !isLarge(primary.usedMemoryBytes)) return false;
   const others = othersThan(nodes, source);
   const isChecked = (node: NodeFacts): boolean =>
     node.follows === name && isGuarded(node) && admittedBy(source).includes(node.name);
   return (
-    !Object.hasOwn(spec.redis.config, syncDelay) &&
     primary.replicas.length >= others.length &&
     primary.replicas.some(({ state }) => state !== 'online') &&
     others.every(isChecked) &&

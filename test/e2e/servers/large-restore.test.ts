@@ -167,3 +167,20 @@ test('the data from the start of a restore stays as a backup when the primary cr
     wanted,
   );
 });
+
+test("a small restore does not keep clients waiting for Redis's delay before a copy", async (t) => {
+  const stage = new RedisStage({ server: { config: ['repl-diskless-sync yes'] } });
+  t.after(() => stage.stop());
+  await stage.startServers({ inSync: true });
+  const { a } = stage;
+  stage.writeGroup({ backup: { to: { directory: join(stage.folder, 'backups') } } });
+  assert.equal((await stage.command('backup')).code, 0);
+  stage.startController();
+  await stage.untilReady();
+  const delayOnA = async () => ((await a.call('CONFIG', 'GET', 'repl-diskless-sync-delay')) as string[])[1];
+  assert.equal(await delayOnA(), '5');
+  const restored = stage.command('restore', 'latest', '--yes');
+  await stage.until('the delay to be ended', async () => (await delayOnA()) === '0', patiently);
+  assert.equal((await restored).code, 0);
+  await stage.until('the delay to be back', async () => (await delayOnA()) === '5', patiently);
+});
