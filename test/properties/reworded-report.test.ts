@@ -5,7 +5,7 @@ import type { Status } from '../../crd/status.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { renewals } from '../../reconcilers/fencing/lease.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
-import { anything, happen } from '../support/world/events.ts';
+import { anything, happen, type WorldEvent } from '../support/world/events.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
 import { propertyRuns } from './property-runs.ts';
 
@@ -26,6 +26,17 @@ function decided(situation: Situation): object {
   const leases = renewals(situation.spec, situation.status, memory);
   return { current, settled, change, remedy, actions: plan.actions, epoch, transition, internal, leases };
 }
+
+/** A crash with a standby that can take over, and with one that cannot. So few random histories may have neither. */
+const crashes = [false, true].map((isTooSmall): [WorldEvent[], boolean] => [
+  [
+    { kind: 'write' },
+    { kind: 'crash', node: 0 },
+    { kind: 'advance', ms: 2_000 },
+    { kind: 'advance', ms: 2_000 },
+  ],
+  isTooSmall,
+]);
 
 test('after any history, a pass decides the same without the stored report', async () => {
   const seen = { faults: 0, changes: 0, starts: 0 };
@@ -57,7 +68,7 @@ test('after any history, a pass decides the same without the stored report', asy
         }
       },
     ),
-    { ...runs, numRuns: Math.ceil(numRuns / 50) },
+    { ...runs, numRuns: Math.ceil(numRuns / 50), examples: crashes },
   );
   for (const [what, count] of Object.entries(seen)) assert.ok(count > 0, `no history had ${what}`);
 });
