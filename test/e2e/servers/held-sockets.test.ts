@@ -44,7 +44,8 @@ for (const child of ['BGSAVE', 'BGREWRITEAOF'])
     try {
       await node.position();
       assert.partialDeepStrictEqual(await node.follow({ host: '127.0.0.1', port: 1 }), done);
-      assert.deepEqual(await node.dropClients(), done);
+      const isHeld = /^(6|7\.0)\./.test((await server.info('redis_version')) ?? '');
+      assert.deepEqual(await node.dropClients(), isHeld ? done : { ...done, detail: { subscribers: 1 } });
       await until('the worker to notice', async () => worker.hasError || worker.isClosed);
     } finally {
       process.kill(pid, 'SIGKILL');
