@@ -32,9 +32,9 @@ await own.untilLed('a');
 const run = (line: string, codes?: number[], config = kubeconfig) =>
   jsonOf([...line.split(' '), '--kubeconfig', config], codes);
 
-test('kubectl get -o wide shows the reason, FailoverReady and Paused', async () => {
+test('kubectl get -o wide shows the reason, FailoverReady, Paused and the last check', async () => {
   const table = await server.kubectl(['get', 'fg', '-A', '-o', 'wide']);
-  assert.match(table, /AGE +REASON +FAILOVERREADY +PAUSED\n.*\ds +\w+ +(True|False) +False/);
+  assert.match(table, /AGE +REASON +FAILOVERREADY +PAUSED +CHECKED\n.*\ds +\w+ +(True|False) +False +\d+s/);
 });
 
 test('a group that no controller has found ready fails helm install --wait and status -A', async () => {
