@@ -15,6 +15,8 @@ const config = [
   'repl-backlog-ttl 600',
   'min-replicas-max-lag 7',
   'client-output-buffer-limit replica 2mb 0 0',
+  // A lower limit than the backlog has no effect, and Valkey's default backlog is larger.
+  'repl-backlog-size 1mb',
 ];
 const spec = { redis: { config: { 'repl-diskless-sync-delay': 0 } } };
 
