@@ -1,10 +1,12 @@
 import {
   acceptDataOfAnnotation,
+  acceptMarkAnnotation,
   confirmFencedAnnotation,
   drainAnnotation,
   endFormerAnnotation,
   failbackAnnotation,
   holdAnnotation,
+  keysRestoredAnnotation,
   servicesAnnotation,
 } from '../../../crd/annotations.ts';
 import { annotate, type Edit, put } from './document-edit.ts';
@@ -190,6 +192,22 @@ const annotations: readonly FieldPlan[] = [
       ['none', () => ''],
     ],
     [['soon', /must be when the change began/]],
+  ),
+  annotation(
+    acceptMarkAnnotation,
+    [
+      ['of another group', () => '0123456789abcdef'],
+      ['none', () => ''],
+    ],
+    [['ct100', /must be the 16 hex digits/]],
+  ),
+  annotation(
+    keysRestoredAnnotation,
+    [
+      ['long ago', () => '2020-01-01T00:00:00Z'],
+      ['none', () => ''],
+    ],
+    [['soon', /must be a time/]],
   ),
   {
     ...annotation(
