@@ -3,7 +3,7 @@ import { backoffMs } from '../../../reconcilers/backoff.ts';
 import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { ledgerOf } from '../../../reconcilers/facts/group-facts.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
-import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import type { Overrides, Situation } from '../../../reconcilers/facts/situation.ts';
 import { renewals } from '../../../reconcilers/fencing/lease.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
@@ -28,7 +28,6 @@ import {
 import { firstBackoffMs, longestBackoffMs } from './failing-actions.ts';
 import { impatient } from './impatient-store.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
-import { overridesOf } from './overrides.ts';
 import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
 import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
@@ -228,10 +227,9 @@ export class Controller {
     };
     const keepLeases: KeepLeases = (all, leases, work) => this.#leases.during(all, leases, work);
     const reach = { nodes, observer, slow, failing, store, clock, commandTimeoutMs };
-    const overrides = overridesOf(group.metadata.annotations ?? {});
     const dependencies = {
       ...reach,
-      comparisons: (seen: Observation) => ({
+      comparisons: (seen: Observation, overrides: Overrides) => ({
         ...held.contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
         ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides }, seen),
       }),

@@ -1,7 +1,7 @@
 import type { Action } from '../../../reconcilers/action.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, Observation } from '../../../reconcilers/facts/observation.ts';
-import { epochOf, type Situation } from '../../../reconcilers/facts/situation.ts';
+import { epochOf, type Overrides, type Situation } from '../../../reconcilers/facts/situation.ts';
 import { renewals } from '../../../reconcilers/fencing/lease.ts';
 import { withoutWaiting } from '../../../reconcilers/plan/repeated-actions.ts';
 import { beginsPatientMove } from '../../../reconcilers/primary/client-access.ts';
@@ -22,7 +22,10 @@ import type { ProgramLook } from './watches/program-watch.ts';
 export interface PassDependencies extends ActionDependencies {
   readonly observer: Observer;
   /** What the comparisons of content have found for the nodes as they were just seen. Absent: none is made. */
-  readonly comparisons?: (seen: Observation) => Pick<Observation, 'comparisons' | 'snapshotReports'>;
+  readonly comparisons?: (
+    seen: Observation,
+    overrides: Overrides,
+  ) => Pick<Observation, 'comparisons' | 'snapshotReports'>;
   /** What the fences have answered to their monitor. Absent: they are not monitored. */
   readonly fences?: (seen: Observation) => Pick<Observation, 'fences'>;
   /** What is known of the programs beside what systemd says. */
@@ -79,9 +82,10 @@ export async function reconcilePass(
   const isPlacingUnits = slow
     ?.under(epochOf(stored.status))
     .some(({ kind }) => kind === 'startUnits' || kind === 'stopUnits');
+  const overrides = overridesOf(stored.group.metadata.annotations ?? {});
   const observation: Observation = {
     ...seen,
-    ...dependencies.comparisons?.(seen),
+    ...dependencies.comparisons?.(seen, overrides),
     ...dependencies.fences?.(seen),
     ...dependencies.programs?.(),
     ...(isPlacingUnits === true ? { isPlacingUnits } : {}),
@@ -89,7 +93,7 @@ export async function reconcilePass(
   let situation: Situation = {
     spec: stored.group.spec,
     generation: stored.group.metadata.generation ?? 0,
-    overrides: overridesOf(stored.group.metadata.annotations ?? {}),
+    overrides,
     status: stored.status,
     observation,
     memory,
