@@ -26,6 +26,14 @@ test('a third real stage waits until one of two has ended', (t) => {
   assert.deepEqual([status, ran.slice(2)], [0, ['ended', 'three']]);
 });
 
+test('a benchmark waits until the one before it has ended', (t) => {
+  const { status, ran } = scratchCheckout(t, 'proof', [
+    'one bench 1 sleep 0.5; echo one >>$RAN',
+    'two bench 1 echo two >>$RAN',
+  ]).run();
+  assert.deepEqual([status, ran], [0, ['one', 'two']]);
+});
+
 test('a failed stage turns the gate red, stops no other, and is the only one to be repeated', (t) => {
   const { run } = scratchCheckout(t, 'proof', ['bad simulated 1 echo bad >>$RAN; false; true', ...rows]);
   const first = run();
