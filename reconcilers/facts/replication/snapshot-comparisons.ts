@@ -54,10 +54,9 @@ export function lastRestoreAt({
   return Math.max(0, ...times.filter((time) => time <= now));
 }
 
-/** It has no lasting result yet, or it warns of writes that a restore may have brought back since. */
+/** It has no lasting result yet, or a restore has since added keys to the primary, or removed some. */
 export const isToCompare = (snapshot: PreservedSnapshot, restoredAt: number): boolean =>
-  !isFinal(snapshot) ||
-  (holdsLostWrites(snapshot) && Date.parse(snapshot.comparison?.time ?? '') < restoredAt);
+  !isFinal(snapshot) || Date.parse(snapshot.comparison?.time ?? '') < restoredAt;
 
 /** The snapshot stays. A redundant one is compared again, unless this controller deletes it at once. */
 const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>

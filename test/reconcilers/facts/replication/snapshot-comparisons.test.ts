@@ -222,3 +222,12 @@ test('a restore replaces the counts of an earlier comparison, and the snapshot s
   assert.deepEqual(comparisonIn({ content: {}, status: { preserved } }, now + 5_000), old);
   assert.deepEqual(comparisonIn({ content: { time: old.time }, status: { preserved } }, now - 5_000), old);
 });
+
+test('a snapshot that had nothing to restore is compared again after a restore has removed keys', () => {
+  const time = isoTime(now - 9_000);
+  const comparison = { time, result: 'PrimaryHasMore', missingKeys: 0, changedKeys: 0 } as const;
+  const history = [{ ...failover, cause: 'Restored', completionTime: isoTime(now - 5_000) }];
+  const status = { preserved: [{ ...snapshot, comparison }], history };
+  const [found] = comparedSnapshots(groupWith({ content: { missingKeys: 7 }, status }));
+  assert.deepEqual([found?.comparison?.result, found?.comparison?.missingKeys], ['KeysDiffer', 7]);
+});
