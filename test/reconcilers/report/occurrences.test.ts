@@ -41,6 +41,11 @@ test('a loss is told for certain only when it was counted', () => {
   assert.deepEqual(titles(before, after({ lostBytes: 0, lostBytesExact: true })), [
     'The failover to ct101 lost no writes',
   ]);
+  const counted = after({ lostBytesExact: true });
+  assert.deepEqual(titles(counted, after({ lostBytes: 914, lostBytesExact: true })), []);
+  assert.deepEqual(titles(after({ lostBytes: 0, lostBytesExact: true }), counted), [
+    'The failover to ct101 lost writes',
+  ]);
 });
 
 const moved = (kind: TransitionRecord['kind'], cause: string): Status => {
