@@ -14,5 +14,8 @@ export async function confirmed(terminal: Terminal, what: string, action: string
 /** The same, but throws UnderstudyError if there is no terminal to ask on. */
 export async function agreed(terminal: Terminal, plan: string, action: string): Promise<boolean> {
   if (terminal.isInteractive) return confirmed(terminal, plan, action);
-  throw new UnderstudyError('BadUsage', `${plan}\nTo ${action} without a question, add --yes.`);
+  throw new UnderstudyError(
+    'BadUsage',
+    `${plan}\nNothing was changed. To ${action} without a question, add --yes.`,
+  );
 }

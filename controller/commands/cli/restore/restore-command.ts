@@ -103,7 +103,7 @@ const windows =
 function consequences(status: Status, undo: string): string {
   const lost = awaitsOperator(status) ? status.internal?.onlyCopy : undefined;
   return lost === undefined
-    ? `${windows}\nToday's data is backed up. To undo it, run: ${undo}`
+    ? `${windows}\nToday's data will be backed up. To bring it back afterwards, run: ${undo}`
     : `The group stays closed until the backup is loaded, and no new backup is taken. The writes since the last restore are lost, unless ${lost.node} has them on its disk.`;
 }
 
@@ -153,7 +153,7 @@ async function confirmedBackup(
   const copy = await findCopy({ group, secrets, nodes: [], to }, status, id).catch(() => undefined);
   const name =
     copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
-  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. ${node ?? 'A standby'} is primary afterwards.\n${warning}`;
+  const plan = `All data of ${group.metadata.name} will be replaced by that of ${name}. ${node ?? 'A standby'} will be primary afterwards.\n${warning}`;
   if (!(await agreed(terminal, plan, 'restore this data')))
     throw new UnderstudyError('BadUsage', 'Nothing was changed.');
   return copy?.id ?? id;

@@ -99,7 +99,7 @@ export async function nodeRemovals(
     if (typeof login === 'string') {
       pending.push(node);
       advice.push(
-        `${node.name} (${node.ssh.host}) has left the spec, but cannot be cleaned up: ${login}. Repeat the setup when it is back. If it is gone for good, run: ${operatorCommand({}, 'setup', '--group', group.metadata.name, '--forget', node.name)}`,
+        `The machine of ${node.name} at ${node.ssh.host} is no longer in the spec, but cannot be cleaned up: ${login}. Repeat the setup when it is back. If it is gone for good or only has a new address, run: ${operatorCommand({}, 'setup', '--group', group.metadata.name, '--forget', node.name)}`,
       );
       continue;
     }
