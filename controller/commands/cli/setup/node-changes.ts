@@ -246,7 +246,7 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
         ? 'Update the node script and guards where they differ'
         : 'Install the node script and guards',
       details: [...installedParts(group, node), ...lastingParts(group)],
-      undo: 'A teardown removes them. It keeps the sysctl file, since Redis may listen on the virtual IP, and the preserved snapshots',
+      undo: 'A teardown removes them. It keeps the sysctl file, since Redis may listen on the virtual IP, and /var/lib/understudy with the epoch and the preserved snapshots',
       apply: async (report) =>
         report((await runInstaller(choiceOf(found), node)).join('\n      ') || 'up to date'),
     });
