@@ -1,4 +1,4 @@
-import { chmodSync, cpSync, globSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Command } from 'commander';
@@ -15,6 +15,8 @@ const unusedInLibrary =
   /(^|\/)(\.[^/]+|node_modules|tests?|examples?|benchmarks?)$|\.([cm]?ts|map|md|exe|c|cc|gyp|sh|png|html)$/;
 /** See controller/adapters/stores/kubernetes/kube-library.ts. */
 const generatedApis = /\/@kubernetes\/client-node\/dist\/gen\/(apis|models|types)$/;
+/** Where there is a compiler, npm builds optional addons, which fit only that machine and its Node. */
+const isAddonBuild = (folder: string): boolean => existsSync(join(folder, 'config.gypi'));
 const gzip = (text: string): Buffer => gzipSync(text, { level: 9 });
 
 /** Returns the path of the package. */
@@ -56,7 +58,11 @@ function addProgram(tree: string, node: string): void {
       path,
       (file) =>
         /licen[sc]e[^/]*$/i.test(file) ||
-        !(generatedApis.test(file) || unusedInLibrary.test(relative(join(repository, path), file))),
+        !(
+          generatedApis.test(file) ||
+          isAddonBuild(file) ||
+          unusedInLibrary.test(relative(join(repository, path), file))
+        ),
     );
   run('find', [join(tree, home), '-type', 'd', '-empty', '-delete']);
   run('chmod', ['-R', 'a-x+X', join(tree, home, 'node_modules')]);

@@ -79,6 +79,10 @@ test('every dependency loads from the Debian package, on its own Node', () => {
   assert.ok(existsSync(join(out, 'usr/bin/kubectl-understudy')));
 });
 
+test('the Debian package has nothing that npm compiled on this machine', () => {
+  assert.deepEqual(globSync('node_modules/*/**/{*.node,*.o,config.gypi}', { cwd: home }), []);
+});
+
 test('the Debian package has the JSON Schema', () => {
   const path = 'deploy/schema/failovergroup.json';
   assert.equal(readFileSync(join(home, path), 'utf8'), source(path));
