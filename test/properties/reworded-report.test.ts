@@ -27,16 +27,19 @@ function decided(situation: Situation): object {
   return { current, settled, change, remedy, actions: plan.actions, epoch, transition, internal, leases };
 }
 
-/** A crash with a standby that can take over, and with one that cannot. So few random histories may have neither. */
-const crashes = [false, true].map((isTooSmall): [WorldEvent[], boolean] => [
-  [
-    { kind: 'write' },
-    { kind: 'crash', node: 0 },
-    { kind: 'advance', ms: 2_000 },
-    { kind: 'advance', ms: 2_000 },
-  ],
-  isTooSmall,
-]);
+const crash: WorldEvent[] = [
+  { kind: 'write' },
+  { kind: 'crash', node: 0 },
+  { kind: 'advance', ms: 2_000 },
+  { kind: 'advance', ms: 2_000 },
+];
+
+/** The standby takes over, is too small, or is stopped. So few random histories may have none of these. */
+const crashes: [WorldEvent[], boolean][] = [
+  [crash, false],
+  [crash, true],
+  [[{ kind: 'stop', node: 1 }, ...crash], false],
+];
 
 test('after any history, a pass decides the same without the stored report', async () => {
   const seen = { faults: 0, changes: 0, starts: 0 };
