@@ -41,6 +41,8 @@ interface Known {
   readonly good: FailoverGroup | undefined;
   /** Its spec as JSON. */
   readonly spec: string | undefined;
+  /** What `get` gave last. Each pass asks several times. */
+  stored?: StoredGroup;
 }
 
 /** The versions of an object that the watch reported while a write of ours was in progress. */
@@ -136,20 +138,22 @@ export class KubernetesStore implements StorePort {
     const known = this.#known.get(key);
     if (known?.good === undefined) return undefined;
     const { object, good, version } = known;
-    const { status, generation } = object;
-    const problem = problemOf(object);
+    const status = this.#pruned.whole(key, object.status);
     const unknownToCrd = this.#pruned.field(key) ?? (this.#dropsSpec ? 'status.lastValidSpec' : undefined);
+    if (known.stored?.status === status && known.stored.unknownToCrd === unknownToCrd) return known.stored;
+    const problem = problemOf(object);
     const [namespace, name] = key.split('/');
-    return groupInForce({
+    known.stored = groupInForce({
       key,
       commandOptions: optionsOf({ namespace, group: name }),
-      group: { ...good, metadata: { ...good.metadata, generation } },
-      status: this.#pruned.whole(key, status),
+      group: { ...good, metadata: { ...good.metadata, generation: object.generation } },
+      status,
       version,
       ...(problem === undefined ? {} : { problem }),
       ...(unknownToCrd === undefined ? {} : { unknownToCrd }),
       ...(object.deleting ? { retiring: true } : {}),
     });
+    return known.stored;
   }
 
   rejected(key: string): RejectedGroup | undefined {

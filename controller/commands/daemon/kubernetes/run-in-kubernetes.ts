@@ -166,6 +166,8 @@ async function sentinelFor(
   return side;
 }
 
+const controllerAdvice = clusterAdvice();
+
 /** The groups of a cluster, as the page names them. */
 const documentIn =
   (store: Replica['store']): FindDocument =>
@@ -173,5 +175,5 @@ const documentIn =
     const stored = store.get(key);
     if (stored === undefined) return undefined;
     const { group, commandOptions } = stored;
-    return { location: key, group, commandOptions, controllerAdvice: clusterAdvice() };
+    return { location: key, group, commandOptions, controllerAdvice };
   };

@@ -48,6 +48,18 @@ test('what was written is known at once, and its own event is no news', async (c
   assert.deepEqual(changes, []);
 });
 
+test('a group is the same object until it is edited or its status is written', async (context) => {
+  const { api, state, object, store, take, write } = await stage(context);
+  const first = store.get(key);
+  assert.equal(store.get(key), first);
+  state.primary = 'b';
+  api.say('MODIFIED', object());
+  assert.equal(store.get(key)?.group.spec.primary, 'b');
+  api.answer = async (call) => take(call);
+  await write(5);
+  assert.equal(store.get(key)?.status.epoch, 5);
+});
+
 test('a server with an older CRD drops a field: that is told, and it is not written again with every pass', async (context) => {
   const { api, state, object, store, take } = await stage(context);
   const written: Status = {
