@@ -8,3 +8,9 @@ export function withFields<T extends object>(record: T, changes: NoInfer<Changes
     if (Array.isArray(value) ? value.length > 0 : value !== undefined) changed[name] = value;
   return changed as T;
 }
+
+/** Gives `fresh` the fields of `before` that it lacks. Like `{ ...before, ...fresh }`, but much faster if those are few. */
+export function filledFrom<T extends object>(before: T, fresh: T): T {
+  for (const name in before) if (!(name in fresh)) fresh[name] = before[name];
+  return fresh;
+}

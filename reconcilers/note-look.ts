@@ -22,6 +22,7 @@ import { fenceNow } from './fencing/fence-answers.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
 import { lastRenewalNow, leaseToldNow, watchDoubtNow } from './fencing/lease.ts';
 import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
+import { filledFrom } from './fields.ts';
 import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
 import { lastGrowth, lastOutOfMemory } from './findings/redis-limits.ts';
@@ -92,14 +93,12 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const says = processEvidence(host);
   const bootId = host.state === 'answers' ? host.bootId : before.bootId;
   const run = processAfter(before.run, data, now);
-  return {
-    ...before,
-    ...sightsNow(group, node, run),
+  // The spreads come last: V8 adds each field after a spread one by one, and this runs for every probe.
+  const noted: NodeMemory = {
     run,
     redisHeardAt: data === undefined ? before.redisHeardAt : begunAt,
     redisDownSince: data === undefined ? (before.redisDownSince ?? downSince(node, begunAt)) : undefined,
     redisSilentAt: silentAt(node, begunAt),
-    ...podAbsenceNow(group, node),
     loadingSince: loadingSince(node, begunAt),
     busySince: busySince(node, begunAt),
     toldOfWorkAt: toldOfWorkAt(node, begunAt),
@@ -110,20 +109,16 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     // A node that is primary again, whoever promoted it, is no longer demoted.
     demotedFor: node.primary === undefined ? before.demotedFor : undefined,
     lastUsers: data?.users === undefined ? before.lastUsers : { users: data.users, version: data.version },
-    ...roleNow(node, begunAt),
-    ...(hasUnsavedSetting(group, node) && { saved: false }),
     preserving: preservingAfterLook(before.preserving, node, now),
     closed: closedNow(before.closed, node, now),
     hostSilentSince: isHostHeard ? undefined : (before.hostSilentSince ?? now),
     lastRenewal: isHostHeard ? undefined : lastRenewalNow(group, node),
     hostAnswers: host.state === 'answers',
-    ...watchDoubtNow(node),
     leaseTold: leaseToldNow(group, node),
     hostHeardAt: says === undefined ? before.hostHeardAt : begunAt,
     redisProcess: processNow(before.redisProcess, says, begunAt),
     runBesideEndedUnit: node.runsOutsideUnit || hasUnitEnded(host) ? data?.runId : undefined,
     cpu: cpuNow(before.cpu, node, begunAt),
-    ...programsNow(group, node),
     unitStarts: unitStartsNow(node, bootId),
     bootId,
     // A rollout brings new code, so earlier starts cause no backoff.
@@ -141,7 +136,6 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     quietAt: lastQuiet(node, now),
     hadKeys: hadKeys(group, node),
     integrity: node.integrity,
-    ...keysNow(group, node),
     previousView: data,
     manualChanges: manualChanges(group, node),
     outOfMemoryAt: lastOutOfMemory(node, now),
@@ -149,7 +143,15 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     rejectedAt: lastGrowth(node, 'rejectedConnections', now) ?? before.rejectedAt,
     setbacks: setbacksNow(group, node),
     writeBlock: writeBlockNow(node, now),
+    ...sightsNow(group, node, run),
+    ...podAbsenceNow(group, node),
+    ...roleNow(node, begunAt),
+    ...(hasUnsavedSetting(group, node) && { saved: false }),
+    ...watchDoubtNow(node),
+    ...programsNow(group, node),
+    ...keysNow(group, node),
   };
+  return filledFrom(before, noted);
 }
 
 /** A restart is over when Redis or the host answers again. */

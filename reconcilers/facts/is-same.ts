@@ -15,16 +15,21 @@ export function isSame(one: unknown, other: unknown, tolerance?: Tolerance): boo
 }
 
 function hasSameFields(one: Fields, other: Fields, tolerance: Tolerance | undefined): boolean {
+  let shared = 0;
   for (const name in one) {
     const before = one[name];
     if (before === undefined) continue;
     const after = other[name];
+    if (after !== undefined) shared += 1;
     if (before === after) continue;
     const tolerated = tolerance?.get(name);
     if (tolerated === 'anything') continue;
     if (tolerated === 'number' && typeof before === 'number' && typeof after === 'number') continue;
     if (!isSame(before, after, tolerance)) return false;
   }
+  // Counting is cheaper than looking each name up in another object.
+  for (const name in other) if (other[name] !== undefined) shared -= 1;
+  if (shared === 0) return true;
   for (const name in other)
     if (other[name] !== undefined && one[name] === undefined && tolerance?.get(name) !== 'anything')
       return false;

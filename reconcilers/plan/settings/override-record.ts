@@ -38,7 +38,7 @@ export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }:
     ...(raisedBuffer === undefined ? [] : [viewed(bufferLimit, 'replica ', raisedBuffer)]),
     ...raisedBacklogs.map((one) => viewed(backlogSize, '', one)),
   ];
-  return [...new Map(all.map((one) => [`${one.node} ${one.name}`, one])).values()];
+  return all.length < 2 ? all : [...new Map(all.map((one) => [`${one.node} ${one.name}`, one])).values()];
 }
 
 export const temporaryOn = (status: Status, node: string, name: string): TemporaryValue | undefined =>

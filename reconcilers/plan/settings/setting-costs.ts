@@ -105,6 +105,7 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>(
 export const mayCost = (name: string): boolean => rules.has(name);
 
 export function costOf(name: string, shown: string, wanted: string, load: Load): Cost | undefined {
+  if (shown === wanted) return undefined;
   const [from, to] = [canonical(shown), canonical(wanted)];
   return (from !== to && rules.get(name)?.(from, to, load)) || undefined;
 }

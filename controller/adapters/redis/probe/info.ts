@@ -127,7 +127,8 @@ export function viewOfInfo(info: InfoFields, beside: BesideInfo): RedisView {
     place.role === 'primary'
       ? { role: place.role, replicas, ...ownBacklog(info), ...ownFailover(info) }
       : replicaOf(info, syncing);
-  return Object.assign(data, beside, role);
+  // Object.assign would make V8 store so many fields in a hash table, which slows every reader.
+  return { ...data, ...beside, ...role };
 }
 
 /** A value under construction. Every probe builds a view, and assignments cost a fraction of conditional spreads. */
