@@ -14,4 +14,6 @@ export function keepHeapSmall(): void {
  */
 export function allowForManyGroups(): void {
   setFlagsFromString('--semi-space-growth-factor=2');
+  // From the burst at the start, V8 would conclude that commands live long, and keep every reply until a full collection.
+  setFlagsFromString('--no-allocation-site-pretenuring');
 }

@@ -35,13 +35,13 @@ const digits = { configRewrites: 12, hasAclSaveFailed: 1, aclLoads: 5, aclSaves:
 /** A count that no server reaches: the file admits replicas, or may. */
 export const unsafeCount = 16 ** digits.aclSaves - 1;
 
-/** From the text of INFO server and INFO commandstats. */
-export function stampOfInfo(info: string): SaveStamp {
-  const [, loads = 0, failed = 0] = /^cmdstat_acl\|load:calls=(\d+).*?failed_calls=(\d+)/m.exec(info) ?? [];
+/** From the texts of INFO server and INFO commandstats. */
+export function stampOfInfo(info: string, counts: string = info): SaveStamp {
+  const [, loads = 0, failed = 0] = /^cmdstat_acl\|load:calls=(\d+).*?failed_calls=(\d+)/m.exec(counts) ?? [];
   return {
     runId: /^run_id:(\w+)/m.exec(info)?.[1] ?? '',
-    configRewrites: Number(/^cmdstat_config\|rewrite:calls=(\d+)/m.exec(info)?.[1] ?? 0),
-    aclSaves: Number(/^cmdstat_acl\|save:calls=(\d+)/m.exec(info)?.[1] ?? 0) % unsafeCount,
+    configRewrites: Number(/^cmdstat_config\|rewrite:calls=(\d+)/m.exec(counts)?.[1] ?? 0),
+    aclSaves: Number(/^cmdstat_acl\|save:calls=(\d+)/m.exec(counts)?.[1] ?? 0) % unsafeCount,
     // A failed load means that somebody is still editing the file.
     aclLoads: (Number(loads) - Number(failed)) % 16 ** digits.aclLoads,
     hasAclSaveFailed: false,
@@ -133,7 +133,7 @@ export class GuardState {
     this.#isConnecting = isConnecting;
     this.#hasWrongLogin = this.isOn && (masteruser !== own || masterauth !== this.masterauthFor(true));
     this.admitted = admittedIn(this.#users);
-    this.current = stampOfInfo(`${textOf(info)}\n${textOf(counts)}`);
+    this.current = stampOfInfo(textOf(info), textOf(counts));
     const stored = parseStamp(this.#users.get(own)?.passwords[0] ?? '');
     this.safe = safeCounts(stored, this.current, this.admitted.length > 0);
   }
