@@ -13,10 +13,12 @@ import { type Decision, reconcile, takeOver } from '../reconcile.ts';
 import { primarySight } from '../report/primary-sight.ts';
 import { isIdle } from '../requests/exclusions.ts';
 
-/** A full pass runs once the last one is this old (ms): at every fifth probe, by default. */
-const longestSkipMs = 4_500;
+/** A full pass runs once the last one is this old (ms): at every third complete probe, by default. */
+const longestSkipMs = 14_500;
 /** How far ahead (ms) the planner is asked whether a timer fires. */
 const lookAheadMs = 30_000;
+/** It is asked again this long (ms) before its answer expires, and no more often. */
+const askAgainMs = 4_500;
 
 /** The last pass of a group at rest. Losing it costs only time. */
 export interface Rest {
@@ -95,8 +97,7 @@ function restAfter(situation: Situation, decision: Decision, before: Rest | unde
     hasSameMemory(before.decision.memory, decision.memory);
   if (!isUnchanged) return rest;
   const { quietUntil } = before;
-  if (quietUntil >= now + longestSkipMs || now < lookedAheadAt + longestSkipMs)
-    return { ...rest, quietUntil };
+  if (quietUntil >= now + askAgainMs || now < lookedAheadAt + askAgainMs) return { ...rest, quietUntil };
   const then = now + lookAheadMs;
   return { ...rest, lookedAheadAt: now, quietUntil: isQuietAt(then, rest) ? then : quietUntil };
 }

@@ -121,7 +121,7 @@ const drift: fc.Arbitrary<Change> = fc.oneof(
 
 test('however figures drift and timers run, a skipped pass gives the decision and memory of a full one', async () => {
   const healthy = await converged();
-  const step = fc.tuple(drift, fc.nat({ max: 12 }), fc.constantFrom(1, 400, 1_000, 1_000, 2_000));
+  const step = fc.tuple(drift, fc.nat({ max: 20 }), fc.constantFrom(1, 400, 1_000, 1_000, 2_000));
   fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 4 }), (steps) => {
       const probes = new Probes(healthy);

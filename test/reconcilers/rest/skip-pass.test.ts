@@ -14,12 +14,12 @@ function skipping(situation: Situation = healthy): Probes {
 
 const writing: Change = (situation) => advancing('b', 900)(advancing('a', 1_000)(situation));
 
-test('a healthy group that accepts writes gets a full pass at every fifth probe, and no other', () => {
+test('a healthy group that accepts writes gets a full pass at every fifteenth probe, and no other', () => {
   const probes = skipping();
   const passes = Array.from({ length: 100 }, () => probes.next(1_000, writing).isSkipped);
   assert.deepEqual(
     passes,
-    passes.map((_, at) => at % 5 !== 3),
+    passes.map((_, at) => at % 15 !== 13),
   );
 });
 
@@ -43,6 +43,7 @@ const changes: Readonly<Record<string, Change>> = {
   'a replica that lacks keys': (situation) =>
     onRedis('b', { persistentKeys: 1 })(onRedis('a', { persistentKeys: 2 })(situation)),
   'a replica that rejected a write': onRedis('b', { errorReplies: 1 }),
+  'a change in memory use': onRedis('a', { usedMemoryBytes: 51 }),
   'a full disk': onHost('b', { freeDiskBytes: 0 }),
   'an expired lease': onHost('a', { lease: { state: 'expired' } }),
   'an edit': (situation) => ({ ...situation, generation: situation.generation + 1 }),
@@ -69,7 +70,7 @@ test('no pass is skipped while a condition is not healthy, even if nothing chang
 
 test('a timer fires at the first probe after its time, whichever probe that is', () => {
   const noticeMs = 14 * 86_400_000;
-  for (let seconds = 40; seconds < 50; seconds += 1) {
+  for (let seconds = 40; seconds < 75; seconds += 1) {
     const warnsAt = healthy.now + seconds * 1_000 - 500;
     const certificate = { from: warnsAt - 10 * noticeMs, to: warnsAt + noticeMs };
     const probes = skipping(onRedis('a', { certificate })(healthy));
