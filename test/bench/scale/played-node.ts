@@ -145,6 +145,8 @@ export class PlayedNode {
         return bulk(this.#infoText(words));
       case 'ping':
         return '+PONG\r\n';
+      case 'setrange':
+        return integer(0);
       case 'publish':
         return this.#channels.publish(words[0] ?? '', words[1] ?? '');
       case 'subscribe':
