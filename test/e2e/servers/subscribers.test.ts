@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { RawClient } from '../../support/redis/raw-client.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
 import { type GroupOptions, RealGroup } from './real-group.ts';
 
 async function publishingGroup(t: TestContext, options?: GroupOptions): Promise<RealGroup> {
@@ -151,4 +152,25 @@ test('subscribers of the virtual IP are disconnected, and all of them after a fa
   assert.equal(direct.isClosed, false);
   await node.dropClients();
   await direct.untilClosed();
+});
+
+test('a subscriber that also writes is disconnected with the demotion, even if no write of it waits in the pause', async (t) => {
+  const server = await RedisServer.start({ password: '' });
+  t.after(() => server.stop());
+  const options = { connectionName: 'understudy:test', managedSettings: [], commandTimeoutMs: 10_000 };
+  const node = new RedisNode({ ...server.endpoint, ...options });
+  t.after(() => node.close());
+  const listener = await RawClient.start(t, server, 'SUBSCRIBE news');
+  const writer = await RawClient.start(t, server, 'HELLO 3', 'SUBSCRIBE news', 'SET key value');
+  await writer.untilReceived('+OK');
+  await node.observe();
+  await node.claim(1);
+  await node.surveyClients();
+  await node.pauseWrites(60_000);
+  await node.follow({ host: '127.0.0.1', port: 1 });
+  writer.send('SET key value');
+  await until('an answer or the end', async () => writer.isClosed || writer.errors.length > 0);
+  assert.deepEqual(writer.errors, []);
+  assert.deepEqual(await node.dropClients({ exceptAt: [] }), { kind: 'done', detail: { subscribers: 2 } });
+  assert.equal(listener.isClosed, false);
 });

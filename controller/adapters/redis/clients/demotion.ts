@@ -13,6 +13,7 @@ import {
   keyspaceChannels,
   listSubscribers,
   mayStay,
+  onlyListens,
 } from './subscribers.ts';
 
 const killClients: Command = ['client', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes'];
@@ -48,8 +49,8 @@ export class Demotion {
   /** A disconnect that waits for a child process. */
   #owed: { readonly keep: KeptSubscribers | undefined } | undefined;
   #crowd: Crowd | undefined;
-  /** A RESP3 subscriber can block too. */
-  #blockedSubscribers: readonly number[] = [];
+  /** A RESP3 subscriber can block or write too. */
+  #busySubscribers: readonly number[] = [];
   #remaining: RemainingClients | undefined;
   #isChecking = false;
 
@@ -83,7 +84,9 @@ export class Demotion {
     const answers = await this.#server.list([isCrowded ? ['client', 'LIST'] : listSubscribers], timeoutMs);
     const lines = linesOf(answers?.[0]);
     this.#crowd = isCrowded ? Crowd.of(lines) : undefined;
-    this.#blockedSubscribers = lines.filter((line) => hasFlag(line, /P.*b|b.*P/)).map(idOf);
+    // In a crowd, so many kills by ID would prolong the pause.
+    const busy = lines.filter((line) => (isCrowded ? hasFlag(line, /P.*b|b.*P/) : !onlyListens(line)));
+    this.#busySubscribers = busy.map(idOf);
   }
 
   /** To be asked with the pause, and with each position after it. */
@@ -92,7 +95,7 @@ export class Demotion {
   }
 
   take(answers: readonly Answer[]): void {
-    this.#crowd?.take(answers, this.#blockedSubscribers.length);
+    this.#crowd?.take(answers, this.#busySubscribers.length);
   }
 
   /** A child may have started since the last probe, for example while the programs stopped. */
@@ -107,12 +110,12 @@ export class Demotion {
     this.#isReplica = true;
     if (!this.#closesClients || this.#areSocketsHeld) return [];
     const normal = this.#crowd?.beforeDemotion?.map(killById) ?? [killClients];
-    return [...this.#blockedSubscribers.map(killById), ...normal];
+    return [...this.#busySubscribers.map(killById), ...normal];
   }
 
   async dropClients(keep?: KeptSubscribers): Promise<Outcome> {
     const waiting = this.#crowd?.afterPromotion ?? [];
-    const blocked = this.#blockedSubscribers.length;
+    const busy = this.#busySubscribers.length;
     this.#forgetSurvey();
     this.#owed = this.#isReplica && this.#areSocketsHeld ? { keep } : undefined;
     if (this.#owed !== undefined) return { kind: 'done' };
@@ -124,7 +127,7 @@ export class Demotion {
     if (killed.kind !== 'done') return killed;
     this.#server.onKilled();
     if (!this.#isReplica) return { kind: 'done' };
-    const subscribers = Math.max(0, blocked + kept.length + killed.count - hooksIn(channels));
+    const subscribers = Math.max(0, busy + kept.length + killed.count - hooksIn(channels));
     this.#remaining?.keep(kept);
     this.#remaining ??= new RemainingClients(kept, Math.max(0, subscribers - kept.length), performance.now());
     return { kind: 'done', ...(subscribers > 0 && { detail: { subscribers } }) };
@@ -178,6 +181,6 @@ export class Demotion {
 
   #forgetSurvey(): void {
     this.#crowd = undefined;
-    this.#blockedSubscribers = [];
+    this.#busySubscribers = [];
   }
 }
