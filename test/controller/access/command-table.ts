@@ -137,7 +137,8 @@ export const commandTable: Readonly<Record<string, Row>> = {
     await ready(group);
     const result = await group.committing({ primary: 'b' }, () => run(group, 'switchover b --wait'));
     assert.partialDeepStrictEqual(result, { outcome: 'done', to: 'b', revertedBy: group.deployment.tool });
-    assert.match(String(result.stderr), /^Warning: .* set spec\.primary to b in Git\./);
+    const source = group.deployment.tool === 'understudy apply' ? 'that file' : 'Git';
+    assert.match(String(result.stderr), new RegExp(`^Warning: .* set spec\\.primary to b in ${source}\\.`));
     await botsOn(group, 'b');
   },
   events: async (group) => {
