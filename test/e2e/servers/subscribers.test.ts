@@ -13,6 +13,15 @@ async function publishingGroup(t: TestContext, options?: GroupOptions): Promise<
   return group;
 }
 
+async function loneServer(t: TestContext, config: readonly string[] = []) {
+  const server = await RedisServer.start({ password: '', config });
+  t.after(() => server.stop());
+  const options = { connectionName: 'understudy:test', managedSettings: [], commandTimeoutMs: 10_000 };
+  const node = new RedisNode({ ...server.endpoint, ...options });
+  t.after(() => node.close());
+  return { server, node };
+}
+
 async function switchOver(group: RealGroup, to = 'b'): Promise<string> {
   const { code, out, err } = await group.command('switchover', to);
   assert.equal(code, 0, out + err);
@@ -135,11 +144,7 @@ test('subscribers move if nothing was ever published, and the summary says so', 
 });
 
 test('subscribers of the virtual IP are disconnected, and all of them after a failover', async (t) => {
-  const server = await RedisServer.start({ password: '', config: ['bind 127.0.0.1 127.0.0.2'] });
-  t.after(() => server.stop());
-  const options = { connectionName: 'understudy:test', managedSettings: [], commandTimeoutMs: 10_000 };
-  const node = new RedisNode({ ...server.endpoint, ...options });
-  t.after(() => node.close());
+  const { server, node } = await loneServer(t, ['bind 127.0.0.1 127.0.0.2']);
   const direct = await RawClient.start(t, server, 'SUBSCRIBE news');
   const virtual = await RawClient.start(t, { host: '127.0.0.2', port: server.port }, 'SUBSCRIBE news');
   await node.observe();
@@ -155,11 +160,7 @@ test('subscribers of the virtual IP are disconnected, and all of them after a fa
 });
 
 test('a subscriber that also writes is disconnected with the demotion, even if no write of it waits in the pause', async (t) => {
-  const server = await RedisServer.start({ password: '' });
-  t.after(() => server.stop());
-  const options = { connectionName: 'understudy:test', managedSettings: [], commandTimeoutMs: 10_000 };
-  const node = new RedisNode({ ...server.endpoint, ...options });
-  t.after(() => node.close());
+  const { server, node } = await loneServer(t);
   const listener = await RawClient.start(t, server, 'SUBSCRIBE news');
   const writer = await RawClient.start(t, server, 'HELLO 3', 'SUBSCRIBE news', 'SET key value');
   await writer.untilReceived('+OK');
