@@ -13,9 +13,7 @@ import { type Decision, reconcile, takeOver } from '../reconcile.ts';
 import { primarySight } from '../report/primary-sight.ts';
 import { isIdle } from '../requests/exclusions.ts';
 
-/** A full pass runs once the last one is this old (ms): at every third complete probe, by default. */
-const longestSkipMs = 14_500;
-/** How far ahead (ms) the planner is asked whether a timer fires. */
+/** How far ahead (ms) the planner is asked whether a timer fires. No pass is skipped beyond that. */
 const lookAheadMs = 30_000;
 /** It is asked again this long (ms) before its answer expires, and no more often. */
 const askAgainMs = 4_500;
@@ -24,8 +22,6 @@ const askAgainMs = 4_500;
 export interface Rest {
   readonly situation: Situation;
   readonly decision: Decision;
-  /** When the last full pass ran (ms). */
-  readonly decidedAt: number;
   /** No timer fires before this time (ms), as long as the inputs stay the same. */
   readonly quietUntil: number;
   /** When the planner was last asked about that (ms). */
@@ -55,8 +51,7 @@ export function decideOrSkip(situation: Situation, rest: Rest | undefined): Deci
 function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
   const { now } = situation;
   const { decision } = rest;
-  if (now < rest.situation.now || now >= Math.min(rest.decidedAt + longestSkipMs, rest.quietUntil))
-    return undefined;
+  if (now < rest.situation.now || now >= rest.quietUntil) return undefined;
   if (situation.memory !== decision.memory || !hasMargins(situation)) return undefined;
   if (!hasSameInputs(rest.situation, situation)) return undefined;
   const facts = derive(situation);
@@ -90,7 +85,7 @@ function figures({ nodes = [], currentPrimary }: Status, facts: GroupFacts): Nod
 function restAfter(situation: Situation, decision: Decision, before: Rest | undefined): Rest {
   const { now } = situation;
   const lookedAheadAt = before?.lookedAheadAt ?? never;
-  const rest: Rest = { situation, decision, decidedAt: now, quietUntil: never, lookedAheadAt };
+  const rest: Rest = { situation, decision, quietUntil: never, lookedAheadAt };
   const isUnchanged =
     before !== undefined &&
     hasSameInputs(before.situation, situation, 'gauges') &&

@@ -43,7 +43,7 @@ class Shadow {
 test('whatever happens to a group, a skipped pass gives the decision and memory of a full one', async () => {
   const episode = fc.record({
     events: fc.array(anything, { maxLength: 2 }),
-    seconds: fc.nat({ max: 25 }),
+    seconds: fc.nat({ max: 40 }),
     isWriting: fc.boolean(),
     heals: fc.boolean(),
   });
@@ -121,7 +121,7 @@ const drift: fc.Arbitrary<Change> = fc.oneof(
 
 test('however figures drift and timers run, a skipped pass gives the decision and memory of a full one', async () => {
   const healthy = await converged();
-  const step = fc.tuple(drift, fc.nat({ max: 20 }), fc.constantFrom(1, 400, 1_000, 1_000, 2_000));
+  const step = fc.tuple(drift, fc.nat({ max: 35 }), fc.constantFrom(1, 400, 1_000, 1_000, 2_000));
   fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 4 }), (steps) => {
       const probes = new Probes(healthy);

@@ -14,12 +14,12 @@ function skipping(situation: Situation = healthy): Probes {
 
 const writing: Change = (situation) => advancing('b', 900)(advancing('a', 1_000)(situation));
 
-test('a healthy group that accepts writes gets a full pass at every fifteenth probe, and no other', () => {
+test('a healthy group that accepts writes gets a full pass at every thirtieth probe, and no other', () => {
   const probes = skipping();
   const passes = Array.from({ length: 100 }, () => probes.next(1_000, writing).isSkipped);
   assert.deepEqual(
     passes,
-    passes.map((_, at) => at % 15 !== 13),
+    passes.map((_, at) => at % 30 !== 28),
   );
 });
 
