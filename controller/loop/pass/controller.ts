@@ -56,7 +56,8 @@ export interface ControllerOptions extends Connecting {
 }
 
 export type ControllerEvent =
-  | (PassEvent & { readonly key: string; readonly pass: number })
+  /** `isSkipped`: the group is at rest, and only figures such as offsets differ from the previous pass. */
+  | (PassEvent & { readonly key: string; readonly pass: number; readonly isSkipped?: boolean })
   /** A new entry of the group's timeline. */
   | { readonly kind: 'event'; readonly key: string; readonly event: GroupEvent }
   /** The connection to the node's Redis was lost. The next look says why. */
@@ -211,6 +212,7 @@ export class Controller {
     held.passes += 1;
     const pass = held.passes;
     const { nodes, observer, slow, failing, programs, drills, backups } = held;
+    let isSkipped = false;
     const note = (event: PassEvent): void => {
       if (event.kind === 'decided') {
         held.passwordRefused = isRefused(event.situation.observation);
@@ -222,7 +224,7 @@ export class Controller {
         programs.rehearsals.begun(event.action.node);
       if (event.kind === 'acted' && event.action.kind === 'record')
         notifier?.recorded(key, event.outcome.kind === 'done');
-      tell({ ...event, key, pass });
+      tell({ ...event, key, pass, isSkipped });
       this.#recorderOf(key).note(event, clock.now());
     };
     const keepLeases: KeepLeases = (all, leases, work) => this.#leases.during(all, leases, work);
@@ -247,9 +249,10 @@ export class Controller {
       masker: this.#options.masker,
       isElected: this.#options.isElected,
       decide: (situation: Situation) => {
-        const { decision, rest } = decideOrSkip(situation, held.rest);
-        held.rest = rest;
-        return decision;
+        const decided = decideOrSkip(situation, held.rest);
+        held.rest = decided.rest;
+        isSkipped = decided.isSkipped;
+        return decided.decision;
       },
       mayAct: (observation: Observation) => this.#owners.mayAct(stored, nodes, observation),
       demoting: (node: string) => tell({ kind: 'demoting', key, node }),

@@ -1,7 +1,5 @@
 import PQueue from 'p-queue';
 import { servicesAnnotation } from '../../../crd/annotations.ts';
-import type { Status } from '../../../crd/status.ts';
-import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { areSameRoutes, promotedRoutes, routesOf } from '../../../reconcilers/routing/routes.ts';
 import type { Leadership } from '../../adapters/leadership/leadership.ts';
 import type { ApiFault } from '../../adapters/stores/kubernetes/api-fault.ts';
@@ -106,7 +104,7 @@ export class EndpointPublisher {
   note(event: ControllerEvent): void {
     switch (event.kind) {
       case 'decided':
-        this.#decided(event.key, event.situation, event.decision.status);
+        this.#decided(event);
         break;
       case 'acted':
         if (event.outcome.kind !== 'done') break;
@@ -122,7 +120,8 @@ export class EndpointPublisher {
     }
   }
 
-  #decided(key: string, { spec, observation }: Situation, status: Status): void {
+  #decided({ key, situation, decision, isSkipped }: Extract<ControllerEvent, { kind: 'decided' }>): void {
+    const { spec, observation } = situation;
     const stored = this.#terms.store.get(key);
     const uid = stored?.group.metadata.uid;
     // A group that was deleted and created again is another group.
@@ -130,7 +129,9 @@ export class EndpointPublisher {
     if (uid === undefined || stored?.retiring === true) return;
     const on = stored?.group.metadata.annotations?.[servicesAnnotation] !== 'off';
     const known = this.#groups.get(key);
-    const endpoints = routesOf({ spec, status, probe: observation.nodes }, known?.endpoints);
+    const endpoints =
+      (isSkipped ? known?.endpoints : undefined) ??
+      routesOf({ spec, status: decision.status, probe: observation.nodes }, known?.endpoints);
     if (known !== undefined) {
       const same = known.on === on && areSameRoutes(known.endpoints, endpoints);
       known.endpoints = endpoints;
