@@ -37,6 +37,8 @@ export const servicesAnnotation = 'understudy.dev/services';
 
 const prefix = 'understudy.dev/';
 
+export const isOwnAnnotation = (name: string): boolean => name.startsWith(prefix);
+
 export interface NodeAtEpoch {
   readonly node: string;
   readonly epoch: number;
@@ -154,7 +156,7 @@ export function annotationFaults(
   nodes: readonly string[],
 ): readonly Fault[] {
   return Object.entries(annotations).flatMap(([name, value]) => {
-    const fault = name.startsWith(prefix) ? faultOf(name, value, nodes) : undefined;
+    const fault = isOwnAnnotation(name) ? faultOf(name, value, nodes) : undefined;
     return fault === undefined ? [] : [fault];
   });
 }

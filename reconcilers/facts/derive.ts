@@ -199,11 +199,8 @@ function withIntegrity(node: NodeFacts, nodes: readonly NodeFacts[], situation: 
   const { currentPrimary } = situation.status;
   const upstream = othersThan(nodes, node)
     .filter((one) => one.name === follows || one.name === currentPrimary)
-    .flatMap((one) => [
-      knownIntegrity(one.name, situation)?.server ?? [],
-      (one.data && serverOf(one.data)) ?? [],
-    ])
-    .flat();
+    .flatMap((one) => [knownIntegrity(one.name, situation)?.server, one.data && serverOf(one.data)])
+    .filter((server) => server !== undefined);
   const integrity = integrityAfter(knownIntegrity(name, situation), {
     data,
     source: nodes.find((one) => one.name === follows)?.primary,

@@ -7,7 +7,7 @@ export function surveyInfo(lines: readonly string[]): SurveyedInfo {
   const source = info.get('master_host');
   return {
     mode: modeOf(info),
-    keys: countKeys(info),
+    keys: countKeys(info).keys,
     ...version(info),
     ...(info.get('role') === 'slave' && source !== undefined ? { follows: source } : {}),
   };

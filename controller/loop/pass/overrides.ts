@@ -7,6 +7,7 @@ import {
   endFormerAnnotation,
   failbackAnnotation,
   holdAnnotation,
+  isOwnAnnotation,
   keysRestoredAnnotation,
   newPasswordAnnotation,
   parseFailbackEpoch,
@@ -26,6 +27,7 @@ import type { Overrides } from '../../../reconcilers/facts/situation.ts';
 
 /** The operator's annotations, parsed. An invalid one has no effect. */
 export function overridesOf(annotations: Readonly<Record<string, string>>): Overrides {
+  if (!Object.keys(annotations).some(isOwnAnnotation)) return {};
   const read = <T>(name: string, parse: (text: string) => Parsed<T>): T | undefined => {
     const text = annotations[name];
     const parsed = text === undefined ? undefined : parse(text);

@@ -17,6 +17,8 @@ const permissions = ['resetchannels', '-@all', '+psync', '+sync', '+replconf', '
 /** Rules that `reset` implies, and that only some servers list. */
 export const impliedRules: readonly string[] = ['sanitize-payload', 'alldbs'];
 
+const neutralRules: ReadonlySet<string> = new Set(['on', 'off', ...impliedRules]);
+
 export interface AclUser {
   readonly isEnabled: boolean;
   /** As ACL rules, sorted: `#HASH` or `nopass`. */
@@ -35,9 +37,7 @@ export function parseUsers(lines: readonly string[]): ReadonlyMap<string, Listed
   return new Map(
     lines.map((line): [string, ListedUser] => {
       const [, name = '', ...rules] = line.split(' ');
-      const others = rules.filter(
-        (rule) => !isPassword(rule) && !['on', 'off', ...impliedRules].includes(rule),
-      );
+      const others = rules.filter((rule) => !isPassword(rule) && !neutralRules.has(rule));
       const hasGuardRules =
         others.length === permissions.length && permissions.every((rule) => others.includes(rule));
       const passwords = rules.filter(isPassword).sort();

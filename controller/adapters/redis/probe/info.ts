@@ -137,7 +137,7 @@ type InfoData = Draft<Omit<RedisData, keyof BesideInfo>> & { readonly state: 'an
 type ReplicaData = Draft<Omit<ReplicaView, keyof RedisData | 'state'>>;
 
 function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition, runId: string): InfoData {
-  const keys = countKeys(info);
+  const { keys, persistentKeys } = countKeys(info);
   const oom = info.get('errorstat_OOM');
   const isAofFailing = (info.get('aof_last_write_status') ?? 'ok') !== 'ok';
   const data: InfoData = {
@@ -146,7 +146,7 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
     replicationId,
     offset,
     keys,
-    persistentKeys: keys - countKeys(info, 'expires'),
+    persistentKeys,
     clients: natural(info, 'connected_clients') ?? 0,
     usedMemoryBytes: natural(info, 'used_memory') ?? 0,
     uncountedMemoryBytes: natural(info, 'mem_not_counted_for_evict') ?? 0,
@@ -247,8 +247,8 @@ const ownFailover = (info: InfoFields): Pick<PrimaryView, 'writeBlock'> =>
 
 /** `module:name=ReJSON,ver=20609,…`, one line for each module. */
 export function modulesIn(text: string): { modules?: string[] } {
-  const modules = [...text.matchAll(/\nmodule:name=([\w.-]+)/g)].map(([, name = '']) => name);
-  return modules.length === 0 ? {} : { modules: modules.sort() };
+  const modules = text.match(/\nmodule:name=[\w.-]+/g)?.map((line) => line.slice(line.indexOf('=') + 1));
+  return modules === undefined ? {} : { modules: modules.sort() };
 }
 
 /** What shows whether a replica applied every write. INFO must include the keyspace section. */
@@ -258,7 +258,7 @@ export function contentsOfInfo(
   const errorReplies = natural(info, 'unexpected_error_replies');
   const evictedKeys = natural(info, 'evicted_keys');
   return {
-    persistentKeys: countKeys(info) - countKeys(info, 'expires'),
+    persistentKeys: countKeys(info).persistentKeys,
     ...(errorReplies !== undefined && { errorReplies }),
     ...(evictedKeys !== undefined && { evictedKeys }),
   };
@@ -282,7 +282,7 @@ export const positionSections: readonly string[] = ['replication', 'persistence'
 export function positionOfInfo(info: InfoFields): ReplicationPosition | undefined {
   const wireRole = info.get('role');
   const replicationId = info.get('master_replid');
-  const keptItsData = hasDiscardedState(info) && info.get('loading') === '0' && countKeys(info) > 0;
+  const keptItsData = hasDiscardedState(info) && info.get('loading') === '0' && countKeys(info).keys > 0;
   const ownOffset = wireRole === 'slave' && !keptItsData ? natural(info, 'slave_repl_offset') : undefined;
   const offset = ownOffset ?? natural(info, 'master_repl_offset');
   if (replicationId === undefined || offset === undefined) return undefined;
@@ -322,11 +322,16 @@ function appendOnlyFile(info: InfoFields): { aofBytes?: number; aofBaseBytes?: n
 }
 
 /** `db0:keys=12,expires=0,…`, one line for each database that holds a key. */
-export function countKeys(info: InfoFields, part: 'keys' | 'expires' = 'keys'): number {
+export function countKeys(info: InfoFields): { keys: number; persistentKeys: number } {
   let keys = 0;
-  for (const field of info.keys())
-    if (field.startsWith('db')) keys += Number(partOf(info.get(field) ?? '', part) ?? 0);
-  return keys;
+  let expiring = 0;
+  for (const field of info.keys()) {
+    if (!field.startsWith('db')) continue;
+    const line = info.get(field) ?? '';
+    keys += Number(partOf(line, 'keys') ?? 0);
+    expiring += Number(partOf(line, 'expires') ?? 0);
+  }
+  return { keys, persistentKeys: keys - expiring };
 }
 
 /** `slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=1`; states before online: wait_bgsave, send_bulk. */

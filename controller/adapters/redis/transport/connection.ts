@@ -153,15 +153,19 @@ export class Connection implements Wire {
     const sentAt = performance.now();
     this.#send(commands).then(
       (results) => {
+        clearTimeout(timer);
         const reply = this.#read(results);
         if (reply.kind === 'answered') this.#options.roundTrip.noteReply(performance.now() - sentAt);
         resolve(reply);
       },
-      () => resolve({ kind: 'lost' }),
+      () => {
+        clearTimeout(timer);
+        resolve({ kind: 'lost' });
+      },
     );
     if (this.trailing !== undefined) void this.#send(this.trailing);
     this.trailing = undefined;
-    return promise.finally(() => clearTimeout(timer));
+    return promise;
   }
 
   /** Like ioredis's pipeline, but without its support for clusters, transactions and scripts, which would slow every look. */
