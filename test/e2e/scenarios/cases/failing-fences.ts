@@ -78,12 +78,23 @@ export const freezeAfterBoot: Scenario<'deb'> = {
   },
 };
 
-/** A failover is timed from the last probe, so faults are comparable only at the same point between two probes. */
+const probeMs = 1_000;
+
+/**
+ * A failover is timed from the last probe, so faults are comparable only at the same point between two probes. A busy host
+ * renews its lease well after the probe began, so only the promptest of five renewals shows that point.
+ */
 async function untilProbed({ lab }: Site, node: string): Promise<void> {
   const { leader } = (await lab.status()).nodes.find(({ name }) => name === findNode(node).name) ?? {};
   const lease = () => readFileSync(`/proc/${leader}/root/run/understudy/${groupName}/lease`, 'utf8');
-  const before = lease();
-  await until(`the lease of ${node} is renewed`, async () => lease() !== before);
+  const lags: number[] = [];
+  await until(`the lease of ${node} is renewed promptly`, async () => {
+    const before = lease();
+    await until(`the lease of ${node} is renewed`, async () => lease() !== before);
+    const lag = monotonicMs() - lags.length * probeMs;
+    lags.push(lag);
+    return lags.length >= 5 && lag - Math.min(...lags.slice(-5)) < 50;
+  });
   await delay(300);
 }
 
