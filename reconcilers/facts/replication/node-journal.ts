@@ -1,5 +1,5 @@
 import { type Journal, loadedBy, promotedFrom, startOf } from '../../lineage/journal.ts';
-import { isClosedSinceStart } from '../closed-to-writes.ts';
+import { isClosedSinceStart, requiredReplicas } from '../closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
 import type { HostView, NodeObservation } from '../observation.ts';
@@ -25,10 +25,18 @@ export function withOrigin(look: NodeObservation, { run, demotedFor }: NodeMemor
 
 /** How long (ms) after the first answer of a process its host may still be noting the start. */
 const notedWithinMs = 2_000;
+/** The same on a busy host. A standby gets that long only while its primary accepts writes without it. */
+const notedAtLeisureMs = 15_000;
 
 /** Whether the journal is about to show what the node's Redis has loaded. */
-export function isStartPending(group: GroupFacts, { host, data, memory: { run } }: NodeFacts): boolean {
+export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
+  const { host, data, follows, memory } = node;
   const journal = journalOf(host);
   if (journal === undefined || data === undefined || startOf(journal, data) !== undefined) return false;
-  return run !== undefined && watchedMs(group, run.since) < notedWithinMs;
+  const last = journal.at(-1);
+  const primary = group.nodes.find(({ name }) => name === follows)?.primary;
+  const isNeeded = primary === undefined || primary.replicas.length < requiredReplicas(primary);
+  const isWorthWaiting = last?.event === 'stop' && last.isClean && !isNeeded;
+  const waitMs = isWorthWaiting ? notedAtLeisureMs : notedWithinMs;
+  return memory.run !== undefined && watchedMs(group, memory.run.since) < waitMs;
 }

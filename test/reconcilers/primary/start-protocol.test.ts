@@ -202,3 +202,33 @@ test('accepting the AOF of a standby that has everything reports no loss', async
   assert.equal(group.status.currentPrimary, 'b');
   assertNothingLost(group);
 });
+
+/** Both nodes restart cleanly, the standby last, and its host has not noted that start yet. */
+async function withLateJournal() {
+  const { group, world, a, b } = await written({ appendOnly: true });
+  endProcess(b, 'stopped', world.now);
+  await runWithWrites(group, 2_000);
+  endProcess(a, 'stopped', world.now);
+  startProcess(a, world.now);
+  await runLoop(group, 1);
+  startProcess(b, world.now);
+  const hook = b.hook ?? assert.fail();
+  const { journal } = hook;
+  hook.journal = journal.slice(0, -1);
+  return { group, world, a, b, noteStart: () => Object.assign(hook, { journal }) };
+}
+
+test('a standby whose busy host notes its clean start late needs no snapshot, and no write waits', async () => {
+  const { group, world, a, noteStart } = await withLateJournal();
+  await runLoop(group, 9);
+  assert.ok(takesWrites(a, world.now));
+  noteStart();
+  assert.ok(await group.settle());
+  assertNothingLost(group);
+});
+
+test('a standby whose host never notes its start still gets its resync', async () => {
+  const { group, world } = await withLateJournal();
+  await runLoop(group, 25);
+  assert.deepEqual(world.writesOn('b'), [...world.acknowledged]);
+});
