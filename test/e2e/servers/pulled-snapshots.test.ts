@@ -72,8 +72,12 @@ test('an old primary that returns from its AOF is preserved once, though its rep
   const config = { all: ['appendonly yes', 'appendfsync always'] };
   const group = await start(t, { config, spec: { failover: { stoppedGraceSeconds: 1 } } });
   await group.a.fill(10);
+  // A probe between this write and the crash would show that b lacks a key, and rule out the failover.
+  const controller = group.controllers[0] ?? assert.fail();
+  controller.freeze();
   await group.a.call('EVAL', "redis.set_repl(redis.REPL_AOF) redis.call('SET', 'order:1', 'filled')", 0);
   await group.a.kill();
+  controller.thaw();
   await group.untilPrimary(group.b);
   await group.a.start();
   await untilReplica(group, 'a');
