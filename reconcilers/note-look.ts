@@ -1,5 +1,5 @@
 import { setbacksNow } from './facts/causes/setbacks.ts';
-import { requiredReplicas } from './facts/closed-to-writes.ts';
+import { hasTooFewReplicas } from './facts/closed-to-writes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts.ts';
 import { sightsNow } from './facts/last-seen.ts';
 import { longestUnseenMs, type Memory, type NodeMemory, roleName, withRole } from './facts/memory.ts';
@@ -298,7 +298,7 @@ function whyKeyIsStuck({ name, data, primary, memory }: NodeFacts, since: number
   if (primary.writeBlock !== undefined) return `Redis on ${name} accepts no writes.`;
   if (memory.outOfMemoryAt !== undefined && memory.outOfMemoryAt >= since)
     return `Redis on ${name} refuses writes, since it has reached maxmemory.`;
-  return primary.replicas.length < requiredReplicas(primary)
+  return hasTooFewReplicas(primary)
     ? `Redis on ${name} refuses writes, since it has too few replicas.`
     : undefined;
 }

@@ -49,6 +49,10 @@ export const hasWriteFence = (view: Configured): boolean => configuredReplicas(v
 export const requiredReplicas = (view: Configured): number =>
   isDormant(view) ? 0 : configuredReplicas(view);
 
+/** Whether fewer replicas are attached than the write fence requires, however recently they have acknowledged. */
+export const hasTooFewReplicas = (view: PrimaryView): boolean =>
+  view.replicas.length < requiredReplicas(view);
+
 const isAtLeast = (fence: Fence, view: Configured): boolean =>
   requiredReplicas(view) >= Number(fenceValues[fence]);
 

@@ -1,5 +1,5 @@
 import { type Journal, loadedBy, promotedFrom, startOf } from '../../lineage/journal.ts';
-import { isClosedSinceStart, requiredReplicas } from '../closed-to-writes.ts';
+import { hasTooFewReplicas, isClosedSinceStart } from '../closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
 import type { HostView, NodeObservation } from '../observation.ts';
@@ -35,7 +35,7 @@ export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
   if (journal === undefined || data === undefined || startOf(journal, data) !== undefined) return false;
   const last = journal.at(-1);
   const primary = group.nodes.find(({ name }) => name === follows)?.primary;
-  const isNeeded = primary === undefined || primary.replicas.length < requiredReplicas(primary);
+  const isNeeded = primary === undefined || hasTooFewReplicas(primary);
   const isWorthWaiting = last?.event === 'stop' && last.isClean && !isNeeded;
   const waitMs = isWorthWaiting ? notedAtLeisureMs : notedWithinMs;
   return memory.run !== undefined && watchedMs(group, memory.run.since) < waitMs;

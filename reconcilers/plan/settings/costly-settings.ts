@@ -136,11 +136,10 @@ export function hasUnsavedSetting(group: Group, node: NodeFacts): boolean {
   const before = memory.previousView;
   if (data === undefined || !isManaged(node)) return false;
   if (before?.runId !== data.runId) return withheldOn(group, node).length > 0;
-  return Object.keys(group.spec.redis.config).some((name) => {
-    const was = mayCost(name) ? lastingValue(before, name) : undefined;
-    if (was === undefined || was === lastingValue(data, name)) return false;
+  return costlySettings(group.spec).some(([name]) => {
+    const [was, is] = [lastingValue(before, name), lastingValue(data, name)];
     const accepted = memory.acceptedConfig?.[name];
     const isOurs = accepted !== undefined && accepted.shown === undefined;
-    return !isOurs;
+    return was !== undefined && was !== is && !isOurs;
   });
 }
