@@ -4870,7 +4870,7 @@ spec:
                                 format: int64
                                 minimum: 0
                     resyncGuard:
-                      description: The resync guard was in use at the last pass, and whether it was known to work
+                      description: The resync guard was in use when a node last answered, and whether it was known to work
                       type: string
                       enum:
                         - Verified

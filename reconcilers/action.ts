@@ -102,6 +102,8 @@ export type Effect =
       readonly beforePromotion?: boolean;
       /** `to` is down. The resync guard keeps the node from copying it when it is back. */
       readonly whileDown?: boolean;
+      /** The node's count of unsaved changes at the last look. While that stays, only expired keys have moved its offset. */
+      readonly expectedChanges?: number | undefined;
       /** The node's writes were paused to copy its data. A paused replica accepts no data from its primary (seen on Redis 7.0). */
       readonly unpauseFirst?: boolean;
       /** The node has replica-read-only no: as a replica it would accept writes, and drop them with its next resync. */

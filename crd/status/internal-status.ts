@@ -65,7 +65,7 @@ export const internalSchema = z
     resyncGuard: z
       .enum(['Verified', 'Unverified'])
       .optional()
-      .describe('The resync guard was in use at the last pass, and whether it was known to work'),
+      .describe('The resync guard was in use when a node last answered, and whether it was known to work'),
     refusedSetting: z.string().optional().describe('Redis has refused a setting of the spec, in these words'),
     ...restoreBookkeeping,
   })

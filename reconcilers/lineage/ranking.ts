@@ -61,11 +61,18 @@ export const hasMoreKeys = (one: Counted, other: Counted | undefined, factor = 1
 export const lacksMostOf = ({ ledger }: Past, one: Server, other: Server): boolean =>
   hasMoreKeys(other, one, 2) && !holdsDeletions(ledger, one, other);
 
+/** A standby that restarted as a primary has deleted expired keys until its demotion, which moved its offset. */
+function endOfWrites({ recordedId }: Past, server: Server): number {
+  const isDemoted = hasBranchedOff(server, recordedId) && hasOnlyItsDisk(server);
+  return isDemoted && writtenSinceStart(server, undefined) === 0 ? branchOf(server).offset : server.offset;
+}
+
 /** Orders two candidates for a promotion. */
 export function holdsMore(past: Past, one: Server, other: Server): boolean {
   const { kind } = compare(past.ledger, one, other);
   // Offsets continue through promotions, so the greater one has more writes since they parted.
-  if (kind !== 'unknown') return kind === 'contains' || (kind === 'diverged' && one.offset > other.offset);
+  if (kind === 'diverged') return endOfWrites(past, one) > endOfWrites(past, other);
+  if (kind !== 'unknown') return kind === 'contains';
   const lead = hasOnlyItsDisk(one) && hasOnlyItsDisk(other) ? leadInBytes(past, one, other) : 0;
   if (lead !== 0) return lead > 0;
   if (one.keys === 0) return holdsDeletions(past.ledger, one, other);

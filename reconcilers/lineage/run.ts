@@ -12,7 +12,7 @@ export interface Run {
   readonly aofBytes?: number | undefined;
   readonly unsavedChanges?: number | undefined;
   readonly hasNoBacklog?: boolean | undefined;
-  /** Its offset or key count has changed since it first answered. */
+  /** Its offset or key count has changed since it first answered, other than by keys that have expired. */
   readonly hasChanged?: boolean;
   /** Its first offset, if it had no backlog then. Loading an AOF may have advanced that. */
   readonly startOffset?: number | undefined;
@@ -30,9 +30,7 @@ export function processAfter(
   if (server === undefined) return before;
   const { runId, replicationId, offset, keys, aofBytes, unsavedChanges, hasNoBacklog } = server;
   const same = before?.runId === runId ? before : undefined;
-  const hasChanged =
-    same !== undefined &&
-    (same.hasChanged === true || same.keys !== keys || same.position?.offset !== offset);
+  const hasChanged = same !== undefined && (same.hasChanged === true || hasMoved(same, server));
   const position = mayBeFlushed(server) ? undefined : { replicationId, offset };
   const written = unwrittenSince(same, server, now) ?? { offset, at: now };
   const startOffset = same === undefined && hasNoBacklog === true ? offset : same?.startOffset;
@@ -51,6 +49,13 @@ export function processAfter(
     position,
     written,
   };
+}
+
+function hasMoved(run: Run, { role, keys, offset, unsavedChanges }: Server): boolean {
+  // A primary counts no change for a key that expires.
+  if (role === 'primary' && unsavedChanges !== undefined && unsavedChanges === run.unsavedChanges)
+    return false;
+  return run.keys !== keys || run.position?.offset !== offset;
 }
 
 function unwrittenSince(run: Run | undefined, server: Server, now: number): Run['written'] {

@@ -1,6 +1,7 @@
 import type { Status } from '../../crd/status.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import type { PrimaryView } from '../facts/observation.ts';
 import { closedData, copyHolding } from '../facts/replication/kept-copies.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
@@ -103,10 +104,22 @@ export function restoreGuards({ nodes, status }: GroupFacts, primary: NodeFacts)
     const guard: Effect = { kind: 'setGuard', node: name, on: true };
     if (data.role === 'replica') return follows !== undefined && hasOnlyItsDisk(data) ? [guard] : [];
     const isUnused = data.replicas.length === 0 && memory.run?.hasChanged !== true;
-    if (primary.redis.state !== 'refused' || recorded?.inSync !== true || !isUnused) return [];
-    const terms = { wasPrimary: true, whileDown: true, expectedOffset: data.offset };
-    return [guard, { kind: 'repoint', node: name, to: primary.name, ...terms }];
+    const wasStandby = recorded?.inSync !== undefined;
+    // A silent primary may be alive, and still admit the node.
+    if (primary.redis.state !== 'refused' || !wasStandby || !isUnused || wasPromoted(data)) return [];
+    const expected = { expectedOffset: data.offset, expectedChanges: data.unsavedChanges };
+    return [
+      guard,
+      { kind: 'repoint', node: name, to: primary.name, wasPrimary: true, whileDown: true, ...expected },
+    ];
   });
+}
+
+/** A server that starts from an RDB has a previous history too, but its backlog begins exactly where that ends. */
+function wasPromoted({ tookOver, previousEndOffset, backlog, hasNoBacklog }: PrimaryView): boolean {
+  if (tookOver !== undefined) return true;
+  if (previousEndOffset === undefined) return false;
+  return hasNoBacklog === true || (backlog !== undefined && backlog.start !== previousEndOffset);
 }
 
 /** `isGivenUp`: an operator has given up data that only the node has. It may have more by now: its clients still write. */

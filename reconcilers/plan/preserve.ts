@@ -13,6 +13,7 @@ import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
+import { mayLoseData } from '../lineage/resync-risk.ts';
 import { dataOffer } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { mostCompressed, pruningFor } from './snapshot-retention.ts';
@@ -140,7 +141,7 @@ export function wouldBeWiped(group: GroupFacts, node: NodeFacts, to: NodeFacts):
   if (replica === undefined || target === undefined || target.role === 'primary') return false;
   if (replica.link !== 'down' || replica.keys === 0 || follows !== to.name) return false;
   const relation = compare(ledgerOf(group), replica, target);
-  if (relation.kind === 'unknown') return true;
+  if (relation.kind !== 'contains') return mayLoseData(ledgerOf(group), replica, target);
   return extraBytesOf(relation) > group.spec.failover.maxLagBytes;
 }
 

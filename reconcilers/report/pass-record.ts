@@ -11,9 +11,11 @@ const guardStates = { True: 'Verified', Unknown: 'Unverified', False: undefined 
 /** `guarded`: the state of the condition ResyncGuarded. */
 export function passRecord(pass: Pass, found: readonly Found[], guarded?: Condition['status']): Internal {
   const { blocked } = pass.plan;
+  const { nodes, status } = pass.group;
+  const isAnyUp = nodes.some(({ data }) => data !== undefined);
   return {
     faults: faultsIn(pass, found),
-    resyncGuard: guardStates[guarded ?? 'False'],
+    resyncGuard: isAnyUp ? guardStates[guarded ?? 'False'] : status.internal?.resyncGuard,
     refusedSetting: blocked?.reason === Reason.SettingRefused ? blocked.message : undefined,
   };
 }

@@ -146,12 +146,9 @@ export async function repoint(
 async function holdsUnseen(
   node: GroupNode,
   leading: ReplicationPosition | undefined,
-  {
-    expectedOffset,
-    wasPrimary,
-    closed,
-  }: Pick<EffectOf<'repoint'>, 'expectedOffset' | 'wasPrimary' | 'closed'>,
+  terms: Pick<EffectOf<'repoint'>, 'expectedOffset' | 'expectedChanges' | 'wasPrimary' | 'closed'>,
 ): Promise<Outcome> {
+  const { expectedOffset, wasPrimary, closed } = terms;
   if (expectedOffset === undefined && wasPrimary) return done;
   const seen = await node.redis.position();
   if (seen.kind !== 'done') return seen;
@@ -165,16 +162,21 @@ async function holdsUnseen(
   const { replicationId, offset } = position.value;
   if (replicationId === leading?.replicationId || offset <= expectedOffset) return done;
   if (closed === true && isMovedByPings(expectedOffset, offset, lookAgeMs)) return done;
-  if (closed === true && (await hasAcceptedNoWrite(node))) return done;
+  if (await hasAcceptedNoWrite(node, terms)) return done;
   // The data of a closed node was copied, so its writes stay paused: new ones would not be in the copy.
   if (isPrimary && closed !== true) await node.redis.resumeWrites();
   return refused(Reason.RoleChanged, `${node.name} has new data since it was checked.`);
 }
 
-/** Keys that expire move the offset of a closed primary too. */
-async function hasAcceptedNoWrite({ redis }: GroupNode): Promise<boolean> {
+/** Keys that expire move the offset of a primary too. */
+async function hasAcceptedNoWrite(
+  { redis }: GroupNode,
+  { closed, expectedChanges }: Pick<EffectOf<'repoint'>, 'closed' | 'expectedChanges'>,
+): Promise<boolean> {
+  if (closed !== true && expectedChanges === undefined) return false;
   const view = await redis.observe();
-  return view.state === 'answers' && view.role === 'primary' && isClosedSinceStart(view);
+  if (view.state !== 'answers' || view.role !== 'primary') return false;
+  return closed === true ? isClosedSinceStart(view) : view.unsavedChanges === expectedChanges;
 }
 
 export function applyConfig(

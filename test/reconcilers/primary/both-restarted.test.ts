@@ -6,6 +6,7 @@ import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observ
 import { noteLook } from '../../../reconcilers/note-look.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
+import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
 import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
 import { ago, type GroupTerms, groupOf, type NodeTerms, primaryView, replicaOf } from '../group-of.ts';
 
@@ -67,6 +68,59 @@ test('a standby that restarts as an unguarded primary while the primary is down 
   assert.deepEqual(kindsWith(false), ['setGuard', 'repoint']);
   // A node that somebody promoted still has its guard.
   assert.deepEqual(kindsWith(true), []);
+});
+
+/** What is done to ct101, a primary without the guard, while ct100 is down. */
+function kindsFor(view: Partial<PrimaryView>, terms: NodeTerms = {}): string[] {
+  const ct101 = { ...asPrimary({ ...loaded('id-3', 4_000, false), ...view }), ...terms };
+  return decided({ nodes: { ct100: { redis: { state: 'refused' } }, ct101 } }).actions.map(
+    ({ kind }) => kind,
+  );
+}
+
+test('a standby that restarts as an unguarded primary is demoted even if it stopped before its primary', () => {
+  assert.deepEqual(kindsFor({}, { recorded: { inSync: false } }), ['setGuard', 'repoint']);
+});
+
+test('a standby that restarts as an unguarded primary is demoted while its keys expire, but not once clients write', () => {
+  const position = { replicationId: 'id-3', offset: 0 };
+  const memory = { run: { runId: 'run', since: 0, keys: 11, unsavedChanges: 4, position } };
+  assert.deepEqual(kindsFor({ offset: 1, unsavedChanges: 4 }, { memory }), ['setGuard', 'repoint']);
+  assert.deepEqual(kindsFor({ offset: 1, unsavedChanges: 5 }, { memory }), []);
+});
+
+test('an unguarded primary is demoted if its history comes from an RDB, but not if an operator has promoted it', () => {
+  const branch = { offset: 5_000, previousReplicationId: 'id-1', previousEndOffset: 5_001 };
+  const backlog = (start: number) => ({ backlog: { start, bytes: 1_048_576 } });
+  assert.deepEqual(kindsFor({ ...branch, ...backlog(5_001) }), ['setGuard', 'repoint']);
+  assert.deepEqual(kindsFor({ ...branch, ...backlog(1) }), []);
+  assert.deepEqual(kindsFor({ ...branch, hasNoBacklog: true }), []);
+  assert.deepEqual(kindsFor({ tookOver: 'id-1' }), []);
+});
+
+/** ct100 is back unguarded with 100 bytes more of its history. ct101 was a primary meanwhile, and follows it again. */
+function afterDemotion(unsavedChanges: number) {
+  const guard = (isOn: boolean) => ({ guard: { isOn, admitted: [] } });
+  const branch = { replicationId: 'id-3', previousReplicationId: 'id-1', previousEndOffset: 5_001 };
+  const ct100 = asReplica('ct101', { offset: 5_100, ...guard(false) });
+  const ct101 = asReplica('ct100', { ...branch, offset: 9_000, unsavedChanges, ...guard(true) });
+  return decided({ nodes: { ct100, ct101 } });
+}
+
+test('keys that expired on a standby while it was a primary do not make it the one with more data', () => {
+  assert.deepEqual([afterDemotion(0).next, afterDemotion(50).next], ['ct100', 'ct101']);
+});
+
+test('an unguarded node whose data has diverged is preserved before the node that it follows is promoted', () => {
+  const kinds = afterDemotion(50).actions.map(({ kind }) => kind);
+  assert.deepEqual([kinds.includes('preserve'), kinds.includes('promote')], [true, false]);
+});
+
+test('the record of the guard outlasts a time in which no node answers', () => {
+  const down = { redis: { state: 'refused' } } as const;
+  const group = groupOf({ status, nodes: { ct100: down, ct101: down } });
+  const verdict = decidePrimary(group);
+  assert.equal(conditionsOf(group, verdict, planFor(group, verdict)).record.resyncGuard, 'Verified');
 });
 
 test('a controller that exits records the position of the primary if clients have written since', () => {

@@ -69,15 +69,18 @@ export function actionDocument(action: Action, epoch: number, config: object = {
         unheard: action.onlyIfPrimaryUnreachable,
         held: action.expectedData,
       };
-    case 'repoint':
+    case 'repoint': {
+      // Whatever is printed has to stay in every later release.
+      const { expectedChanges: _internal, ...printed } = action;
       return {
-        ...action,
+        ...printed,
         epoch,
         dropClients: action.wasPrimary,
         heldTo: action.expectedOffset,
         ahead: action.beforePromotion,
         resume: action.unpauseFirst,
       };
+    }
     default:
       return { ...action, epoch };
   }

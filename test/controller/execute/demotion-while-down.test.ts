@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
+import { repoint } from '../../../controller/loop/execute/roles.ts';
+import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
+import { Secret } from '../../../controller/ports/secret.ts';
+import { startPair } from '../../support/redis/redis-pair.ts';
+import type { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
+
+function nodeAt(t: TestContext, name: string, { host, port, password }: RedisServer): GroupNode {
+  const limits = { connectTimeoutMs: 20_000, commandTimeoutMs: 20_000 };
+  const login = { password: new Secret(password), connectionName: 'understudy:test' };
+  const redis = new RedisNode({ host, port, managedSettings: [], ...login, ...limits });
+  t.after(() => redis.close());
+  return { name, endpoint: { host, port }, redis };
+}
+
+test('a write since the probe keeps a node from following a primary that is down, and an expired key does not', async (t) => {
+  const { primary, replica, stop } = await startPair();
+  t.after(stop);
+  const [a, b] = [nodeAt(t, 'a', primary), nodeAt(t, 'b', replica)];
+  await replica.kill();
+  const demotionAfter = async (change: () => Promise<unknown>): Promise<string> => {
+    const view = await a.redis.observe();
+    assert.ok(view.state === 'answers' && view.unsavedChanges !== undefined);
+    await change();
+    const expected = { expectedOffset: view.offset, expectedChanges: view.unsavedChanges };
+    return (await repoint(a, b, { epoch: 1, wasPrimary: true, whileDown: true, ...expected })).kind;
+  };
+
+  assert.equal(await demotionAfter(() => primary.call('SET', 'order', 'filled')), 'refused');
+
+  await primary.call('SET', 'lease', '1', 'PX', 500);
+  const expiry = () =>
+    until('the key has expired', async () => (await primary.call('GET', 'lease')) === null);
+  assert.equal(await demotionAfter(expiry), 'done');
+  assert.equal(await primary.info('role'), 'slave');
+});
