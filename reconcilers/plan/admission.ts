@@ -1,6 +1,7 @@
 import type { Effect, EffectOf } from '../action.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
+import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isStill, type Keeping, whatKeeps } from './preserve.ts';
@@ -24,9 +25,15 @@ const comparing = (node: NodeFacts, source: NodeFacts): Finding => ({
   message: `The controller compares the keys of ${node.name} with those of ${source.name}, since their histories do not show whether ${node.name} has data of its own.`,
 });
 
+/** Whether the group has had a guard, and can have it again. */
+export const canRestoreGuard = ({ nodes, status }: GroupFacts): boolean =>
+  status.internal?.resyncGuard !== undefined && !nodes.some(cannotAdmit);
+
 /** Why the guard keeps a replica of `source` from connecting, with the next step towards a snapshot of its data. */
 export function heldBack(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping | undefined {
-  if (node.replica === undefined || node.follows !== source.name || !isGuarded(node)) return undefined;
+  if (node.replica === undefined || node.follows !== source.name) return undefined;
+  // One that has started from an old config file gets its guard in this pass, which ends its wait for a resync.
+  if (!isGuarded(node) && !(hasOnlyItsDisk(node.replica) && canRestoreGuard(group))) return undefined;
   const keep = atRisk(group, node, source);
   // After a power loss the link to the previous process still shows as up for a moment.
   return keep === undefined || isStill(node.replica) ? keep : { finding: keep.finding };

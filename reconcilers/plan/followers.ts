@@ -3,12 +3,12 @@ import type { Effect, EffectOf } from '../action.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { PrimaryView } from '../facts/observation.ts';
 import { closedData, copyHolding } from '../facts/replication/kept-copies.ts';
-import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
+import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { heldBack } from './admission.ts';
+import { canRestoreGuard, heldBack } from './admission.ts';
 import { type Keeping, mayBePaused, whatKeeps } from './preserve.ts';
 
 interface Takeover {
@@ -95,10 +95,9 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
  * While no primary serves, nodes have restarted from config files that are older than the resync guard. One would copy the
  * other within milliseconds of its start. As guarded replicas they keep their data, and serve none.
  */
-export function restoreGuards({ nodes, status }: GroupFacts, primary: NodeFacts): Effect[] {
-  const wasGuarded = status.internal?.resyncGuard !== undefined;
-  if (!wasGuarded || status.transition !== undefined || nodes.some(cannotAdmit)) return [];
-  return nodes.flatMap((node): Effect[] => {
+export function restoreGuards(group: GroupFacts, primary: NodeFacts): Effect[] {
+  if (!canRestoreGuard(group) || group.status.transition !== undefined) return [];
+  return group.nodes.flatMap((node): Effect[] => {
     const { name, data, follows, memory, recorded } = node;
     if (data === undefined || isGuarded(node)) return [];
     const guard: Effect = { kind: 'setGuard', node: name, on: true };

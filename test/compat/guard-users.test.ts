@@ -107,7 +107,6 @@ for (const release of releasesWith('guard'))
             users: { value: users },
             masteruser,
             masterauth,
-            isConnecting: false,
           },
         );
         assert.ok(guard.isOn && guard.isSetUp && guard.view.isOutdated !== true, JSON.stringify(guard.view));

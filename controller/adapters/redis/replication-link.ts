@@ -7,9 +7,18 @@ export const linkQuestion: Command = ['role'];
 
 export const isInHandshake = (answer: Answer | undefined): boolean => list(answer)[3] === 'handshake';
 
-/** In the handshake, or about to begin it. */
-export const isConnecting = (answer: Answer | undefined): boolean =>
-  isInHandshake(answer) || list(answer)[3] === 'connecting';
+/**
+ * Makes a replica that is connecting begin again, with its present login. It keeps its data and its position. The handshake
+ * includes the wait for a full resync, and only REPLICAOF to another address ends it.
+ */
+export function restartHandshake(answer: Answer | undefined): Command[] {
+  const [, host = '', port = '', step] = list(answer);
+  if (step !== 'connecting' && !isInHandshake(answer)) return [];
+  return [
+    ['replicaof', host, 0],
+    ['replicaof', host, port],
+  ];
+}
 
 /** Closes a replica's connection to its primary. Redis keeps the replication ID and offset, and reconnects. */
 export async function dropLink(send: Send): Promise<Outcome> {

@@ -37,6 +37,35 @@ test('a standby that restarts as a primary with expiring keys cannot overwrite t
   assert.deepEqual([await a.call('GET', 'order:0'), await b.call('GET', 'order:0')], ['value', 'value']);
 });
 
+test('a replaced primary that returns as an unguarded replica is preserved while it waits for its resync', async (t) => {
+  const waiting = { 'repl-diskless-sync': 'yes', 'repl-diskless-sync-delay': '5' };
+  const group = await RealGroup.withoutController(t, {
+    config: { all: ['save 3600 1'] },
+    spec: { failover: { stoppedGraceSeconds: 1 }, redis: { config: waiting } },
+  });
+  const { a, b } = group;
+  const original = await readFile(a.configFile, 'utf8');
+  const controller = group.startController();
+  await group.untilReady();
+  await group.untilGuard(true);
+  await a.fill(1);
+  // A probe between this write and the stop would show that b lacks a key, and rule out the failover.
+  controller.freeze();
+  await a.call('ACL', 'SETUSER', 'understudy-replica-b', 'off');
+  await a.call('CLIENT', 'KILL', 'TYPE', 'replica');
+  await a.fill(1, { prefix: 'order', replicas: 0 });
+  await a.kill('SIGTERM');
+  controller.thaw();
+  await group.untilPrimary(b);
+  await b.fill(10, { prefix: 'later', replicas: 0 });
+
+  await writeFile(a.configFile, `${original}\nreplicaof 127.0.0.1 ${b.port}\n`);
+  await a.start();
+  await group.until('a to replicate', async () => (await a.info('master_link_status')) === 'up');
+  const { out, err } = await group.command('diff', 'kept', '--json');
+  assert.deepEqual(JSON.parse(out.trim().split('\n').at(-1) ?? '').missing, ['order:0'], out + err);
+});
+
 test('a new controller leaves an idle standby alone that an operator has promoted without its guard', async (t) => {
   const group = await RealGroup.start(t, { spec });
   const { a, b } = group;

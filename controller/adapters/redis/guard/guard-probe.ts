@@ -66,12 +66,12 @@ export class GuardProbe {
     this.#probesLeft = probesBetween;
   }
 
-  /** `settings`: the answers to CONFIG GET. `isConnecting`: a missing password could not be set now (see GuardState). */
-  view(info: Answer | undefined, settings: ReadonlyMap<string, string>, isConnecting: boolean): GuardView {
+  /** `settings`: the answers to CONFIG GET. */
+  view(info: Answer | undefined, settings: ReadonlyMap<string, string>): GuardView {
     const masteruser = settings.get('masteruser');
     if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };
     const masterauth = settings.get('masterauth');
-    const replies = { info, masteruser, masterauth, isConnecting, users: this.#users, counts: this.#counts };
+    const replies = { info, masteruser, masterauth, users: this.#users, counts: this.#counts };
     const aclFile = settings.get('aclfile');
     const state = new GuardState(this.options, replies);
     this.#last = { state, fresh: new Deadline(freshMs) };

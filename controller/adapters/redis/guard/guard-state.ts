@@ -89,8 +89,6 @@ interface Replies {
   readonly users: Answer | undefined;
   readonly masteruser: string | undefined;
   readonly masterauth: string | undefined;
-  /** It is in a replication handshake. */
-  readonly isConnecting: boolean;
 }
 
 /**
@@ -109,6 +107,7 @@ function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean)
 /** The resync guard of one server at one moment, and the commands that change it. */
 export class GuardState {
   readonly isOn: boolean;
+  readonly hasWrongLogin: boolean;
   readonly admitted: readonly string[];
   readonly current: SaveStamp;
   /** The counts up to which the files are known to admit no replica. */
@@ -116,22 +115,16 @@ export class GuardState {
   readonly #options: GuardOptions;
   readonly #users: ReadonlyMap<string, ListedUser>;
   readonly #passwords: readonly string[];
-  readonly #hasWrongLogin: boolean;
   readonly #masterauth: string;
-  readonly #isConnecting: boolean;
 
-  constructor(
-    options: GuardOptions,
-    { info, counts, users, masteruser, masterauth = '', isConnecting }: Replies,
-  ) {
+  constructor(options: GuardOptions, { info, counts, users, masteruser, masterauth = '' }: Replies) {
     const own = guardUser(options.node);
     this.#options = options;
     this.#users = parseUsers(list(users));
     this.#passwords = this.#users.get(options.username ?? 'default')?.passwords ?? [];
     this.isOn = isGuardUser(masteruser);
     this.#masterauth = masterauth;
-    this.#isConnecting = isConnecting;
-    this.#hasWrongLogin = this.isOn && (masteruser !== own || masterauth !== this.masterauthFor(true));
+    this.hasWrongLogin = this.isOn && (masteruser !== own || masterauth !== this.masterauthFor(true));
     this.admitted = admittedIn(this.#users);
     this.current = stampOfInfo(textOf(info), textOf(counts));
     const stored = parseStamp(this.#users.get(own)?.passwords[0] ?? '');
@@ -142,7 +135,7 @@ export class GuardState {
     const { isOn, admitted, safe, current } = this;
     const isOutdated = this.#isOutdated;
     const needsSave =
-      this.#hasWrongLogin || safe.configRewrites !== current.configRewrites || this.isAclFileDue;
+      this.hasWrongLogin || safe.configRewrites !== current.configRewrites || this.isAclFileDue;
     const { hasAclSaveFailed } = safe;
     const groupId = markIn(this.#masterauth)?.groupId;
     return {
@@ -174,9 +167,7 @@ export class GuardState {
   masterauthFor(isOn: boolean, password: string = withoutMark(this.#masterauth)): string {
     const hasPassword = this.#options.password !== undefined;
     if (!isOn) return hasPassword ? password : '';
-    // Redis sends AUTH only if it has a password, and expects a reply to it if it has one by then. A password that appears
-    // in between leaves it waiting until repl-timeout. A later probe asks for the password again.
-    if (password === '' && (hasPassword || this.#isConnecting)) return '';
+    if (password === '' && hasPassword) return '';
     return this.#markOf(this.#options.node) + (hasPassword ? password : placeholderPassword);
   }
 

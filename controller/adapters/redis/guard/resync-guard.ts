@@ -4,7 +4,7 @@ import { type Answer, type Command, list, textOf } from '../answers.ts';
 import { failureOf } from '../epoch-claim.ts';
 import { isWithoutAclFile } from '../node-password.ts';
 import { RedisReason } from '../refusals.ts';
-import { isConnecting, linkQuestion } from '../replication-link.ts';
+import { linkQuestion, restartHandshake } from '../replication-link.ts';
 import { type GuardProbe, isDenial } from './guard-probe.ts';
 import {
   countCommands,
@@ -32,7 +32,7 @@ const done: Outcome = { kind: 'done' };
 const outcomeOf = (reply: Reply<readonly Answer[]>): Outcome =>
   reply.kind === 'done' ? (failureOf({ kind: 'answered', answers: reply.value }) ?? done) : reply;
 
-type Step = (state: GuardState, run: Pipeline, hasAclFile: boolean) => Promise<Outcome>;
+type Step = (state: GuardState, run: Pipeline, hasAclFile: boolean, link?: Answer) => Promise<Outcome>;
 
 /** Changes the resync guard of one server. Every save of its ACL users goes through here, so that no admission reaches the disk. */
 export class ResyncGuard {
@@ -65,11 +65,13 @@ export class ResyncGuard {
   /** Switches the replication login. The caller rewrites the config file, and retries until that has worked. */
   async set(on: boolean): Promise<Outcome> {
     let isAclFileDue = false;
-    const outcome = await this.#with(async (state, run, hasAclFile) => {
+    const outcome = await this.#with(async (state, run, hasAclFile, link) => {
       const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
       const { configRewrites } = state.current;
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
-      const reply = await run([...this.#setLogin(on, state.masterauthFor(on)), ...stamp]);
+      // The old login would pass the guard. And a password that appears in a handshake stalls it until repl-timeout.
+      const restart = on && (!state.isOn || state.hasWrongLogin) ? restartHandshake(link) : [];
+      const reply = await run([...this.#setLogin(on, state.masterauthFor(on)), ...restart, ...stamp]);
       // An ACL file may be maintained by hand, so it is overwritten only where it must be.
       isAclFileDue = isAclChanged && hasAclFile;
       if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
@@ -147,10 +149,10 @@ export class ResyncGuard {
         users,
         masteruser,
         masterauth,
-        isConnecting: isConnecting(link),
       }),
       run,
       Boolean(aclFile),
+      link,
     );
   }
 }

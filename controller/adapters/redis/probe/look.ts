@@ -4,7 +4,7 @@ import { GuardProbe } from '../guard/guard-probe.ts';
 import { listUsers } from '../guard/guard-state.ts';
 import type { ReplicationLogin } from '../guard/guard-users.ts';
 import type { NodePassword } from '../node-password.ts';
-import { isConnecting, isInHandshake, linkQuestion } from '../replication-link.ts';
+import { isInHandshake, linkQuestion } from '../replication-link.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
 import { BriefLook } from './brief-look.ts';
 import { CommandCount } from './command-count.ts';
@@ -193,7 +193,7 @@ export class Look {
       ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
       ...(replicationLogin === undefined ? {} : { replicationLogin }),
       ...(password === undefined ? {} : { password }),
-      ...(this.#guard && { guard: this.#guard.view(info, shown, isConnecting(this.#linkStep)) }),
+      ...(this.#guard && { guard: this.#guard.view(info, shown) }),
       ...(certificate && { certificate }),
       ...this.#trial.found,
       ...this.#count.found,
