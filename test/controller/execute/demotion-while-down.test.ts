@@ -1,20 +1,9 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
+import { test } from 'node:test';
 import { repoint } from '../../../controller/loop/execute/roles.ts';
-import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
-import { Secret } from '../../../controller/ports/secret.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
-import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
-
-function nodeAt(t: TestContext, name: string, { host, port, password }: RedisServer): GroupNode {
-  const limits = { connectTimeoutMs: 20_000, commandTimeoutMs: 20_000 };
-  const login = { password: new Secret(password), connectionName: 'understudy:test' };
-  const redis = new RedisNode({ host, port, managedSettings: [], ...login, ...limits });
-  t.after(() => redis.close());
-  return { name, endpoint: { host, port }, redis };
-}
+import { nodeAt } from './node-at.ts';
 
 test('a write since the probe keeps a node from following a primary that is down, and an expired key does not', async (t) => {
   const { primary, replica, stop } = await startPair();

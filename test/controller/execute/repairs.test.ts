@@ -8,26 +8,13 @@ import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { acceptsConnection } from '../../../controller/adapters/redis/transport/port-checks.ts';
 import { reconnectReplica, resyncReplica, saveSnapshot } from '../../../controller/loop/execute/repairs.ts';
 import { promote } from '../../../controller/loop/execute/roles.ts';
-import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { info } from '../../support/redis/info.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
-
-function nodeAt(
-  t: TestContext,
-  name: string,
-  { host, port, password }: RedisServer,
-  managedSettings: string[] = [],
-): GroupNode {
-  const limits = { connectTimeoutMs: 20_000, commandTimeoutMs: 20_000 };
-  const login = { password: new Secret(password), connectionName: 'understudy:test' };
-  const redis = new RedisNode({ host, port, managedSettings, ...login, ...limits });
-  t.after(() => redis.close());
-  return { name, endpoint: { host, port }, redis };
-}
+import { nodeAt } from './node-at.ts';
 
 /** A relay whose open connections can be stalled, as TCP's backoff does, while new ones work. */
 async function relayTo(t: TestContext, { host, port }: RedisServer) {
