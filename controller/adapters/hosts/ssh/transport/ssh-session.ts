@@ -5,6 +5,7 @@ import PQueue from 'p-queue';
 import type { ClientChannel, SFTPWrapper } from 'ssh2';
 import { Deadline } from '../../../redis/transport/deadline.ts';
 import type { RoundTrip } from '../../../redis/transport/round-trip.ts';
+import { firstSettled } from '../../../time/first-settled.ts';
 import { onBeat } from '../../../time/shared-beat.ts';
 import { type Answer, HeldProgram } from '../held-program.ts';
 import { remoteText } from '../remote-text.ts';
@@ -167,7 +168,7 @@ export class SshSession {
       return released.promise;
     });
     try {
-      const got = await deadline.race(Promise.race([granted.promise, this.ended]), 'late' as const);
+      const got = await deadline.race(firstSettled([granted.promise, this.ended]), 'late' as const);
       if (got === 'free') return await work(deadline);
       return lost(got === 'late' ? 'its connection was busy all the time' : 'the connection was lost');
     } finally {
