@@ -37,6 +37,8 @@ end_when_silent() { # PARENT
     sleep 20 &
     # A signal ends wait, but not the sleep.
     while kill -0 $! 2>/dev/null; do wait $!; done
+    # If it ended between two waits, the shell still remembers it.
+    wait
   done
   ! is_child self "$1" || kill "$1"
 }

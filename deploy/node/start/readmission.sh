@@ -45,7 +45,7 @@ password_rule() { # MARK
 readmit_in_background() {
   [ -e "$lib/start/record" ] && hundredths "$up" && [ "$hundredths" -ge "$readmit_at" ] || return 0
   readmit_at=$((hundredths + 200))
-  readmit_unless_controlled &
+  detach readmit_unless_controlled
 }
 readmit_unless_controlled() {
   local limiter="${gnu}timeout -k 1" redis_seconds=1 login_folder="$lib/start"

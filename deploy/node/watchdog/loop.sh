@@ -1,8 +1,11 @@
 # Closes Redis and stops the programs when the lease has expired.
 
+# dash and ash remember a background job until it is waited for, so a subshell starts it.
+detach() { ("$@" &); } # COMMAND...
+
 # Neither a full /run nor a stalled journal may hold up the watchdog. A reader may find a note empty for a moment.
 note() { printf '%s\n' "$2" 2>/dev/null >"$run/$1"; } # NAME TEXT
-log() { printf '%s\n' "$@" & } # LINE...; journalctl -u understudy-lease-GROUP
+log() { detach printf '%s\n' "$@"; } # LINE...; journalctl -u understudy-lease-GROUP
 
 tell_state() {
   [ "$state" != "$1" ] || return 0

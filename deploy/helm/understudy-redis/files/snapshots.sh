@@ -62,7 +62,8 @@ SIDECAR_PASSWORD=$(head -c 32 /dev/urandom | sha256sum | cut -c 1-64)
 export SIDECAR_PASSWORD
 serve &
 sh "$hooks/follow-secrets.sh" "${folder%/*}/redis.conf" "$password_file" "$port" &
-while sleep 10; do sh "$hooks/hooks.sh" announce & done >/dev/null 2>&1 &
+# In a subshell, since dash and ash remember a background job until it is waited for.
+while sleep 10; do (sh "$hooks/hooks.sh" announce &); done >/dev/null 2>&1 &
 printf '%s\n' "requirepass $SIDECAR_PASSWORD" "port $port" "$(tls_settings "$port")" |
   redis-server - ${address:+--bind "$address"} --save '' --maxmemory 64mb --hz 1 --loglevel warning &
 trap exit TERM
