@@ -17,6 +17,7 @@ import { recordGuard } from './record-guard.ts';
 import { recordNode } from './record-node.ts';
 import { recordRequests, recordStateDirectory } from './record-state.ts';
 import { releaseFile, surfaceDigest } from './releases.ts';
+import { recordFenceOrder } from './stored/record-fence-order.ts';
 import { recordGit } from './stored/record-git.ts';
 import { recordJournal } from './stored/record-journal.ts';
 import { recordParts } from './stored/record-parts.ts';
@@ -54,6 +55,7 @@ const formats = [
   ['the assignment and the journal', 'deploy/node/start/journal.sh', recordJournal],
   ['stored snapshots', 'controller/loop/connect/connect-snapshots.ts', recordSnapshots],
   ['a backup in two parts', 'controller/adapters/backup/join-parts.ts', recordParts],
+  ['a fence order', 'crd/status/power-fence-status.ts', recordFenceOrder],
   ['meaning', 'reconcilers/notices/trouble-record.ts', recordMeaning],
   ['the public surface', 'package.json', recordSurface],
 ] as const;
