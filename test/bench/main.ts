@@ -16,6 +16,7 @@ import { benchDistance } from './distance.ts';
 import { benchEmptyRestart } from './empty-restart.ts';
 import { benchHandover } from './handover.ts';
 import { benchPatches } from './kubernetes/patches.ts';
+import { benchAge } from './lab/age.ts';
 import {
   benchLab,
   benchLabCrashedStandby,
@@ -268,6 +269,16 @@ function program(): Command {
       const result = await benchSoak(flags.switchovers, tell);
       print(result, flags);
       if (!result.ok) process.exitCode = 1;
+    });
+  bench
+    .command('age')
+    .description('what the packaged controller keeps for each probe, at ten times the probe rate (root)')
+    .option('--minutes <number>', 'how long it runs; the first quarter is the warm-up', positiveInteger, 60)
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: { minutes: number; json?: boolean }) => {
+      const result = await benchAge(flags.minutes, tell);
+      print(result, flags);
+      if (!result.ok) process.exitCode = aboveTheMark;
     });
   bench
     .command('startup')
