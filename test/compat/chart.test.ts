@@ -5,16 +5,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { podOf, type Rendered, redisChart, render, unpackRelease } from '../deploy/redis-chart/helm.ts';
-import { latestRelease } from '../support/releases.ts';
+import { firstRedisChart, latestRelease } from '../support/releases.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'understudy-chart-'));
 after(() => rmSync(folder, { recursive: true }));
-const released = join(unpackRelease(latestRelease, folder), 'helm/understudy-redis');
 
-/** `helm upgrade --reuse-values` renders the new templates with the old defaults. */
-const reused = join(folder, 'reused');
-cpSync(redisChart, reused, { recursive: true });
-cpSync(join(released, 'values.yaml'), join(reused, 'values.yaml'));
+/** `helm upgrade --reuse-values` renders the new templates with the old defaults, as `reused` does. */
+function chartsOf(release: string): { readonly released: string; readonly reused: string } {
+  const released = join(
+    unpackRelease(release, mkdtempSync(join(folder, 'release-'))),
+    'helm/understudy-redis',
+  );
+  const reused = join(folder, `reused-${release}`);
+  cpSync(redisChart, reused, { recursive: true });
+  cpSync(join(released, 'values.yaml'), join(reused, 'values.yaml'));
+  return { released, reused };
+}
+
+const charts = new Map([firstRedisChart, latestRelease].map((release) => [release, chartsOf(release)]));
 
 /** The scripts may change, and the password is random. */
 function withoutContents(objects: Rendered): Rendered {
@@ -62,15 +70,17 @@ const cases: Readonly<Record<string, object>> = {
   'settings that replace values': { spec: { redis: { config: { maxmemory: '0', appendonly: 'yes' } } } },
 };
 
-for (const [name, values] of Object.entries(cases))
-  test(`the Redis chart renders what ${latestRelease} did for ${name}`, () => {
-    const renderWith = (chart: string): Rendered => withoutContents(render(values, { name: 'shop', chart }));
-    const before = renderWith(released);
-    for (const now of [redisChart, reused].map(renderWith)) {
-      assert.partialDeepStrictEqual(now, before);
-      assert.deepEqual(mustBeEqual(now), mustBeEqual(before));
-    }
-  });
+for (const [release, { released, reused }] of charts)
+  for (const [name, values] of Object.entries(cases))
+    test(`the Redis chart renders what ${release} did for ${name}`, () => {
+      const renderWith = (chart: string): Rendered =>
+        withoutContents(render(values, { name: 'shop', chart }));
+      const before = renderWith(released);
+      for (const now of [redisChart, reused].map(renderWith)) {
+        assert.partialDeepStrictEqual(now, before);
+        assert.deepEqual(mustBeEqual(now), mustBeEqual(before));
+      }
+    });
 
 test('every feature can be switched on with --reuse-values', () => {
   const on = { enabled: true };
@@ -80,5 +90,6 @@ test('every feature can be switched on with --reuse-values', () => {
     networkPolicy: on,
     metrics: { ...on, podMonitor: on },
   };
-  assert.deepEqual(render(values, { chart: reused }), render(values));
+  for (const { reused } of charts.values())
+    assert.deepEqual(render(values, { chart: reused }), render(values));
 });

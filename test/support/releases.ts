@@ -2,3 +2,6 @@
 export const packagedReleases = ['37c08ba1', '11bb65b6', '57238ae3', '4fc10a3b'] as const;
 
 export const [latestRelease] = packagedReleases;
+
+/** 0.3.0. Its Redis chart has the fewest values, which `helm upgrade --reuse-values` keeps in force. */
+export const firstRedisChart = '11bb65b6';

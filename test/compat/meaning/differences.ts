@@ -46,7 +46,7 @@ export const contradictions: readonly Contradiction[] = [
   },
 ];
 
-/** Changes that no release has yet, each with its exact value. */
+/** Changes since 0.3.0, each with its exact value. */
 export const sinceLatest: readonly (Documented & { readonly now: Meaning })[] = [
   {
     documented: ['validate', 'timeZone'],

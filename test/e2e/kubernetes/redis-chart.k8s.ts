@@ -1,17 +1,22 @@
 /** The Redis chart and its example against an API server. No pod runs here: test/e2e/kubelet has those. */
 import assert from 'node:assert/strict';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { example } from '../../deploy/redis-chart/example.ts';
 import { helm, redisChart, unpackRelease } from '../../deploy/redis-chart/helm.ts';
-import { latestRelease } from '../../support/releases.ts';
+import { firstRedisChart, latestRelease } from '../../support/releases.ts';
 import { ApiServer } from './api-server.ts';
 
 const server = await ApiServer.start();
 after(() => server.stop());
 await server.applyCrd();
-const released = unpackRelease(latestRelease, server.folder);
-const releasedChart = join(released, 'helm/understudy-redis');
+const released = new Map(
+  [firstRedisChart, latestRelease].map((release) => [
+    release,
+    unpackRelease(release, mkdtempSync(join(server.folder, 'release-'))),
+  ]),
+);
 const on = { enabled: true };
 
 /** A namespace for the release `redis`. */
@@ -63,26 +68,28 @@ test('with every feature on, the objects are valid and Pod Security admits the p
   });
 });
 
-for (const flag of ['--reuse-values', '--reset-then-reuse-values'])
-  test(`an upgrade from the latest release with ${flag} keeps the password, the volumes and a switchover`, async () => {
-    const { get, patch, upgrade } = await prepare();
-    // The volume is too small for this, but it runs.
-    upgrade({ maxmemory: '4gb' }, [], releasedChart);
-    await patch('fg/redis', { spec: { primary: 'redis-1' } });
-    const kept = async (): Promise<unknown[]> => {
-      const [secret, set, group] = (await get('secret/redis-auth statefulset/redis fg/redis')).items;
-      return [secret.data, set.spec.volumeClaimTemplates, group.spec.primary, group.spec.redis.config];
-    };
-    const before = await kept();
-    upgrade({}, [flag]);
-    assert.deepEqual(await kept(), before);
-  });
+for (const [release, deploy] of released)
+  for (const flag of ['--reuse-values', '--reset-then-reuse-values'])
+    test(`an upgrade from ${release} with ${flag} keeps the password, the volumes and a switchover`, async () => {
+      const { get, patch, upgrade } = await prepare();
+      // The first chart's volume is too small for this, but it runs.
+      upgrade({ maxmemory: '4gb' }, [], join(deploy, 'helm/understudy-redis'));
+      await patch('fg/redis', { spec: { primary: 'redis-1' } });
+      const kept = async (): Promise<unknown[]> => {
+        const [secret, set, group] = (await get('secret/redis-auth statefulset/redis fg/redis')).items;
+        return [secret.data, set.spec.volumeClaimTemplates, group.spec.primary, group.spec.redis.config];
+      };
+      const before = await kept();
+      upgrade({}, [flag]);
+      assert.deepEqual(await kept(), before);
+    });
 
-test("the example applies over the latest release's", async () => {
+test('the example applies over those of the releases', async () => {
   await server.kubectl(['create', 'namespace', 'redis']);
-  await server.kubectl(['apply', '-k', join(released, 'kubernetes/statefulset')]);
+  for (const deploy of released.values())
+    await server.kubectl(['apply', '-k', join(deploy, 'kubernetes/statefulset')]);
   const applied = await server.kubectl(['apply', '--validate=strict', '-k', example]);
-  assert.match(applied, /statefulset.apps\/redis configured/);
+  assert.match(applied, /statefulset.apps\/redis (configured|unchanged)/);
   assert.doesNotMatch(applied, /^(?!configmap).* created$/m);
 });
 

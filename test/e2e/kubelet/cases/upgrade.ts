@@ -31,12 +31,22 @@ export const controllerUpgrade: PodEvent = {
   },
 };
 
+/** A version that leaves the pod template alone restarts no pod. Its pods must still come back on the released volumes. */
+const upgradePods = (group: PodGroup, upgrade: () => Promise<unknown>): Promise<void> =>
+  rollOut(group, async () => {
+    const template = (): Promise<string> =>
+      group.kubectl('get statefulset redis -o jsonpath={.spec.template}');
+    const before = await template();
+    await upgrade();
+    if ((await template()) === before) await group.kubectl('rollout restart statefulset redis');
+  });
+
 export const chartUpgrade: PodEvent = {
   isPlanned: true,
-  play: ({ group }) => rollOut(group, () => group.helm({})),
+  play: ({ group }) => upgradePods(group, () => group.helm({})),
 };
 
 export const exampleUpgrade: PodEvent = {
   isPlanned: true,
-  play: ({ group }) => rollOut(group, () => applyExample(group, repository)),
+  play: ({ group }) => upgradePods(group, () => applyExample(group, repository)),
 };
