@@ -193,6 +193,12 @@ const fields = z.strictObject({
   afterSeconds: wholeSeconds
     .optional()
     .describe('How long a warning must last before it is sent. Default: 60.'),
+  remind: z
+    .boolean()
+    .optional()
+    .describe(
+      'Reminds people of a problem that stands: daily if it is critical, otherwise weekly. Default: true, except for a webhook.',
+    ),
   ...presets,
 });
 
@@ -200,7 +206,13 @@ function faults(value: unknown): readonly Fault[] {
   if (!isRecord(value)) return [];
   const [kind, second] = sinkKinds.filter((one) => valueAt(value, one) !== undefined);
   if (kind === undefined || second !== undefined) return exactlyOneFaults(value, sinkKinds);
-  const chosen = (['on', 'afterSeconds'] as const).filter((field) => valueAt(value, field) !== undefined);
+  if (kind === 'webhook' && value.remind === true)
+    return [
+      { path: ['remind'], message: 'has no effect on webhook, which gets each event once; take it out' },
+    ];
+  const chosen = (['on', 'afterSeconds', 'remind'] as const).filter(
+    (field) => valueAt(value, field) !== undefined,
+  );
   return wordless.includes(kind)
     ? chosen.map((field) => ({
         path: [field],

@@ -28,6 +28,17 @@ const faultSchema = z
   })
   .describe('A fault of a node');
 
+const remindersSchema = z
+  .strictObject({
+    sinks: listOf('One sink', { name: z.string().describe('Name of the sink'), time: utcTime }).describe(
+      'When each sink was last reminded, or else got its first problem',
+    ),
+    findings: listOf('One finding', { id: z.string().describe('REASON/SUBJECT'), since: utcTime })
+      .optional()
+      .describe('The findings that raise no alert but are reminded of, such as a hold without an end'),
+  })
+  .describe('The schedule of reminders, while a problem stands');
+
 export const internalSchema = z
   .strictObject({
     members: listOf('One node', {
@@ -67,9 +78,11 @@ export const internalSchema = z
       .optional()
       .describe('The resync guard was in use when a node last answered, and whether it was known to work'),
     refusedSetting: z.string().optional().describe('Redis has refused a setting of the spec, in these words'),
+    reminders: remindersSchema.optional(),
     ...restoreBookkeeping,
   })
   .describe("The controller's own bookkeeping. It is no interface, and any release may change it");
 
 export type Internal = z.infer<typeof internalSchema>;
 export type Fault = z.infer<typeof faultSchema>;
+export type Reminders = z.infer<typeof remindersSchema>;

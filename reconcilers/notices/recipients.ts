@@ -11,6 +11,7 @@ export interface Recipient {
   readonly keepsAlerts: boolean;
   /** A program reads it, so it gets each event. Only people's notifications are merged. */
   readonly isWebhook: boolean;
+  readonly wantsReminders: boolean;
 }
 
 const defaultAfterSeconds = 60;
@@ -28,6 +29,7 @@ export function recipientsOf(sinks: readonly SinkSpec[]): readonly Recipient[] {
         afterMs,
         keepsAlerts: kind === 'pagerduty' || kind === 'alertmanager',
         isWebhook: kind === 'webhook',
+        wantsReminders: kind !== 'webhook' && sink.remind !== false,
       },
     ];
   });

@@ -197,7 +197,7 @@ function isHeld(
   return severity === 'critical' && (alert?.time ?? '') >= (status.outage?.writesStopTime ?? '');
 }
 
-function titleOf(cause: ReportedFinding, others: readonly ReportedFinding[]): string {
+export function titleOf(cause: ReportedFinding, others: readonly ReportedFinding[]): string {
   const { subject, outage, title } = topicOf(cause);
   if (outage !== undefined && provesOutage(cause) && !others.some(({ reason }) => reason === outage.unless))
     return outage.title;

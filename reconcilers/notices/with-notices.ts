@@ -2,6 +2,7 @@ import { commitText } from '../../crd/git-source.ts';
 import type { FailingSink, Notice } from '../../crd/notice-status.ts';
 import { kindOf, type SinkSpec, sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
+import { withInternal } from '../facts/internal.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import type { SinkReport } from '../facts/observation.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
@@ -10,6 +11,7 @@ import { withFields } from '../fields.ts';
 import { type News, type Occurrence, occurrencesOf, type Target } from '../report/occurrences.ts';
 import { notificationsOf } from './incident.ts';
 import { recipientsOf } from './recipients.ts';
+import { remindersOf } from './reminders.ts';
 import type { Draft } from './trouble-record.ts';
 
 /** More than this many messages do not wait: the oldest go first. They are in status, which has to stay small. */
@@ -25,17 +27,15 @@ export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'
   const { spec, status: before, now } = situation;
   const { notices: known = { last: 0 }, ...rest } = after;
   const { notify = [] } = spec;
-  if (notify.length === 0) return after.notices === undefined ? after : rest;
+  if (notify.length === 0)
+    return after.notices === undefined ? after : withInternal(rest, { reminders: undefined });
   const recipients = recipientsOf(notify);
   const news = changeNotices(before, after, situation);
   const statusCommand = operatorCommand(situation, 'status');
-  const { incident, troubles, drafts } = notificationsOf(news, {
-    status: after,
-    recipients,
-    now,
-    statusCommand,
-  });
-  const fresh = drafts.filter(({ to }) => to.length > 0);
+  const context = { status: after, recipients, now, statusCommand };
+  const { incident, troubles, drafts } = notificationsOf(news, context);
+  const { reminders, drafts: repeated } = remindersOf(troubles, context);
+  const fresh = [...drafts, ...repeated].filter(({ to }) => to.length > 0);
   const waiting = [...(known.outbox ?? []), ...numbered(fresh, known.last, now, after)];
   const notices = withFields(known, {
     last: known.last + fresh.length,
@@ -44,7 +44,7 @@ export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'
     troubles: [...troubles],
     incident,
   });
-  return { ...rest, notices };
+  return withInternal({ ...rest, notices }, { reminders });
 }
 
 /** What happened between two records of status, as messages to people. */

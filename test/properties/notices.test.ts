@@ -5,7 +5,7 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Notice } from '../../crd/notice-status.ts';
 import { noticeKinds, type SinkSpec } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
-import { isAftermath, isDisruption } from '../../reconcilers/notices/troubles.ts';
+import { isAftermath, isDisruption, troublesIn } from '../../reconcilers/notices/troubles.ts';
 import type { WorldEvent } from '../support/world/events.ts';
 import { anything, happen, healEverything } from '../support/world/events.ts';
 import { answerQuestions } from '../support/world/operator.ts';
@@ -259,4 +259,50 @@ test('a webhook without a filter gets every event that a filtered one gets', asy
     fewRuns(),
   );
   assert.ok(compared > 0, 'no filtered webhook got anything');
+});
+
+test('whatever stands is reminded of within its period, at most once a day, and never to a webhook', async () => {
+  const [hourMs, dayMs] = [3_600_000, 86_400_000];
+  const sinks = [...notify, { name: 'quiet', remind: false, slack: { urlFrom } }];
+  const faults = fc.array(anything, { minLength: 1, maxLength: 4 });
+  const gaps = fc.array(fc.tuple(fc.constantFrom(1, 7, 23, 30, 170, 900), fc.boolean()), { maxLength: 8 });
+  let reminded = 0;
+  await fc.assert(
+    fc.asyncProperty(faults, gaps, async (all, steps) => {
+      const group = new SimGroup(['a', 'b'], 15);
+      const postman = new SimPostman(group);
+      group.edit({ notify: sinks });
+      assert.ok(await group.settle());
+      for (const fault of all) await happen(group, fault);
+      await rest(group, 40);
+      for (const [hours, restarts] of steps) {
+        group.world.advance(hours * hourMs);
+        if (restarts) group.restart();
+        await rest(group, 5);
+        const { findings = [], notices } = group.status;
+        const letters = postman.arrived.get('chat') ?? [];
+        for (const { subject, told, as } of notices?.troubles ?? []) {
+          const standing = troublesIn(findings).get(subject);
+          if (standing === undefined || !told?.includes('chat')) continue;
+          const last = letters.findLast((one) => [subject, 'reminder'].includes(one.subject))?.at ?? 0;
+          const isCritical =
+            as?.severity === 'critical' && standing.some((one) => one.severity === 'critical');
+          assert.ok(
+            group.world.now - last < (isCritical ? 1 : 7) * dayMs + 5_000,
+            `${subject} was forgotten`,
+          );
+        }
+      }
+      for (const [name, letters] of postman.arrived) {
+        const times = firsts(letters).flatMap(({ subject, at }) => (subject === 'reminder' ? at : []));
+        if (['hook', 'quiet'].includes(name)) assert.deepEqual(times, []);
+        // The delivery follows the record by a pass.
+        for (const [index, at] of times.slice(1).entries())
+          assert.ok(at - (times[index] ?? 0) >= dayMs - 5_000, `${name} got two reminders in a day`);
+        reminded += times.length;
+      }
+    }),
+    fewRuns(),
+  );
+  assert.ok(reminded > 0, 'no history had a reminder');
 });

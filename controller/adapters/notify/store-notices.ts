@@ -1,8 +1,10 @@
 import type { SinkSpec } from '../../../crd/failover-group.ts';
 import type { Notice } from '../../../crd/notice-status.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
-import type { Recipient } from '../../../reconcilers/notices/recipients.ts';
+import { type Recipient, recipientsOf } from '../../../reconcilers/notices/recipients.ts';
+import { reminderPeriodMs } from '../../../reconcilers/notices/reminders.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
+import { formatSeconds } from '../../../reconcilers/report/quantities.ts';
 import type { OnRecord, Sink, SinkContext } from './sink.ts';
 import { sinkFor } from './sinks.ts';
 
@@ -47,6 +49,8 @@ export class StoreNotices {
   #outbox: Notice[] = [];
   #firing: Notice | undefined;
   #lastId = firstId;
+  #notifiedAt = 0;
+  #reminderId: number | undefined;
 
   constructor(recipient: Recipient, { spec, ...context }: SinkContext & { readonly spec: SinkSpec }) {
     this.#recipient = recipient;
@@ -64,6 +68,8 @@ export class StoreNotices {
     if (outage !== undefined && this.#clock.now() - outage.since >= afterMs) {
       const { title, text } = wordsOf(outage);
       if (title !== this.#firing?.title) this.#firing = this.#queue('firing', title, text);
+      else if (this.#clock.now() - this.#notifiedAt >= reminderPeriodMs.critical)
+        this.#remind(stored, outage);
     }
     if (outage === undefined && this.#firing !== undefined) {
       this.#queue('resolved', 'Status can be saved again', 'The controller has reached its store again.');
@@ -85,12 +91,34 @@ export class StoreNotices {
     });
   }
 
+  /** Replaces a reminder that still waits, so that a sink that was away gets only one. */
+  #remind({ group }: OnRecord, outage: Outage): void {
+    const { name, keepsAlerts } = this.#recipient;
+    this.#notifiedAt = this.#clock.now();
+    // The spec may have been edited during the outage.
+    const isWanted = recipientsOf(group.spec.notify ?? []).find((one) => one.name === name)?.wantsReminders;
+    if (this.#firing === undefined || isWanted !== true) return;
+    const { alert, replaces: _closed, ...firing } = this.#firing;
+    const { title, text } = wordsOf(outage);
+    this.#outbox = this.#outbox.filter(({ id }) => id !== this.#reminderId);
+    this.#lastId += 1;
+    this.#reminderId = this.#lastId;
+    this.#outbox.push({
+      ...firing,
+      ...(keepsAlerts ? { alert } : { state: 'news', subject: 'reminder', title: `Reminder: ${title}` }),
+      id: this.#lastId,
+      text: `For ${formatSeconds((this.#notifiedAt - outage.since) / 1000)}: ${text}`,
+      time: isoTime(Date.now()),
+    });
+  }
+
   #queue(state: Notice['state'], title: string, text: string): Notice | undefined {
     const { name, kinds } = this.#recipient;
     const kind = (['ProtectionLost', 'ActionNeeded'] as const).find((one) => kinds.includes(one));
     if (kind === undefined) return undefined;
     this.#lastId += 1;
-    const time = isoTime(this.#clock.now());
+    this.#notifiedAt = this.#clock.now();
+    const time = isoTime(Date.now());
     const sent = this.#firing?.alert;
     const isUpdate = state === 'firing' && sent !== undefined;
     const notice: Notice = {

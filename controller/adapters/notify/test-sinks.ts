@@ -25,7 +25,7 @@ export async function testSinks(
     chosen.map(async ([at, spec]): Promise<SinkTest> => {
       const secrets = sinkSecrets(context.secrets, { place: `spec.notify[${at}]`, namespace });
       const name = names[at] ?? '';
-      const sink = sinkFor(spec, { name, secrets, clock: { now: Date.now } });
+      const sink = sinkFor(spec, { name, secrets, clock: { now: () => performance.now() } });
       const delivery = await sink.test({ key: group.metadata.name, group, status });
       return { name, delivery, warning: await sink.warning?.() };
     }),

@@ -113,8 +113,10 @@ export class StoreAlarm {
     if (last !== undefined && last.generation === generation && at - last.at < refreshSecretsMs) return;
     watched.secretsRead = { at, generation };
     const secrets = this.#secretsOf(stored, watched);
-    for (const [, source] of secretSourcesIn(stored.group.spec.notify))
-      secrets.text(source, 'secret').catch(() => undefined);
+    const sources = secretSourcesIn(stored.group.spec.notify).map(([, source]) => source);
+    const inUse = sources.map((source) => JSON.stringify(source));
+    for (const key of watched.secrets.keys()) if (!inUse.includes(key)) watched.secrets.delete(key);
+    for (const source of sources) secrets.text(source, 'secret').catch(() => undefined);
   }
 
   #sinksOf(stored: StoredGroup, watched: Watched): StoreNotices[] {

@@ -1161,6 +1161,9 @@ spec:
                         format: int32
                         minimum: 0
                         maximum: 2592000
+                      remind:
+                        description: "Reminds people of a problem that stands: daily if it is critical, otherwise weekly. Default: true, except for a webhook."
+                        type: boolean
                       webhook:
                         description: A generic webhook that receives CloudEvents.
                         type: object
@@ -4878,6 +4881,44 @@ spec:
                     refusedSetting:
                       description: Redis has refused a setting of the spec, in these words
                       type: string
+                    reminders:
+                      description: The schedule of reminders, while a problem stands
+                      type: object
+                      required:
+                        - sinks
+                      properties:
+                        sinks:
+                          description: When each sink was last reminded, or else got its first problem
+                          type: array
+                          items:
+                            description: One sink
+                            type: object
+                            required:
+                              - name
+                              - time
+                            properties:
+                              name:
+                                description: Name of the sink
+                                type: string
+                              time:
+                                description: Timestamp (RFC 3339, UTC)
+                                type: string
+                        findings:
+                          description: The findings that raise no alert but are reminded of, such as a hold without an end
+                          type: array
+                          items:
+                            description: One finding
+                            type: object
+                            required:
+                              - id
+                              - since
+                            properties:
+                              id:
+                                description: REASON/SUBJECT
+                                type: string
+                              since:
+                                description: Timestamp (RFC 3339, UTC)
+                                type: string
                     sidelined:
                       description: Nodes on which a restore has left other data than the group's, until they have resynced
                       type: array

@@ -54,6 +54,7 @@ export const notifyPlans: readonly FieldPlan[] = [
   plain(['slack', 'on'], kinds, ['PrimaryChanged', /must be a list/], 'beside'),
   plain(['slack', 'true'], kinds, ['PrimaryChanged', /must be a list/], 'beside'),
   plain(['slack', 'afterSeconds'], [0, 600], [-1, /at least 0/], 'beside'),
+  plain(['slack', 'remind'], [true, false], ['daily', /true or false/], 'beside'),
   ...serviceNames.flatMap((name) => {
     const { secrets, fields = {} } = serviceSchemas[name];
     return [

@@ -42,3 +42,35 @@ test('without a store, the sinks hear that the programs have stopped, and that t
     [1, 1, 1],
   );
 });
+
+test('a store that stays away is reminded of daily, to people who want it, at the time of the wall clock', async (context) => {
+  const [chat, hook, silent] = [await webhook(context), await webhook(context), await webhook(context)];
+  const notify = [
+    { afterSeconds: 0, discord: { urlFrom: { env: 'CHAT' } } },
+    { afterSeconds: 0, webhook: { urlFrom: { env: 'HOOK' } } },
+    { afterSeconds: 0, remind: false, slack: { urlFrom: { env: 'SILENT' } } },
+  ];
+  const { group } = lookAt({ spec: { notify } }).document;
+  let now = 0;
+  let problem: string | undefined = 'The database is down.';
+  const alarm = new StoreAlarm({
+    store: { keys: () => ['g'], get: (key) => ({ key, group, status: settledStatus, version: '1' }) },
+    secrets: new FileSecrets({ folder: '/', env: { CHAT: chat.url, HOOK: hook.url, SILENT: silent.url } }),
+    clock: { ...monotonicClock(), now: () => now },
+    probe: () => problem,
+  });
+  context.after(() => alarm.stop());
+  const hours = (count: number): void => {
+    for (const end = now + count * 3_600_000; now < end; now += 3_600_000) alarm.check();
+  };
+  hours(25);
+  await chat.gets(/Reminder: No failover is possible.*For 1 d: The database is down/);
+  // Nothing is delivered meanwhile, so each of these replaces the one before.
+  hours(24 * 30);
+  problem = undefined;
+  alarm.check();
+  for (const sink of [chat, hook, silent]) await sink.gets(/Status can be saved again/);
+  assert.equal(chat.count(/For 31 d/), 1);
+  assert.ok(chat.count(/Reminder/) <= 3, 'the reminders came in a burst');
+  assert.deepEqual([hook.count(/./), silent.count(/./), chat.count(/"1970-/)], [2, 2, 0]);
+});

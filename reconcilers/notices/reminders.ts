@@ -1,0 +1,155 @@
+/** Reminds people of the problems that stand, with one message for each sink (docs/design/status.md#reminders). */
+import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { Trouble } from '../../crd/notice-status.ts';
+import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
+import type { Reminders } from '../../crd/status/internal-status.ts';
+import type { Status } from '../../crd/status.ts';
+import { isoTime } from '../facts/iso-time.ts';
+import { withFields } from '../fields.ts';
+import { findingId, underCauses } from '../findings/reported.ts';
+import { Reason } from '../reasons.ts';
+import { formatSeconds } from '../report/quantities.ts';
+import { isFromPass } from '../report/unconnected.ts';
+import type { Recipient } from './recipients.ts';
+import { type Context, type Draft, titleOf } from './trouble-record.ts';
+import { isAlarming, topicOf, troublesIn } from './troubles.ts';
+
+const dayMs = 86_400_000;
+export const reminderPeriodMs = { critical: dayMs, warning: 7 * dayMs } as const;
+
+/** Problems beyond this many characters are only counted, so that no command is truncated. */
+const longestList = 1_500;
+
+interface Problem {
+  readonly kind: NoticeKind;
+  readonly severity: keyof typeof reminderPeriodMs;
+  readonly title: string;
+  /** The present findings, the cause first. */
+  readonly findings: readonly [ReportedFinding, ...ReportedFinding[]];
+  readonly since: string;
+  /** Absent: it has no alert. */
+  readonly trouble?: Trouble;
+}
+
+interface Reminded {
+  readonly reminders: Reminders | undefined;
+  readonly drafts: readonly Draft[];
+}
+
+/** `troubles`: the record after this pass. */
+export function remindersOf(troubles: readonly Trouble[], context: Context): Reminded {
+  const { status, now } = context;
+  const recipients = context.recipients.filter(({ wantsReminders }) => wantsReminders);
+  if (recipients.length === 0) return { reminders: undefined, drafts: [] };
+  const { sinks: before = [], findings: noted = [] } = status.internal?.reminders ?? {};
+  const quiet = quietProblems(context);
+  // A group that the controller cannot connect to has not lost its findings.
+  const findings = isFromPass(status) || quiet.length > 0 ? quiet.map(onRecord) : noted;
+  const steps = recipients.flatMap((recipient) => {
+    const { name, kinds } = recipient;
+    const known = troubles.filter(
+      ({ told, summarised }) => told?.includes(name) || summarised?.includes(name),
+    );
+    if (known.length === 0 && findings.length === 0) return [];
+    // Without a record the period begins now, so a store that drops the record causes no flood.
+    const time = notAfter(before.find((sink) => sink.name === name)?.time, now);
+    const problems = [...alertedProblems(known, status), ...quiet].filter(({ kind }) => kinds.includes(kind));
+    return problems.some((problem) => isDue(problem, time, now))
+      ? [{ sink: { name, time: isoTime(now) }, drafts: draftsFor(recipient, problems, context) }]
+      : [{ sink: { name, time }, drafts: [] }];
+  });
+  const sinks = steps.map(({ sink }) => sink);
+  return {
+    reminders: sinks.length === 0 ? undefined : withFields<Reminders>({ sinks }, { findings }),
+    drafts: steps.flatMap(({ drafts }) => drafts),
+  };
+}
+
+const notAfter = (time: string | undefined, now: number): string =>
+  time !== undefined && Date.parse(time) <= now ? time : isoTime(now);
+
+const onRecord = ({ findings: [finding], since }: Problem) => ({ id: findingId(finding), since });
+
+/** An update of the alert counts as a reminder of it. A time in the future postpones nothing. */
+function isDue({ severity, since, trouble }: Problem, remindedTime: string, now: number): boolean {
+  const notifiedAt = Date.parse(trouble?.as?.alert?.time ?? since);
+  const last = Math.max(Date.parse(remindedTime), notifiedAt > now ? 0 : notifiedAt);
+  return now - last >= reminderPeriodMs[severity];
+}
+
+/** A trouble that stays open only because its node cannot be checked has nothing to say. */
+function alertedProblems(troubles: readonly Trouble[], { findings = [] }: Status): Problem[] {
+  if (troubles.length === 0) return [];
+  const standing = troublesIn(findings);
+  return troubles.flatMap((trouble): Problem[] => {
+    const [cause, ...others] = standing.get(trouble.subject) ?? [];
+    if (cause === undefined) return [];
+    const severity = [cause, ...others].some((one) => one.severity === 'critical') ? 'critical' : 'warning';
+    const { since, as: { kind } = topicOf(cause) } = trouble;
+    return [{ kind, severity, title: titleOf(cause, others), findings: [cause, ...others], since, trouble }];
+  });
+}
+
+/** What raises no alert, but must not be forgotten: a hold or drain without an end, and a warning that was only news. */
+function quietProblems({ status, now }: Context): Problem[] {
+  const { findings = [], internal } = status;
+  return findings.flatMap((finding): Problem[] => {
+    const topic =
+      finding.acknowledged === true || isAlarming(finding) ? undefined : quietTopic(finding, status);
+    if (topic === undefined) return [];
+    const noted = internal?.reminders?.findings?.find(({ id }) => id === findingId(finding));
+    return [{ ...topic, severity: 'warning', findings: [finding], since: notAfter(noted?.since, now) }];
+  });
+}
+
+function quietTopic(finding: ReportedFinding, status: Status): Pick<Problem, 'kind' | 'title'> | undefined {
+  const { reason, subject, severity } = finding;
+  const isEndless = (requests: Status['heldUnits']): boolean =>
+    requests?.some(({ name, until }) => name === subject && until === undefined) === true;
+  if (reason === Reason.UnitHeld && isEndless(status.heldUnits))
+    return { kind: 'ProgramTrouble', title: `${subject} is still held` };
+  if (reason === Reason.NodeDrained && isEndless(status.drainedNodes))
+    return { kind: 'ProtectionLost', title: `${subject} is still drained` };
+  return severity === 'info' ? undefined : { kind: topicOf(finding).kind, title: titleOf(finding, []) };
+}
+
+/** A sink that keeps alerts open gets them again under their keys, which reopens only one that was closed by hand. */
+function draftsFor(
+  { name, keepsAlerts }: Recipient,
+  problems: readonly Problem[],
+  context: Context,
+): Draft[] {
+  const alerts = problems.flatMap((problem): Draft[] => {
+    const { as: sent, subject = '' } = problem.trouble ?? {};
+    if (!keepsAlerts || sent === undefined) return [];
+    return [{ ...sent, state: 'firing', subject, text: described(problem, context.now), to: [name] }];
+  });
+  const [first, ...others] = problems
+    .filter(({ trouble }) => !alerts.some(({ subject }) => subject === trouble?.subject))
+    .sort((one, other) => reminderPeriodMs[one.severity] - reminderPeriodMs[other.severity]);
+  return first === undefined ? alerts : [...alerts, { ...digest(first, others, context), to: [name] }];
+}
+
+function digest(
+  first: Problem,
+  others: readonly Problem[],
+  { now, statusCommand }: Context,
+): Omit<Draft, 'to'> {
+  const { kind, severity } = first;
+  const lines = [described(first, now)];
+  for (const line of others.map((problem) => described(problem, now)))
+    if ([...lines, line].join('\n').length <= longestList) lines.push(line);
+  const unlisted = others.length + 1 - lines.length;
+  if (unlisted > 0) lines.push(`And ${unlisted} more. To list them, run: ${statusCommand}`);
+  if ([first, ...others].some((problem) => problem.severity !== 'critical'))
+    lines.push('If a warning, pause, hold or drain is meant to stay, add its reason to spec.acknowledge.');
+  const title = `Reminder: ${first.title}${others.length === 0 ? '' : `, and ${others.length} more`}`;
+  return { kind, state: 'news', subject: 'reminder', severity, title, text: lines.join('\n') };
+}
+
+function described({ findings, since }: Problem, now: number): string {
+  const [{ reason, subject }] = findings;
+  const messages = new Set(underCauses(findings).map(({ message }) => message));
+  const age = formatSeconds(Math.max(0, now - Date.parse(since)) / 1000);
+  return `For ${age} (${reason}, ${subject}): ${[...messages].join('\n')}`;
+}
