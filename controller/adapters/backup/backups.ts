@@ -13,6 +13,7 @@ import {
   hasTwoParts,
   manifestName,
   partNames,
+  rankOf,
   readManifest,
   stampOf,
   undoName,
@@ -57,7 +58,7 @@ async function listed(
   ids.sort().reverse();
   while (ids.length > 0)
     backups.push(...(await Promise.all(ids.splice(0, concurrentReads).map(read))).flat());
-  return backups;
+  return backups.sort((one, other) => rankOf(other) - rankOf(one));
 }
 
 /** The restore before which this backup was made has come to its end, so it can be undone. */
@@ -88,7 +89,9 @@ export async function removeParts(store: BackupStore, id: string): Promise<void>
 /** Deletes expired backups, and the partial files of killed ones. */
 export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
   for (const backup of expired(backups, keep)) await removeBackup(store, backup);
-  const cutoff = stampOf(Date.now() - abandonedMs);
+  // This clock may be ahead, so files that were begun after the previous backup get the benefit of the doubt.
+  const previousAt = Date.parse(backups[1]?.time ?? '') || Number.POSITIVE_INFINITY;
+  const cutoff = stampOf(Math.min(Date.now() - abandonedMs, previousAt));
   for (const backup of await unfinishedIn(store)) if (backup.id < cutoff) await removeBackup(store, backup);
   for (const name of await store.names())
     if (/^\d{8}T\d{6}Z-.+\.part$/.test(name) && name < cutoff) await store.remove(name);

@@ -8,7 +8,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { backupsIn, readBackup, readLaterWrites } from './backups.ts';
 import { failureAt } from './failures.ts';
 import { inStore, type StoreTerms, storeOf } from './in-store.ts';
-import { type Backup, hasTwoParts, isGood, isRestorable } from './manifest.ts';
+import { type Backup, hasTwoParts, isGood, isInFuture, isRestorable } from './manifest.ts';
 import type { Dataset } from './temporary-server.ts';
 
 /** A backup or a preserved snapshot. */
@@ -82,7 +82,7 @@ function storedCopy(terms: StoreTerms, backup: Backup): Copy {
   }
   return {
     id,
-    about: `${formatAge(time, Date.now())} old, ${keys} keys${isGood(backup) ? '' : ', not verified'}`,
+    about: `${isInFuture(backup) ? 'dated in the future' : `${formatAge(time, Date.now())} old`}, ${keys} keys${isGood(backup) ? '' : ', not verified'}`,
     memoryBytes,
     rdbBytes,
     offset: backup.offset,

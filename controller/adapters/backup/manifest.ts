@@ -11,6 +11,8 @@ const manifestSchema = z.object({
   /** The node that it was taken from. */
   node: z.string(),
   time: z.string(),
+  /** Takes the place of `time` in the order of backups. It is set if an earlier backup has a later date. */
+  sortTime: z.string().optional(),
   replicationId: z.string(),
   offset: count,
   /** The server and its version. */
@@ -66,7 +68,14 @@ export const isGood = ({ keys, problem }: Manifest): boolean => keys !== undefin
 export const isRestorable = ({ damaged, problem = '' }: Manifest): boolean =>
   !(damaged ?? /is damaged|cannot be read/.test(problem));
 
-/** The time as it appears in an ID, which sorts by it. */
+/** A backup that was made later has a higher rank (ms), whatever the clock said. */
+export const rankOf = ({ time, sortTime = time }: Pick<Manifest, 'time' | 'sortTime'>): number =>
+  Date.parse(sortTime) || 0;
+
+/** Its age is unknown, because this clock or its maker's is wrong by more than a minute. */
+export const isInFuture = ({ time }: Manifest): boolean => Date.parse(time) > Date.now() + 60_000;
+
+/** The time as it appears in an ID. */
 export const stampOf = (at: number): string => new Date(at).toISOString().replaceAll(/[-:]|\.\d+/g, '');
 
 export const manifestText = (manifest: Manifest): string => `${JSON.stringify(manifest, undefined, 2)}\n`;

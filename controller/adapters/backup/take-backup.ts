@@ -11,7 +11,15 @@ import { backupsIn, readBackup, removeOld } from './backups.ts';
 import { byteCount, oneChunk, watched } from './chunks.ts';
 import { Damaged, failureAt } from './failures.ts';
 import { gzipped } from './gzip.ts';
-import { type Backup, filesOf, isRestorable, type Manifest, manifestText, stampOf } from './manifest.ts';
+import {
+  type Backup,
+  filesOf,
+  isRestorable,
+  type Manifest,
+  manifestText,
+  rankOf,
+  stampOf,
+} from './manifest.ts';
 import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
 import { hasShrunk } from './retention.ts';
 import { keyspaceOf } from './server-facts.ts';
@@ -45,6 +53,8 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
   const at = await unusedSecond(store);
   const id = `${stampOf(at)}-${node.name}`;
+  // Read beside the copy, for which programs may be waiting. An unreadable manifest must not prevent a backup.
+  const earlier = backupsIn(store).catch(() => []);
   const format = isFirstPart ? 2 : 1;
   const files = filesOf({ id, format });
   say?.(`copying the data of ${node.name} to ${store.place}`);
@@ -59,7 +69,7 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
     format,
     group,
     node: node.name,
-    time: wholeSecond(at),
+    ...dated(wholeSecond(at), await earlier),
     replicationId,
     offset,
     server: view.version ?? 'Redis',
@@ -78,6 +88,12 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
   terms.onStored?.(id);
   await applyRetention(terms, backup);
   return backup;
+}
+
+/** Puts a backup after the earlier ones, even if its clock or theirs was wrong. */
+function dated(time: string, [newest]: readonly Backup[]): Pick<Manifest, 'time' | 'sortTime'> {
+  const isInOrder = newest === undefined || rankOf(newest) < rankOf({ time });
+  return isInOrder ? { time } : { time, sortTime: wholeSecond(rankOf(newest) + 1_000) };
 }
 
 /** IDs have a resolution of one second, and S3 overwrites silently. */
@@ -122,7 +138,7 @@ async function applyRetention({ store, keep, warn }: BackupTerms, backup: Backup
   try {
     const backups = await backupsIn(store);
     const previous = backups.find(
-      (one) => one.id < backup.id && one.before === undefined && isRestorable(one),
+      (one) => rankOf(one) < rankOf(backup) && one.before === undefined && isRestorable(one),
     );
     if (previous !== undefined && hasShrunk(previous, backup))
       warn?.(

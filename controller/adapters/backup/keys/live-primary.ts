@@ -34,7 +34,7 @@ export class LivePrimary {
   readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;
   readonly #login: OtherLogin | undefined;
   readonly #sessions = new Map<OtherLogin | undefined, Session>();
-  #clockOffsetMs = 0;
+  #clockOffsetMs = Date.now() - performance.now();
 
   constructor(node: Pick<GroupNode, 'name' | 'direct' | 'bulk'>, login?: OtherLogin) {
     this.name = node.name;
@@ -45,12 +45,12 @@ export class LivePrimary {
   async connect(): Promise<void> {
     await this.#session(this.#login);
     const micros = (await this.info())('server_time_usec');
-    if (micros > 0) this.#clockOffsetMs = Math.round(micros / 1000) - Date.now();
+    if (micros > 0) this.#clockOffsetMs = Math.round(micros / 1000) - performance.now();
   }
 
   /** The primary's clock, which decides what has expired. */
   now(): number {
-    return Date.now() + this.#clockOffsetMs;
+    return Math.round(performance.now() + this.#clockOffsetMs);
   }
 
   unexpired(entries: readonly Entry[]): Entry[] {

@@ -54,6 +54,20 @@ function labelled(folder: string, label: string): HostCopy | undefined {
   };
 }
 
+/** The time (ms) with which the name of a snapshot, or of damaged files, begins. */
+const dateIn = (name: string): number =>
+  Date.parse(name.replace(/T(\d\d)-(\d\d)-([\d.]+Z).*/, 'T$1:$2:$3')) || 0;
+
+/** By name: a later snapshot has a higher rank. It is the date, or what a file `NAME_rank_N` says if a clock was wrong. */
+function ranksIn(names: readonly string[]): Map<string, number> {
+  const ranks = new Map<string, number>();
+  for (const file of names) {
+    const [name = '', kind, rank] = file.split('_');
+    ranks.set(name, Math.max(ranks.get(name) ?? 0, kind === 'rank' ? Number(rank) || 0 : dateIn(name)));
+  }
+  return ranks;
+}
+
 /** Streams snapshots of one node into a store. A node without snapshots costs no access to it between its restarts. */
 export class StoredSnapshots implements PulledSnapshotsPort {
   readonly #options: StoredOptions;
@@ -67,6 +81,8 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   #listedRunId: string | undefined;
   /** By folder: the latest listing, so that a slow one cannot replace it. */
   readonly #listings = new Map<string, object>();
+  /** By folder. */
+  readonly #ranks = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(options: StoredOptions) {
     this.#options = options;
@@ -158,19 +174,23 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   async #list(place: SnapshotPlace, store: FileStore): Promise<void> {
     const [{ folder }, listing, runId] = [place, {}, this.#runId];
     this.#listings.set(folder, listing);
-    const found = (await store.names()).flatMap((name) => labelled(folder, name) ?? []);
+    const names = await store.names();
+    const found = names.flatMap((name) => labelled(folder, name) ?? []);
     if (place === this.#options.places[0]) this.#freeBytes = await store.freeBytes?.();
     if (this.#listings.get(folder) !== listing) return;
     if (place.getsDamagedFiles === true) this.#listedRunId = runId;
     const others = this.#copies.filter(({ path }) => dirname(path) !== folder);
-    this.#copies = [...found, ...others].sort((one, other) =>
-      basename(other.path).localeCompare(basename(one.path)),
-    );
+    this.#ranks.set(folder, ranksIn(names));
+    this.#copies = [...found, ...others].sort((one, other) => this.#rankOf(other) - this.#rankOf(one));
+  }
+
+  #rankOf({ path }: HostCopy): number {
+    return this.#ranks.get(dirname(path))?.get(basename(path)) ?? dateIn(basename(path));
   }
 
   async #store({ folder }: SnapshotPlace, store: FileStore, order: PullOrder): Promise<void> {
     const [{ epoch, keep }, { signal }] = [order, this.#closed];
-    const name = `${new Date().toISOString().replaceAll(':', '-')}-epoch${epoch}-dump.rdb`;
+    const name = `${new Date(Date.now()).toISOString().replaceAll(':', '-')}-epoch${epoch}-dump.rdb`;
     const made = { path: `${folder}/${name}`, bytes: 0, epoch, replicationId: '', offset: 0 };
     const { open } = this.#options;
     // Redis forks only once the store is ready for the data.
@@ -182,7 +202,10 @@ export class StoredSnapshots implements PulledSnapshotsPort {
         made.bytes += length;
       });
     }
+    const ranks = [...ranksIn(await store.names()).values(), ...this.#copies.map((one) => this.#rankOf(one))];
+    const rank = Math.max(0, ...ranks) + 1;
     await store.write(name, content());
+    if (rank > dateIn(name)) await store.write(`${name}_rank_${rank}`, oneChunk('\n'));
     await store.write(labelOf(made), oneChunk('\n'));
     const older = this.#copies.filter(({ path }) => path !== made.path);
     for (const { path } of divide(made, older, keep).surplus)

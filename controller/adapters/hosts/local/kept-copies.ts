@@ -87,7 +87,7 @@ function existing(index: readonly HostCopy[], folder: string): HostCopy[] {
 }
 
 async function copyInto(folder: string, { epoch, keep }: Terms, source: Source): Promise<CopiedFile> {
-  const time = new Date().toISOString();
+  const time = new Date(Date.now()).toISOString();
   const path = join(folder, `${time.replaceAll(':', '-')}-epoch${epoch}-${basename(source.path)}`);
   const partial = join(folder, `.partial-${randomUUID()}`);
   try {
@@ -130,7 +130,9 @@ async function copyWhole(source: string, target: string): Promise<void> {
 async function copiesIn(folder: string): Promise<HostCopy[]> {
   const known = indexed(folder) ?? [];
   const names = (await readdir(folder)).filter((name) => snapshotName.test(name));
-  const found = names.toSorted().reverse();
+  // The index has them in the order in which they were made. Their names have a date, which may be wrong.
+  const listed = known.map(({ path }) => basename(path)).filter((name) => names.includes(name));
+  const found = [...new Set([...listed, ...names.toSorted().reverse()])];
   return Promise.all(
     found.map(async (name) => {
       const path = join(folder, name);

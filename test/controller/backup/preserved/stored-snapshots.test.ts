@@ -20,6 +20,7 @@ import { freePort } from '../../../support/redis/free-port.ts';
 import { redisBinary } from '../../../support/redis/redis-binary.ts';
 import { until } from '../../../support/redis/until.ts';
 import { repository } from '../../../support/repository.ts';
+import { wrongWallClock, yearMs } from '../../../support/wall-clock.ts';
 import { DatabaseStage, postgresForFile } from '../../stores/postgres/database-stage.ts';
 
 const servers = postgresForFile('directly');
@@ -197,4 +198,16 @@ test('a snapshot in an unreachable store stays listed, but allows no resync', as
   const snapshots = snapshotsAt(place, { copies: [{ ...copy, replicationId: 'id' }] });
   await snapshots.refresh();
   assert.deepEqual(snapshots.view().copies, [copy]);
+});
+
+test('snapshots keep their order whatever the clock said, also for the next controller', async (t) => {
+  const [place, setError] = [await backupTarget(t), wrongWallClock(t)];
+  let view: ReturnType<StoredSnapshots['view']> = {};
+  const orders = [];
+  for (const [index, errorMs] of [yearMs, 0, -yearMs, 0].entries()) {
+    setError(errorMs);
+    view = await pulled(snapshotsAt(place, view), String(index + 1), 2);
+    orders.push(view.copies?.map(({ replicationId }) => replicationId?.[0]).join(''));
+  }
+  assert.deepEqual(orders, ['1', '21', '32', '43']);
 });
