@@ -2,6 +2,8 @@
 export interface SignOfLife {
   /** undefined: the source has none. */
   readonly ageSeconds?: number;
+  /** The time as it is stored, in any unit. Unlike the age, it stays the same when a clock steps. */
+  readonly stamp?: number;
   /** The node that it came from, if the source names it. */
   readonly node?: string;
   /** Why newer signs of life might not reach the source. */

@@ -23,7 +23,7 @@ export function signInKey([time, exists, held]: readonly Answer[]): Reply<SignOf
   const at = timeIn(String(held.value));
   if (at === undefined) return justNow;
   const [seconds = 0, microseconds = 0] = list(time).map(Number);
-  return { kind: 'done', value: { ageSeconds: seconds + microseconds / 1e6 - at } };
+  return { kind: 'done', value: { ageSeconds: seconds + microseconds / 1e6 - at, stamp: at } };
 }
 
 const textOfError = (answer: Answer): string => ('error' in answer ? answer.error : 'no answer');

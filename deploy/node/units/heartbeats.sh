@@ -1,6 +1,6 @@
 # Reads the heartbeat of a program.
 
-# How long ago the program touched its file: "age SECONDS". Nothing: there is no file.
+# When the program touched its file: "written TIME NOW", and "age SECONDS" for earlier releases. Nothing: there is no file.
 sign_in_file() { # PATH
   local touched now
   if ! touched=$(LC_ALL=C stat -L -c %Y -- "$root$1" 2>&1); then
@@ -8,6 +8,7 @@ sign_in_file() { # PATH
     refuse HeartbeatUnreadable "$1 cannot be read: ${touched##*: }"
   fi
   now=$(date +%s)
+  printf 'written %s %s\n' "$touched" "$now"
   [ "$now" -ge "$touched" ] || touched=$now
   printf 'age %s\n' $((now - touched))
 }

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { utimes } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { it } from 'node:test';
+import { signInLines } from '../../../controller/adapters/hosts/ssh/node-sign.ts';
 import { group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
@@ -19,6 +21,16 @@ onShells('sign-of-life', (stage) => {
     assert.equal(await sign('file', file), undefined);
     await stage().put(`root${file}`, '');
     assert.ok(Number(await sign('file', file)) < 60);
+  });
+
+  it('of a file from the future keeps its date, and has an age that earlier releases can read', async () => {
+    const stamp = Math.floor(Date.now() / 1000) + 86_400;
+    await stage().put(`root${file}`, '');
+    await utimes(stage().root + file, stamp, stamp);
+    const { stdout } = await stage().run(['sign-of-life', group, 'file', file]);
+    const read = signInLines(stdout.split('\n'));
+    assert.deepEqual([read.stamp, Math.round((read.ageSeconds ?? 0) / 3600)], [stamp, -24]);
+    assert.equal(await sign('file', file), '0');
   });
 
   it('of a file that cannot be read is unknown', async () => {

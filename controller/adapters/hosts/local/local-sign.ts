@@ -7,7 +7,7 @@ export function touched(path: string): Reply<SignOfLife> {
   const stat = statSync(path, { throwIfNoEntry: false });
   return {
     kind: 'done',
-    value: stat === undefined ? {} : { ageSeconds: (Date.now() - stat.mtimeMs) / 1000 },
+    value: stat === undefined ? {} : { ageSeconds: (Date.now() - stat.mtimeMs) / 1000, stamp: stat.mtimeMs },
   };
 }
 

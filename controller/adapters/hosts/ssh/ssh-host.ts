@@ -29,6 +29,7 @@ import { leftoversIn, roleAtStartIn } from './config-report.ts';
 import type { RedisAccess } from './lease-order.ts';
 import { NodeCommands } from './node-commands.ts';
 import type { ScriptCall } from './node-script.ts';
+import { signInLines } from './node-sign.ts';
 import { NodeWitness, type WitnessOptions } from './node-witness.ts';
 import { remoteText } from './remote-text.ts';
 import { connectedPrograms, rehearsedIn } from './script-reply.ts';
@@ -231,8 +232,7 @@ export class SshHost implements Required<HostPort> {
     const place = kind === 'file' ? source.path : source.url;
     const asked = await this.#ask('sign-of-life', [kind, place], limits.sign);
     if (asked.kind !== 'done') return asked;
-    const age = asked.value.map((line) => /^age (\d+)$/.exec(line)?.[1]).find((text) => text !== undefined);
-    return { kind: 'done', value: age === undefined ? {} : { ageSeconds: Number(age) } };
+    return { kind: 'done', value: signInLines(asked.value) };
   }
 
   /** Replaces /etc/understudy/NAME for the controller on that node. Without a password it only checks that it could. */

@@ -69,6 +69,22 @@ interface Poll {
   askedAt: number;
   isPending: boolean;
   view?: HeartbeatView;
+  /** The first reading of the latest stamp. */
+  first?: Beat & { readonly stamp: number };
+}
+
+interface Beat {
+  readonly beatAt: number;
+  readonly tookMs: number;
+}
+
+/** A stamp that is as before is no heartbeat, even if a step of the source's clock has changed its age. */
+function steadyBeat(poll: Poll, beat: Beat, stamp: number | undefined): Beat {
+  if (stamp === undefined) return beat;
+  if (poll.first?.stamp !== stamp) poll.first = { ...beat, stamp };
+  const { beatAt, tookMs } = poll.first;
+  // Some sources count in whole seconds.
+  return Math.abs(beat.beatAt - beatAt) <= 1_000 + tookMs + beat.tookMs ? beat : { beatAt, tookMs };
 }
 
 /** Asks the sources of the programs' heartbeats. No look waits for them: each answer goes with the next look. */
@@ -120,9 +136,10 @@ export class HeartbeatWatch {
       poll.view = { unit: name, readAt, problem: reply.message };
       return;
     }
-    const { ageSeconds, lagSeconds, ...said } = reply.value;
+    const { ageSeconds, lagSeconds, stamp, ...said } = reply.value;
     const tookMs = readAt - askedAt;
-    const beat = ageSeconds === undefined ? {} : { beatAt: readAt - ageSeconds * 1000, tookMs };
+    const beat =
+      ageSeconds === undefined ? {} : steadyBeat(poll, { beatAt: readAt - ageSeconds * 1000, tookMs }, stamp);
     const lag = lagSeconds === undefined ? {} : { lagMs: lagSeconds * 1000 };
     poll.view = { unit: name, readAt, ...beat, ...lag, ...said };
   }
