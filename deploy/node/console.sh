@@ -61,6 +61,7 @@ data_age() { # $info: INFO replication
     storage=$(storage_settings) && path=${storage#* } &&
       written=$(find "${path%/*}" -maxdepth 1 -name "${path##*/}" -exec stat -L -c %Y {} + 2>/dev/null | sort -n | tail -n 1)
     [ -n "${written-}" ] || { echo 'unknown. Redis has no data file, and may be empty' && return; }
+    [ "$written" -le "$(date +%s)" ] || { echo 'unknown. Its files are dated in the future, so check the clock' && return; }
     echo "at least $(($(date +%s) - written)) s, since its files were last written"
   fi
 }

@@ -53,9 +53,9 @@ stop() {
     # A Redis 8 that is out of memory refuses subscribers. A rising count of this error is the same sign.
     ask 2 $transport 127.0.0.1 eval "return {err='UNDERSTUDYSTOPPING by the stop hook'}" 0 || sleep 0.1
   done </dev/null >/dev/null 2>&1 &
-  end=$(($(date +%s) + 60))
+  end=$(($(uptime_seconds) + 60))
   while is_needed; do
-    if [ "$(date +%s)" -ge $end ]; then
+    if [ "$(uptime_seconds)" -ge $end ]; then
       echo 'The other pods were not ready within 60 s, so Redis stops now. To see why, run: kubectl understudy status -A' >&2
       return 1
     fi

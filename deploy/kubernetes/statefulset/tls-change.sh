@@ -38,9 +38,9 @@ fi
 echo 'TLS is being turned on or off. Redis starts once the primary has followed.'
 # The pod counts as ready meanwhile, or the rollout would never reach the primary.
 : >/data/awaits-primary
-end=$(($(date +%s) + patience_seconds))
-until is_primary_managed || [ "$(date +%s)" -ge $end ]; do
-  if has_primary "$previous"; then end=$(($(date +%s) + patience_seconds)); fi
+end=$(($(uptime_seconds) + patience_seconds))
+until is_primary_managed || [ "$(uptime_seconds)" -ge $end ]; do
+  if has_primary "$previous"; then end=$(($(uptime_seconds) + patience_seconds)); fi
   sleep 1
 done
 rm /data/awaits-primary

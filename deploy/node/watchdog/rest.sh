@@ -85,4 +85,5 @@ take_reply() {
   may_rest && learn_addresses
 }
 # systemd makes this folder anew at each reload, which may change the aliases of units.
-has_reloaded() { ! is_newer "$run/learned" "$root/run/systemd/generator"; }
+# The lease has been renewed since, so an older time on it means that the clock was set back.
+has_reloaded() { ! is_newer "$run/learned" "$root/run/systemd/generator" || is_newer "$run/learned" "$run/lease"; }

@@ -3,6 +3,9 @@
 config=/data/redis.conf password_file=/auth/password
 if [ -d /tls/ ]; then transport=tls; else transport=plain; fi
 
+# For timeouts: the wall clock may be set.
+uptime_seconds() { read -r up _ </proc/uptime && echo "${up%.*}"; }
+
 tls_settings() { # PORT
   [ "$transport" = tls ] || return 0
   printf '%s\n' 'port 0' "tls-port $1" 'tls-cert-file /tls/tls.crt' 'tls-key-file /tls/tls.key' \

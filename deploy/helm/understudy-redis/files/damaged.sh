@@ -65,10 +65,10 @@ is_other_pod_loaded() {
 
 # Without another pod, the group would open empty.
 start_empty() { # FILE...
-  end=$(($(date +%s) + 60))
+  end=$(($(uptime_seconds) + 60))
   echo "Redis cannot load any of $1. This pod starts without data as soon as another pod has loaded its own." >&2
   until is_other_pod_loaded; do
-    [ "$(date +%s)" -lt $end ] || exit 1
+    [ "$(uptime_seconds)" -lt $end ] || exit 1
     sleep 2
   done
   set_aside "$@"
