@@ -1,3 +1,5 @@
+import os from 'node:os';
+
 /** How long (ms) this controller is still certain to be the only one that acts. At 0 it may not act at all. */
 export interface Leadership {
   leftMs(): number;
@@ -7,14 +9,14 @@ export interface Leadership {
 export const writeMs = 5_000;
 
 /**
- * Elapsed time, by whichever clock shows more: the monotonic clock stands still while a machine sleeps, and the wall
- * clock can be set back. An error makes the time too long, never too short.
+ * Elapsed time, by whichever clock shows more: the monotonic clock stands still while a machine sleeps, and the time
+ * since boot is coarse. Neither follows a step of the wall clock.
  */
 export class Stopwatch {
   readonly #monotonic = performance.now();
-  readonly #wall = Date.now();
+  readonly #uptimeSeconds = os.uptime();
 
   get elapsedMs(): number {
-    return Math.max(performance.now() - this.#monotonic, Date.now() - this.#wall);
+    return Math.max(performance.now() - this.#monotonic, (os.uptime() - this.#uptimeSeconds) * 1000);
   }
 }

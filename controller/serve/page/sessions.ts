@@ -21,7 +21,7 @@ export class Sessions {
 
   /** The id of a new session; wrong: another token; tooMany: somebody is guessing. */
   async open(token: string, from: string): Promise<{ readonly id: string } | 'wrong' | 'tooMany'> {
-    const now = Date.now();
+    const now = performance.now();
     this.#tries = this.#tries.filter(({ at }) => now - at < guessMs);
     if (this.#tries.filter((one) => one.from === from).length >= mostGuesses) return 'tooMany';
     // Counted before the token is read: many may come at once.
@@ -35,7 +35,7 @@ export class Sessions {
   }
 
   isOpen(id: string | undefined): boolean {
-    return id !== undefined && (this.#open.get(id)?.until ?? 0) > Date.now();
+    return id !== undefined && (this.#open.get(id)?.until ?? 0) > performance.now();
   }
 
   /** Open, and the token is still the one that was shown. */

@@ -15,8 +15,10 @@ export interface Known {
   /** When each host was last heard (ms): that renewed its lease. */
   readonly heardAt: ReadonlyMap<string, number>;
   readonly lag: LagClock;
-  /** When the pass was made (ms). */
+  /** When the pass was made (ms), by the loop's clock, which does not follow the wall clock. */
   readonly at: number;
+  /** The same by performance.now. */
+  readonly notedAt: number;
 }
 
 type Labels = Readonly<Record<string, string>>;
@@ -64,7 +66,7 @@ const figures: readonly Figure[] = [
     name: 'understudy_last_pass_timestamp_seconds',
     help: 'When the controller last probed the group',
     labels: [],
-    of: ({ at }) => [[{}, at / 1000]],
+    of: ({ at }, now) => [[{}, Math.round(Date.now() - (now - at)) / 1000]],
   },
   {
     name: 'understudy_lost_bytes',
@@ -203,9 +205,10 @@ export function addGroupFigures(registry: Registry, groups: ReadonlyMap<string, 
     // `set` would validate and hash the labels of every series, and keep them all until the next scrape.
     gauge.get = async () => {
       const metric = await empty();
-      const now = Date.now();
+      const tick = performance.now();
       for (const [group, known] of groups)
-        for (const [own, value] of of(known, now)) metric.values.push({ labels: { group, ...own }, value });
+        for (const [own, value] of of(known, known.at + tick - known.notedAt))
+          metric.values.push({ labels: { group, ...own }, value });
       return metric;
     };
   }

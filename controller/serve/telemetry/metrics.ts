@@ -175,6 +175,7 @@ function known({ decision, situation }: Decided, before: Known | undefined): Kno
     heardAt,
     lag,
     at: now,
+    notedAt: performance.now(),
   };
 }
 

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { LagClock } from '../../../controller/serve/telemetry/group-figures.ts';
 import { Metrics } from '../../../controller/serve/telemetry/metrics.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
+import { wrongWallClock, yearMs } from '../../support/wall-clock.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 
 const promtool = join(import.meta.dirname, '../../../.cache/debian/usr/bin/promtool');
@@ -42,6 +43,20 @@ test('no series but findings appears or vanishes with a failover, and Prometheus
   assert.match(after, /^understudy_transitions_total\{group="quantshift",kind="Failover"\} 1$/m);
   assert.match(after, /^understudy_replica_lag_bytes\{group="quantshift",node="a"\} nan$/im);
   execFileSync(promtool, ['check', 'metrics'], { input: after });
+});
+
+test('a step of the wall clock moves the time of the last pass with it, and costs no lease', async (t) => {
+  const [group, metrics, setError] = [new SimGroup(['a', 'b'], 600), new Metrics(), wrongWallClock(t)];
+  assert.ok(await group.settle());
+  await observed(group, metrics, 1);
+  for (const errorMs of [yearMs, -yearMs]) {
+    setError(errorMs);
+    const { text } = await metrics.page();
+    const figure = (name: string): number =>
+      Number(new RegExp(`^understudy_${name}.* (\\S+)$`, 'm').exec(text)?.[1]);
+    assert.equal(Math.round((Date.now() / 1000 - figure('last_pass_timestamp_seconds')) / 600 + 1), 1);
+    assert.equal(Math.round(figure('lease_') / 600), 1);
+  }
 });
 
 test('a group that is gone leaves no series behind', async () => {

@@ -1,4 +1,5 @@
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { Stopwatch } from '../../leadership/leadership.ts';
 import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } from './api-fault.ts';
 import { KeptConnections } from './kept-connections.ts';
 import {
@@ -155,7 +156,7 @@ export class KubeAccess {
     query: Readonly<Record<string, string>>,
     { onEvent, signal }: { onEvent: (event: WatchEvent) => void; signal: AbortSignal },
   ): Promise<'complete' | 'cut'> {
-    const dueAt = Date.now() + watchSeconds * 1000;
+    const since = new Stopwatch();
     const what = `WATCH ${path}`;
     const { givenUp } = this.#connections;
     const over = AbortSignal.any([signal, givenUp]);
@@ -191,7 +192,9 @@ export class KubeAccess {
     try {
       // Not `begun`: the watch may have to end before the server has even answered.
       await promise;
-      return signal.aborted || Math.abs(Date.now() - dueAt) < watchSlackMs ? 'complete' : 'cut';
+      return signal.aborted || Math.abs(since.elapsedMs - watchSeconds * 1000) < watchSlackMs
+        ? 'complete'
+        : 'cut';
     } finally {
       over.removeEventListener('abort', stop);
       begun.then(

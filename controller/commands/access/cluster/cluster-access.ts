@@ -254,7 +254,7 @@ export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeOb
     const before = await leases();
     if (before.length === 0) return false;
     if (before.some(isHeld)) return true;
-    // The caller's clock may be ahead, or a standby about to take over.
+    // The caller's clock may be wrong, or a standby about to take over.
     await delay(renewalMs);
     return (await leases()).some(({ version }) => before.every((lease) => lease.version !== version));
   } catch (cause) {
@@ -275,4 +275,4 @@ async function leasesNamed(api: Pick<KubeAccess, 'call'>, name: string): Promise
 
 const isHeld = ({ record }: SeenLease): boolean =>
   record.holderIdentity !== '' &&
-  Date.now() < Date.parse(record.renewTime) + record.leaseDurationSeconds * 1000;
+  Math.abs(Date.now() - Date.parse(record.renewTime)) < record.leaseDurationSeconds * 1000;

@@ -97,7 +97,7 @@ async function openDraft(temporary: string): Promise<FileHandle> {
     } catch (cause) {
       if (codeOf(cause) !== 'EEXIST') throw cause;
       const begun = await stat(temporary).catch(() => undefined);
-      if (begun !== undefined && Date.now() - begun.mtimeMs > longestEditMs)
+      if (begun !== undefined && Math.abs(Date.now() - begun.mtimeMs) > longestEditMs)
         await rm(temporary, { force: true });
       await delay(20);
     }

@@ -4,6 +4,8 @@ import type { AofSizes, SinceInSync } from '../../../ports/group-nodes.ts';
 type AppendingServer = ServerView & AofSizes;
 
 interface InSyncProbe extends Omit<SinceInSync, 'appendedBytes'> {
+  /** `time` by performance.now. */
+  readonly tick: number;
   readonly primaryName: string;
   readonly replica: AppendingServer;
 }
@@ -19,16 +21,17 @@ export class InSyncProbes {
   readonly #probes = new Map<string, InSyncProbe>();
   /** By the wall clock, as the times of files are. */
   #previousProbeAt = 0;
+  #previousTick = 0;
 
   note({ nodes }: Observation): void {
-    const time = this.#previousProbeAt;
-    this.#previousProbeAt = Date.now();
+    const [time, tick] = [this.#previousProbeAt, this.#previousTick];
+    [this.#previousProbeAt, this.#previousTick] = [Date.now(), performance.now()];
     for (const { name, redis: replica } of nodes) {
       if (!isAppending(replica) || replica.role !== 'replica' || replica.link !== 'up') continue;
       for (const { name: primaryName, redis: primary } of nodes) {
         if (!isAppending(primary) || primary.role !== 'primary') continue;
         if (primary.replicationId === replica.replicationId && primary.offset === replica.offset)
-          this.#probes.set(name, { time, replica, primary, primaryName });
+          this.#probes.set(name, { time, tick, replica, primary, primaryName });
       }
     }
   }
@@ -40,6 +43,8 @@ export class InSyncProbes {
     if (probe?.primaryName !== pair.primary || !isAppending(viewOf(pair.primary))) return undefined;
     if (!isAppending(replica) || replica.role !== 'replica' || replica.runId !== probe.replica.runId)
       return undefined;
-    return { ...probe, appendedBytes: replica.aofBytes - probe.replica.aofBytes };
+    // If the wall clock has been set back, files that were written since bear earlier times.
+    const time = Math.min(probe.time, Date.now() - (performance.now() - probe.tick));
+    return { ...probe, time, appendedBytes: replica.aofBytes - probe.replica.aofBytes };
   }
 }

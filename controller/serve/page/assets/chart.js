@@ -28,9 +28,8 @@ function line(points, { from, now, most }) {
     .join('');
 }
 
-/** How far each standby was behind its primary in the last hour. */
-export function lagChart(nodes) {
-  const now = Date.now() / 1000;
+/** How far each standby was behind its primary in the last hour. `now` (s) is by the clock that dated the points. */
+export function lagChart(nodes, now) {
   const first = Math.min(...nodes.flatMap(({ lag }) => lag.map(([time]) => time)));
   // A controller that has just started has no hour to show.
   const from = Math.min(now - 60, Math.max(now - hourSeconds, first));

@@ -128,7 +128,7 @@ function show({ view, groups, mode }) {
   draw(
     'lag',
     view?.nodes.filter((node) => !node.isPrimary),
-    lagChart,
+    (nodes) => lagChart(nodes, view.at / 1000),
   );
   draw('sections', view?.sections, (all) =>
     all.flatMap(({ title, lines: said }) => [el('h2', {}, title), lines(said)]),
@@ -141,6 +141,8 @@ const clock = (time) => `${new Date(time).toISOString().slice(11, 19)}Z`;
 
 /** When the last view came (ms), by this machine's clock. */
 let heardAt;
+/** The same by the monotonic clock. */
+let heardTick = 0;
 let source;
 
 function connect(group) {
@@ -148,7 +150,7 @@ function connect(group) {
   shown.clear();
   source = new EventSource(`/events${group === '' ? '' : `?group=${encodeURIComponent(group)}`}`);
   source.onmessage = ({ data }) => {
-    heardAt = Date.now();
+    [heardAt, heardTick] = [Date.now(), performance.now()];
     show(JSON.parse(data));
     tellAge();
   };
@@ -156,7 +158,7 @@ function connect(group) {
 
 /** Views come about every second. When none does, what is shown may be out of date. */
 function tellAge() {
-  const seconds = heardAt === undefined ? 0 : Math.round((Date.now() - heardAt) / 1000);
+  const seconds = heardAt === undefined ? 0 : Math.round((performance.now() - heardTick) / 1000);
   const isCut = source?.readyState !== EventSource.OPEN;
   const isLost = heardAt !== undefined && seconds > (isCut ? 2 : 6);
   document.body.classList.toggle('stale', isLost);

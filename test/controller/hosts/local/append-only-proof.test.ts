@@ -7,6 +7,7 @@ import { RedisNode } from '../../../../controller/adapters/redis/redis-node.ts';
 import { InSyncProbes } from '../../../../controller/loop/pass/watches/in-sync-probes.ts';
 import { RedisServer } from '../../../support/redis/redis-server.ts';
 import { until } from '../../../support/redis/until.ts';
+import { wrongWallClock, yearMs } from '../../../support/wall-clock.ts';
 
 /** `INCR abc` is as long as a SELECT, so new writes refill a lost tail with the same bytes at the same places. */
 const writeBytes = 23;
@@ -15,6 +16,7 @@ const cases = [
   { name: 'new writes do not hide one lost write', lost: 1 },
   { name: 'new writes do not hide a loss from before the last probe', lost: 5 },
   { name: 'an AOF that was rewritten after the last probe proves nothing', lost: 0, isRewritten: true },
+  { name: 'nor does it if the clock was set back in between', lost: 0, isRewritten: true, aheadMs: yearMs },
 ];
 
 const optionsOf = ({ endpoint }: RedisServer) => ({
@@ -36,7 +38,7 @@ async function probe(servers: Record<string, RedisServer>) {
   return { nodes: await Promise.all(nodes) };
 }
 
-for (const { name, lost, isProved = false, isRewritten } of cases)
+for (const { name, lost, isProved = false, isRewritten, aheadMs = 0 } of cases)
   test(name, async (t) => {
     const options = {
       password: '',
@@ -58,12 +60,15 @@ for (const { name, lost, isProved = false, isRewritten } of cases)
     await rewritten(b);
     await write(5, 1);
     const [probes, pair] = [new InSyncProbes(), { replica: 'b', primary: 'a' }];
+    const setError = wrongWallClock(t);
+    setError(aheadMs);
     probes.note({ nodes: [] });
     await until('both are at one offset', async () => {
       const seen = await probe({ a, b });
       probes.note(seen);
       return probes.since(pair, seen);
     });
+    setError(0);
     if (isRewritten) await a.call('BGREWRITEAOF').then(() => rewritten(a));
     await write(3, 1);
     await b.call('CONFIG', 'SET', 'masterauth', 'keeps-it-disconnected');
@@ -74,6 +79,7 @@ for (const { name, lost, isProved = false, isRewritten } of cases)
     await write(10, 0);
     const since = probes.since(pair, await probe({ a, b }));
     assert.equal(since?.appendedBytes, 3 * writeBytes);
+    assert.ok(since.time <= Date.now());
     const keysOf = (server: RedisServer) => ({ direct: () => directClient(optionsOf(server)) });
     assert.equal(await haveSameAppends(keysOf(b), keysOf(a), since), isProved);
   });

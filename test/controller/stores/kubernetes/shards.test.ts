@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import os from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import { stderrLog } from '../../../../controller/adapters/log/log.ts';
@@ -23,6 +24,7 @@ const shard = shardOf('shard=a', 'ops');
 /** A leader that holds a group, and whose watch reports nothing more. `listed` answers its renewals. */
 async function withLaggingWatch(context: TestContext, listed: (claim: Claim) => Claim[]) {
   context.mock.timers.enable({ apis: ['Date', 'setInterval'] });
+  context.mock.method(os, 'uptime', () => Date.now() / 1000);
   const api = new ScriptedApi();
   const annotations = { 'shard.understudy.dev/holder': shard.id };
   const metadata = { ...api.object('one').metadata, uid: 'u1', generation: 1, annotations };
