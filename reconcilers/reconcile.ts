@@ -116,7 +116,7 @@ function decision(
   { group, verdict, plan, outcome }: Planned,
   status: Status,
 ): Decision {
-  const isNews = isWorthWriting(situation.status, status);
+  const isNews = isWorthWriting(situation.status, status, situation.wall);
   const isPutOff = isNews && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const due = withoutBackedOff(group, plan);
   const lookAgainInMs = nextLook(group, verdict, due, isPutOff);

@@ -1,13 +1,19 @@
 import type { Absence } from '../../reconcilers/facts/time/watched-time.ts';
 
-/** The loop's clock. It never jumps, so a wrong wall clock cannot affect decisions. */
+/** The loop's clock. It never steps, so a wrong wall clock changes no lease or timeout. */
 export interface Clock {
   /** Milliseconds since the Unix epoch: read once at the start, then counted by a monotonic clock. */
   now(): number;
   sleep(milliseconds: number): Promise<void>;
+  /** How far (ms) the wall clock is ahead of `now`. It changes only when the wall clock steps. Absent: it never does. */
+  wallAheadMs?(): number;
   /** The latest times in which this process did not run, oldest first. Absent: it always runs. */
   absences?(): readonly Absence[];
 }
+
+/** The wall clock as it is now, in ms. */
+export const wallNow = (clock: Pick<Clock, 'now' | 'wallAheadMs'>): number =>
+  clock.now() + (clock.wallAheadMs?.() ?? 0);
 
 /** The timers that wake the loop. A simulation replaces them to run through days in seconds. */
 export interface Timers {

@@ -3,8 +3,8 @@ import type { Status } from '../../crd/status.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { isoTime, secondsSince } from '../facts/iso-time.ts';
 import { scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
+import { instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
 import type { ConditionType } from '../reasons.ts';
@@ -19,7 +19,7 @@ const missedMs = 3_000;
 /** The status with the progress of the open drill, and with one that is due. */
 export function withDrill(group: GroupFacts): Status {
   const { status } = group;
-  const known = withProbe(group, scheduleInForce(group.spec.drill, status.drills, group.now));
+  const known = withProbe(group, scheduleInForce(group.spec.drill, status.drills, group));
   const open = known?.open;
   const drills = open === undefined ? known : advanced(group, { ...known, open });
   return withOutcome(status, 'drills', withDueDrill(group, drills));
@@ -36,10 +36,10 @@ function withProbe({ reports }: GroupFacts, drills: Drills | undefined): Drills 
 
 function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }): Drills {
   const { open } = drills;
-  const { spec, status, now } = group;
+  const { spec, status, now, wall } = group;
   const attempt = status.failedAttempt;
   // First, because a rollback changes lastRequestedPrimary, too.
-  if (attempt !== undefined && Date.parse(attempt.time) >= Date.parse(open.startTime))
+  if (attempt !== undefined && pastInstantOf(group, attempt.time) >= instantOf(wall, open.startTime))
     return ended(
       group,
       drills,
@@ -53,25 +53,26 @@ function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }):
   const failure = whyFailed(group, open);
   if (failure !== undefined) return ended(group, drills, 'Failed', failure);
   if (!isDone[open.step](group, open)) return drills;
-  const seconds = secondsSince(open.stepTime, now);
+  const seconds = secondsSince(group, open.stepTime);
   const steps = [...open.steps, { step: open.step, seconds }];
   const next = stepsOf[open.kind][steps.length];
-  if (next !== undefined) return { ...drills, open: { ...open, steps, step: next, stepTime: isoTime(now) } };
-  const took = Math.round((now - Date.parse(open.startTime)) / 1000);
+  if (next !== undefined)
+    return { ...drills, open: { ...open, steps, step: next, stepTime: stamp(wall, now) } };
+  const took = Math.round((now - instantOf(wall, open.startTime)) / 1000);
   return ended(group, { ...drills, open: { ...open, steps } }, 'Passed', `It took ${took} s.`);
 }
 
 /** Whether a step is done, judged by the status that the pass before this one recorded. */
 const isDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) => boolean>> = {
-  Watch: ({ now }, { stepTime }) => now - Date.parse(stepTime) >= watchMs,
+  Watch: ({ now, wall }, { stepTime }) => now - instantOf(wall, stepTime) >= watchMs,
   // It was carried out by the pass that recorded this step, or never: a controller that died does not strike twice.
   Strike: () => true,
   TakeOver: ({ status }, { from }) =>
     status.currentPrimary !== from && isSettled(status, ['PrimaryAvailable', 'UnitsPlaced']),
   Restore: (group, { kind, from, stepTime }) => {
-    const { status, now } = group;
+    const { status, now, wall } = group;
     if (kind === 'kill-programs')
-      return now - Date.parse(stepTime) >= missedMs && isSettled(status, ['Ready', 'UnitsPlaced']);
+      return now - instantOf(wall, stepTime) >= missedMs && isSettled(status, ['Ready', 'UnitsPlaced']);
     return nodeOf(group, from).inSyncWith === status.currentPrimary && isSettled(status, ['Ready']);
   },
   Return: ({ status }, { from }) => status.currentPrimary === from && isSettled(status, ['Ready']),
@@ -90,12 +91,14 @@ const goals: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
 };
 
 function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
-  const { status } = group;
+  const { status, wall } = group;
   const { lastTransition, history = [] } = status;
-  const begunAt = Date.parse(drill.startTime);
+  const begunAt = instantOf(wall, drill.startTime);
   const real = [lastTransition, ...history].find(
     (record) =>
-      record?.kind === 'Failover' && Date.parse(record.startTime) >= begunAt && record.from !== drill.from,
+      record?.kind === 'Failover' &&
+      pastInstantOf(group, record.startTime) >= begunAt &&
+      record.from !== drill.from,
   );
   if (real !== undefined) return `${real.from ?? 'The primary'} failed meanwhile (${real.cause}).`;
   const fence = drill.kind === 'power-off' ? nodeOf(group, drill.from).powerFence : undefined;
@@ -110,13 +113,13 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
 
 /** Nothing is asked for any more: the primary stays where it is, and what was ended is started again as after any failure. */
 function ended(
-  { now }: GroupFacts,
+  { now, wall }: GroupFacts,
   { open, ...drills }: Drills & { readonly open: Drill },
   outcome: 'Passed' | 'Failed' | 'Stopped',
   message: string,
 ): Drills {
   const { kind, request, from, startTime, steps } = open;
-  const completionTime = isoTime(now);
+  const completionTime = stamp(wall, now);
   const asked = request === undefined ? {} : { request };
   return {
     ...drills,

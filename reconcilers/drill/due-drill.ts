@@ -4,8 +4,9 @@ import { isTimer } from '../../crd/spec/unit-spec.ts';
 import { conditionOf, isStandbyReady, isTrue, lacksOnly } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { fenceFaults } from '../facts/power-fence.ts';
+import { latestRun } from '../facts/schedule-in-force.ts';
+import { onWall, stamp } from '../facts/time/wall-clock.ts';
 import { preferredStandby } from '../primary/choose-successor.ts';
 import { lockedOutClients } from '../primary/client-access.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
@@ -43,18 +44,19 @@ function opened(group: GroupFacts, wanted: Wanted): Drill | Finding | undefined 
   const locked =
     wanted.kind === 'kill-programs' ? undefined : lockedOutClients(group, nodeOf(group, from), to);
   if (locked !== undefined) return locked;
-  const startTime = isoTime(group.now);
+  const startTime = stamp(group.wall, group.now);
   return { ...wanted, from, to: to.name, startTime, steps: [], step, stepTime: startTime };
 }
 
 /** One that failed has to be understood first: the schedule goes on when a drill that somebody asks for has passed. */
 function scheduled(group: GroupFacts): Wanted | undefined {
-  const { spec, status, now } = group;
+  const { spec, status, now, wall } = group;
   const due = group.reports.drillDue;
   const { since, last } = status.drills ?? {};
   if (spec.drill === undefined || due === undefined || since === undefined) return undefined;
-  const isNew = due.at > Math.max(Date.parse(since), Date.parse(last?.startTime ?? since));
-  if (!isNew || now - due.at > lateMs || last?.outcome === 'Failed') return undefined;
+  const isNew =
+    due.at > Math.max(latestRun(group, since, due), latestRun(group, last?.startTime ?? since, due));
+  if (!isNew || onWall(wall, now) - due.at > lateMs || last?.outcome === 'Failed') return undefined;
   if (cooldownEnd(group) !== undefined || !mayStart(group, 'scheduledDrill')) return undefined;
   // Whether it has been corrected is for a person to know.
   if (spec.drill.kind === 'power-off' && status.powerFences?.some(({ hit }) => hit !== undefined))

@@ -55,6 +55,7 @@ export function derive(situation: Situation): GroupFacts {
     status,
     memory,
     now,
+    wall: situation.wall,
     begunAt: observation.begunAt ?? now,
     askedAt: observation.askedAt ?? now,
     absences: observation.absences,

@@ -11,12 +11,13 @@ export const drainedNodes = ({
   spec,
   overrides: { drains = [] },
   now,
-}: Pick<Situation, 'spec' | 'overrides' | 'now'>): InForce[] =>
+  wall,
+}: Pick<Situation, 'spec' | 'overrides' | 'now' | 'wall'>): InForce[] =>
   spec.nodes.flatMap((member) => {
     const { name, drain } = member;
     if (isRemoved(member)) return [{ name, bySpec: false }];
     const commands = drains.filter(({ node }) => node === name);
-    return inForce({ name, bySpec: drain === true }, commands, now);
+    return inForce({ name, bySpec: drain === true }, commands, { now, wall });
   });
 
 export const isDrained = (

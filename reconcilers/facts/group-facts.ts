@@ -78,7 +78,7 @@ export interface NodeFacts {
 
 /** Everything that a pass knows about its group. */
 export interface GroupFacts
-  extends Pick<Situation, 'spec' | 'generation' | 'overrides' | 'status' | 'memory' | 'now'> {
+  extends Pick<Situation, 'spec' | 'generation' | 'overrides' | 'status' | 'memory' | 'now' | 'wall'> {
   /** When the look began (ms). */
   readonly begunAt: number;
   /** By when (ms) it had asked every host. */

@@ -7,7 +7,3 @@ export function isoTime(milliseconds: number): string {
 export function wholeSecond(milliseconds: number): string {
   return isoTime(Math.ceil(milliseconds / 1000) * 1000).replace('.000Z', 'Z');
 }
-
-/** How long (s) ago a recorded time was, to the millisecond. */
-export const secondsSince = (time: string, now: number): number =>
-  Math.round(Math.max(0, now - Date.parse(time))) / 1000;

@@ -5,9 +5,9 @@ import type { Past } from '../lineage/ranking.ts';
 import { idleFrom, type Run } from '../lineage/run.ts';
 import { hasWriteFence, isDormant } from './closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
-import { isoTime } from './iso-time.ts';
 import type { Memory, NodeMemory, Pace } from './memory.ts';
 import type { PrimaryView, ServerView } from './observation.ts';
+import { type Clocks, instantOf, stamp } from './time/wall-clock.ts';
 
 /** The position of the recorded primary, if that is the node. It may be hours old. */
 export function sightOnRecord(status: Status, node: string): LastSeen | undefined {
@@ -33,20 +33,23 @@ export function sightAtDemotion({ memory: { lastSeen }, replica }: NodeFacts): L
 }
 
 /** Whether the probe is later than that of the recorded primary: then a loss of its data is not recorded either. */
-const isUnrecorded = (status: Status, { time }: Pick<LastSeen, 'time'>): boolean =>
-  time > (status.primaryLastSeen?.time ?? '');
+const isUnrecorded = ({ status: { primaryLastSeen: seen }, wall }: Recorded, { time }: LastSeen): boolean =>
+  seen === undefined || instantOf(wall, time) > instantOf(wall, seen.time);
 
-type Recorded = Pick<GroupFacts, 'status' | 'memory'>;
+type Recorded = Pick<GroupFacts, 'status' | 'memory' | 'wall'>;
 
-const latestFirst = (one: LastSeen, other: LastSeen): number => other.time.localeCompare(one.time);
+const latestFirst =
+  ({ wall }: Recorded) =>
+  (one: LastSeen, other: LastSeen): number =>
+    instantOf(wall, other.time) - instantOf(wall, one.time);
 
 /** The last probes of the node's ended histories that status has not accounted for, latest first. */
 export function endedHistories(group: Recorded, name: string): LastSeen[] {
   const { status } = group;
   return ledgerOf(group)
     .flatMap(({ node, last }) => (node === name && last !== undefined ? [last] : []))
-    .filter((last) => last.replicationId === status.primaryReplicationId || isUnrecorded(status, last))
-    .sort(latestFirst);
+    .filter((last) => last.replicationId === status.primaryReplicationId || isUnrecorded(group, last))
+    .sort(latestFirst(group));
 }
 
 /** The same for data that its replicas had while the node was down or lacked it, unless that was older data from their disks. */
@@ -54,8 +57,8 @@ export function heldByReplicas(group: Recorded, name: string): LastSeen[] {
   return ledgerOf(group)
     .filter(({ restart }) => (restart?.lostBytes ?? 0) === 0)
     .flatMap(({ node, lastOnReplica: held }) => (node === name && held !== undefined ? [held] : []))
-    .filter((held) => isUnrecorded(group.status, held))
-    .sort(latestFirst);
+    .filter((held) => isUnrecorded(group, held))
+    .sort(latestFirst(group));
 }
 
 export const pastOf = (group: GroupFacts): Past => ({
@@ -64,6 +67,7 @@ export const pastOf = (group: GroupFacts): Past => ({
   recorded: sightOnRecord(group.status, group.status.currentPrimary ?? ''),
   maxLagBytes: group.spec.failover.maxLagBytes,
   now: group.now,
+  instantOf: (time) => instantOf(group.wall, time),
 });
 
 /**
@@ -71,7 +75,7 @@ export const pastOf = (group: GroupFacts): Past => ({
  * as the primary: a promotion by hand is compared with it.
  */
 export function sightsNow(
-  { status, now, nodes }: Pick<GroupFacts, 'status' | 'now' | 'nodes'>,
+  { status, now, wall, nodes }: Pick<GroupFacts, 'status' | 'now' | 'wall' | 'nodes'>,
   node: NodeFacts,
   run: Run | undefined,
 ): Pick<NodeMemory, 'lastSeen' | 'pace'> {
@@ -80,7 +84,7 @@ export function sightsNow(
     return replica?.link === 'up' && status.currentPrimary !== node.name ? { lastSeen: undefined } : {};
   const pace = measured(before.pace, primary, now);
   const lastSeen: LastSeen = {
-    ...probeOf(primary, run, now),
+    ...probeOf(primary, run, { now, wall }),
     ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
     ...replicaFiles(primary, nodes),
     // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
@@ -108,7 +112,7 @@ function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<L
   return files.length === 0 ? {} : { replicaFiles: files };
 }
 
-export function probeOf(view: ServerView, run: Run | undefined, now: number): LastSeen {
+export function probeOf(view: ServerView, run: Run | undefined, { now, wall }: Clocks): LastSeen {
   const { keys, persistentKeys = keys } = view;
   const idle = idleFrom(run, now);
   return {
@@ -117,7 +121,7 @@ export function probeOf(view: ServerView, run: Run | undefined, now: number): La
     ...(persistentKeys === keys ? {} : { persistentKeys }),
     ...(view.aofBytes === undefined ? {} : { aofBytes: view.aofBytes }),
     ...(idle === undefined ? {} : { idleFrom: idle }),
-    time: isoTime(now),
+    time: stamp(wall, now),
   };
 }
 

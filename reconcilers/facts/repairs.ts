@@ -3,7 +3,7 @@ import type { RepairKind, RepairRecord } from '../../crd/spec/repair-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { backoffEnd } from '../backoff.ts';
 import type { GroupFacts } from './group-facts.ts';
-import { isoTime } from './iso-time.ts';
+import { instantOf, pastInstantOf, stamp } from './time/wall-clock.ts';
 
 /** One thing that the controller mends in place. A repair that moves the primary is a change of primary instead. */
 export interface Repair {
@@ -16,7 +16,7 @@ export interface Repair {
 /** A repair has lasted when it is not needed again for this long (ms). Until then, its attempts are one episode. */
 export const episodeMs = 600_000;
 
-type Known = Pick<GroupFacts, 'status' | 'now'>;
+type Known = Pick<GroupFacts, 'status' | 'now' | 'wall'>;
 type Subject = Pick<RepairRecord, 'kind' | 'node' | 'name'>;
 
 const isSameRepair = (one: Subject, other: Subject): boolean =>
@@ -26,8 +26,8 @@ export const isRepairOn = ({ repair }: Pick<FailoverGroupSpec, 'repair'>, kind: 
   repair?.[kind] !== false;
 
 /** A record from the future counts as old: a clock that was set back must not hold a repair up. */
-const recent = ({ status, now }: Known): RepairRecord[] =>
-  (status.repairs ?? []).filter(({ time }) => Date.parse(time) <= now && now - Date.parse(time) < episodeMs);
+const recent = (known: Known): RepairRecord[] =>
+  (known.status.repairs ?? []).filter(({ time }) => known.now - pastInstantOf(known, time) < episodeMs);
 
 /** The record of the last attempt, if that was made a short while ago. */
 export const recentRepair = (known: Known, repair: Repair): RepairRecord | undefined =>
@@ -38,7 +38,8 @@ export function failedRepairs(known: Known, repair: Repair): number {
   const last = recentRepair(known, repair);
   if (last === undefined) return 0;
   const hasLed = known.status.history?.some(
-    ({ to, startTime }) => to === repair.node && startTime > last.time,
+    ({ to, startTime }) =>
+      to === repair.node && pastInstantOf(known, startTime) > instantOf(known.wall, last.time),
   );
   return hasLed === true ? 0 : last.attempts;
 }
@@ -48,18 +49,22 @@ export function failedRepairs(known: Known, repair: Repair): number {
  * of primary, which its record would delay. Only paused writes do not, because clients are blocked meanwhile.
  * `heldAt`: when (ms) the last attempt was last seen to hold. The backoff begins then.
  */
-export function mayRepair(group: Known & Pick<GroupFacts, 'spec'>, repair: Repair, heldAt = 0): boolean {
+export function mayRepair(
+  group: Known & Pick<GroupFacts, 'spec' | 'wall'>,
+  repair: Repair,
+  heldAt = 0,
+): boolean {
   if (group.status.transition !== undefined && repair.kind !== 'pausedWrites') return false;
   if (!isRepairOn(group.spec, repair.kind)) return false;
   const [last, count] = [recentRepair(group, repair), failedRepairs(group, repair)];
   if (last === undefined || count === 0) return true;
-  return group.now >= backoffEnd({ at: Math.max(heldAt, Date.parse(last.time)), count });
+  return group.now >= backoffEnd({ at: Math.max(heldAt, instantOf(group.wall, last.time)), count });
 }
 
 /** Old records go only when a new one is written, so that a group at rest writes nothing. */
 export function repairsOnRecord(known: Known, planned: readonly Repair[] = []): Pick<Status, 'repairs'> {
   if (planned.length === 0) return {};
-  const time = isoTime(known.now);
+  const time = stamp(known.wall, known.now);
   const attempted = planned.map((repair) => ({
     ...repair,
     since: recentRepair(known, repair)?.since ?? time,

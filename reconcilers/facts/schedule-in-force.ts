@@ -1,7 +1,7 @@
 import type { Due } from '../../crd/spec/schedule-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { withFields } from '../fields.ts';
-import { isoTime } from './iso-time.ts';
+import { type Clocks, instantOf, onWall, stamp } from './time/wall-clock.ts';
 
 interface Recorded {
   readonly schedule?: string | undefined;
@@ -12,12 +12,12 @@ interface Recorded {
 export function scheduleInForce<T extends Recorded>(
   spec: { readonly schedule?: string | undefined; readonly timeZone: string } | undefined,
   before: T | undefined,
-  now: number,
+  { now, wall }: Clocks,
 ): T | undefined {
   const schedule = spec?.schedule === undefined ? undefined : `${spec.schedule} ${spec.timeZone}`;
   if (before?.schedule === schedule) return before;
   const { schedule: _old, since: _then, ...others } = (before ?? {}) as T;
-  if (schedule !== undefined) return { ...others, schedule, since: isoTime(now) } as T;
+  if (schedule !== undefined) return { ...others, schedule, since: stamp(wall, now) } as T;
   return Object.keys(others).length === 0 ? undefined : (others as T);
 }
 
@@ -30,10 +30,36 @@ export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'resto
   return outcome === status[name] ? status : withFields(status, { [name]: outcome });
 }
 
-/** The last two times at which a schedule was due, in ms. */
+/** The last two times at which a schedule was due, in ms of the wall clock. */
 export type LastDue = Pick<Due, 'at' | 'before'>;
 
+/** A record this little (ms) ahead of the wall clock still counts for the run that is due. */
+const aheadMs = 600_000;
+
+/**
+ * When (ms of the wall clock) a recorded run was made. undefined: it is recorded far in the future. A small step back
+ * would otherwise repeat a run that has just been made.
+ */
+export function recordedRun(
+  { now, wall }: Clocks,
+  time: string,
+  { at, before }: LastDue,
+): number | undefined {
+  const written = Date.parse(time);
+  return written < onWall(wall, now) + Math.min(aheadMs, at - before) ? written : undefined;
+}
+
+/** The same if a step of the clock gives two readings: the later one, so that no step makes a run look missed. */
+export const latestRun = (clocks: Clocks, time: string, due: LastDue): number =>
+  Math.max(recordedRun(clocks, time, due) ?? 0, onWall(clocks.wall, instantOf(clocks.wall, time)));
+
 /** Returns `from` (the last success, or the start of the schedule) if two runs have come due since then. */
-export function overdueSince(from: string | undefined, due: LastDue | undefined): string | undefined {
-  return from !== undefined && due !== undefined && Date.parse(from) < due.before ? from : undefined;
+export function overdueSince(
+  clocks: Clocks,
+  from: string | undefined,
+  due: LastDue | undefined,
+): string | undefined {
+  return from !== undefined && due !== undefined && latestRun(clocks, from, due) < due.before
+    ? from
+    : undefined;
 }

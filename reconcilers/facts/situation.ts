@@ -8,6 +8,7 @@ import type { Status } from '../../crd/status.ts';
 import type { Finding } from '../reasons.ts';
 import type { Memory } from './memory.ts';
 import type { Observation } from './observation.ts';
+import type { Wall } from './time/wall-clock.ts';
 
 /** What an operator overrules by annotations, already parsed. */
 export interface Overrides {
@@ -31,7 +32,7 @@ export interface Overrides {
   readonly drains?: readonly { readonly node: string; readonly until?: number }[];
 }
 
-/** Everything that one pass decides on. `now` in ms; nothing else is read. */
+/** Everything that one pass decides on. `now` is in ms, on a clock that never steps; nothing else is read. */
 export interface Situation {
   readonly spec: FailoverGroupSpec;
   readonly generation: number;
@@ -40,6 +41,7 @@ export interface Situation {
   readonly observation: Observation;
   readonly memory: Memory;
   readonly now: number;
+  readonly wall?: Wall;
   /** Why a newer document is not used and this older one still is. */
   readonly problem?: Finding;
   /** How a command names this group: `--file /etc/group.yaml`. Absent: it finds the group by itself. */

@@ -1,9 +1,11 @@
 /** What a fence says is checked against every probe. Only then does its "off" become a proof. */
+
 import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { FenceMemory } from '../facts/memory.ts';
 import type { FenceAnswer } from '../facts/observation.ts';
 import { isInUse, showsLife } from '../facts/power-fence.ts';
+import { instantOf } from '../facts/time/wall-clock.ts';
 import { claimOf, withoutOrder } from './fence-orders.ts';
 
 type Step = (fence: FenceMemory, node: NodeFacts, group: GroupFacts) => FenceMemory;
@@ -38,7 +40,7 @@ const withLife: Step = (fence, node, group) => {
   const { host, memory } = node;
   const { order, offSince } = fence;
   const hasBooted = host.state === 'answers' && host.bootId !== (memory.bootId ?? host.bootId);
-  const isOver = hasBooted || (order?.until !== undefined && group.now >= Date.parse(order.until));
+  const isOver = hasBooted || (order?.until !== undefined && group.now >= instantOf(group.wall, order.until));
   const kept = isOver ? withoutOrder(fence) : fence;
   const belied = offSince !== undefined && aliveAt(group, node) >= offSince;
   const doubted = belied ? { ...kept, beliedAt: fence.beliedAt ?? group.begunAt } : kept;
@@ -116,13 +118,13 @@ function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, byOrder: b
 }
 
 /** Another node went dark after our order, and a fence says that something is off: the ordered one, or that node's own. */
-const withVictim: Step = (fence, node, { nodes }) => {
+const withVictim: Step = (fence, node, { nodes, wall }) => {
   const { order, claim, isInDoubt } = fence;
   if (order === undefined) return fence;
   const timeoutMs = fenceLimitMs(node.spec?.fence ?? {});
   const isOffByItsOwn = (other: NodeFacts): boolean =>
     other.powerFence?.answer === 'off' &&
-    (darkSince(other) ?? Number.POSITIVE_INFINITY) <= Date.parse(order.time) + timeoutMs;
+    (darkSince(other) ?? Number.POSITIVE_INFINITY) <= instantOf(wall, order.time) + timeoutMs;
   // No probe sees a node dark that is back quickly, or that this controller runs on.
   const hasRestarted = ({ name, data }: NodeFacts): boolean =>
     data !== undefined && data.runId !== (order.runIds?.[name] ?? data.runId);

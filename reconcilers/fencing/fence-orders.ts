@@ -1,12 +1,13 @@
 /** The life of an order to power a node off. It is on record before it is sent, and for as long as it may still act. */
+
 import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Action, Effect, EffectOf, Outcome } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { isoTime, wholeSecond } from '../facts/iso-time.ts';
 import { type FenceMemory, type Memory, nodeMemory, withNodeMemory } from '../facts/memory.ts';
 import { awaitsPowerOff, showsLife } from '../facts/power-fence.ts';
+import { type Clocks, instantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
 import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -32,23 +33,26 @@ export function fencesAfter(group: GroupFacts, planned: readonly Effect[], befor
   }, group.memory);
 }
 
-function ordered(fence: FenceMemory, node: NodeFacts, { nodes, now }: GroupFacts): FenceMemory {
+function ordered(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: GroupFacts): FenceMemory {
   const open = fence.order?.until === undefined ? fence.order : undefined;
   // An attempt that was refused has hit nobody, so the next one is judged against the nodes as they are now.
   const mayHaveActed = fence.isSending === true || fence.isInDoubt === true || fence.claim !== undefined;
   if (open !== undefined && mayHaveActed) return fence;
   const up = othersThan(nodes, node).filter(showsLife);
   const runIds = Object.fromEntries(up.flatMap(({ name, data }) => (data ? [[name, data.runId]] : [])));
-  return { ...fence, order: { time: open?.time ?? isoTime(now), up: up.map(({ name }) => name), runIds } };
+  return {
+    ...fence,
+    order: { time: open?.time ?? stamp(wall, now), up: up.map(({ name }) => name), runIds },
+  };
 }
 
-function unordered(fence: FenceMemory, { spec }: NodeFacts, { now }: GroupFacts): FenceMemory {
+function unordered(fence: FenceMemory, { spec }: NodeFacts, { now, wall }: GroupFacts): FenceMemory {
   const { order, isSending, isInDoubt } = fence;
   if (order === undefined) return fence;
   if (isSending !== true && isInDoubt !== true) return withoutOrder(fence);
   if (order.until !== undefined) return fence;
   const timeoutMs = fenceLimitMs(spec?.fence ?? {});
-  return { ...fence, order: { ...order, until: wholeSecond(now + timeoutMs + lateMs) } };
+  return { ...fence, order: { ...order, until: stampSecond(wall, now + timeoutMs + lateMs) } };
 }
 
 function withDrill(fence: FenceMemory, { drills: before }: Status, { drills }: Status): FenceMemory {
@@ -63,10 +67,10 @@ function withDrill(fence: FenceMemory, { drills: before }: Status, { drills }: S
 const [shortestPauseMs, longestPauseMs] = [2_000, 10_000];
 
 /** How long (ms) a planned action must wait because the same order has just ended. */
-export function orderPauseMs(memory: Memory, action: Effect, now: number): number {
+export function orderPauseMs(memory: Memory, action: Effect, { now, wall }: Clocks): number {
   const { endedAt, order } = (isPowerOff(action) ? nodeMemory(memory, action.node).fence : undefined) ?? {};
   if (endedAt === undefined) return 0;
-  const ageMs = order === undefined ? 0 : endedAt - Date.parse(order.time);
+  const ageMs = order === undefined ? 0 : endedAt - instantOf(wall, order.time);
   return endedAt + Math.min(longestPauseMs, Math.max(shortestPauseMs, ageMs / 8)) - now;
 }
 

@@ -2,8 +2,8 @@ import type { Fence, FencingProof } from '../../crd/status.ts';
 import type { ProvedStopped } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { epochOf } from '../facts/situation.ts';
+import { stamp } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { unitsEndedInMs } from './lease.ts';
 
@@ -55,11 +55,16 @@ function mayBeAssumedStopped(
 }
 
 /** Fences that still count: those of nodes that have not answered since, and those that this pass has proved. */
-export function currentFences({ nodes, status, now }: Pick<GroupFacts, 'nodes' | 'status' | 'now'>): Fence[] {
+export function currentFences({
+  nodes,
+  status,
+  now,
+  wall,
+}: Pick<GroupFacts, 'nodes' | 'status' | 'now' | 'wall'>): Fence[] {
   return nodes.flatMap((node) => {
     const proof = proofOfFence(node, now);
     if (proof === undefined) return [];
     if (node.fence?.proof === proof) return [node.fence];
-    return [{ node: node.name, proof, epoch: epochOf(status), time: isoTime(now) }];
+    return [{ node: node.name, proof, epoch: epochOf(status), time: stamp(wall, now) }];
   });
 }

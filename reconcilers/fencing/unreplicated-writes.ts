@@ -4,6 +4,7 @@ import { sightAheadOf } from '../facts/last-seen.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { addressOf } from '../facts/observation.ts';
+import { type Clocks, instantOf, pastInstantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { isWatched, refusesWritesAt } from './lease.ts';
 import { lastReplicaContact } from './replica-contact.ts';
 import { leaseTimes } from './watchdog-times.ts';
@@ -15,7 +16,7 @@ const roundingMs = 2_000;
 /** Between two looks of an idle loop, and what INFO rounds away (ms). */
 const silentMs = 4_000;
 
-type Terms = Pick<GroupFacts, 'now' | 'spec' | 'status'>;
+type Terms = Pick<GroupFacts, 'now' | 'wall' | 'spec' | 'status'>;
 
 /**
  * How long (ms) the old primary may have accepted writes that neither this node nor the controller saw. Infinity when the
@@ -24,14 +25,18 @@ type Terms = Pick<GroupFacts, 'now' | 'spec' | 'status'>;
 export function unreplicatedMs(node: NodeFacts, from: NodeFacts, terms: Terms): number {
   if (node.data === undefined) return Number.POSITIVE_INFINITY;
   // While the node was the primary itself, nobody else took writes.
-  const since = Math.max(heardUntil(node, node.data, from, terms), seenUntil(from), seenUntil(node));
-  return Math.max(0, wroteUntil(from, terms.now) - since);
+  const since = Math.max(
+    heardUntil(node, node.data, from, terms),
+    seenUntil(from, terms),
+    seenUntil(node, terms),
+  );
+  return Math.max(0, wroteUntil(from, terms) - since);
 }
 
 /** Whether the node was linked to the old primary until that stopped. Then a clean stop has sent it everything. */
 export function heardToTheEnd(node: NodeFacts, from: NodeFacts, terms: Terms): boolean {
   if (node.data === undefined) return false;
-  return heardUntil(node, node.data, from, terms) >= wroteUntil(from, terms.now) - roundingMs;
+  return heardUntil(node, node.data, from, terms) >= wroteUntil(from, terms) - roundingMs;
 }
 
 /** Until when (ms) the node has certainly received everything that its primary wrote. */
@@ -39,7 +44,7 @@ function heardUntil(
   node: NodeFacts,
   view: ServerView,
   from: NodeFacts,
-  { now, spec, status }: Terms,
+  { now, spec, status, wall }: Terms,
 ): number {
   // The node was promoted by hand, so it is no longer a copy. Its data is compared by its history instead.
   if (view.role === 'primary') return now;
@@ -54,7 +59,7 @@ function heardUntil(
   const missed = sightAheadOf(status, from.name, view);
   // An earlier look, or a recorded write that never arrived, shows that the link was already silent. Then the process ended
   // at this moment only by chance.
-  const silentSince = looked ?? (missed && Date.parse(missed.time));
+  const silentSince = looked ?? (missed && pastInstantOf({ now, wall }, missed.time));
   const wasSilent = silentSince !== undefined && silentSince < lostAt - silentMs;
   if (!wasSilent && endedWith(from, lostAt, now)) return lostAt;
   // The replica may have hung until just now, without checking its link.
@@ -87,13 +92,19 @@ function wasFarBehind({ recorded }: NodeFacts, maxLagBytes: number): boolean {
 }
 
 /** When (ms) the offset that the node is compared with was seen. */
-function seenUntil({ lastSeen }: NodeFacts): number {
-  return lastSeen === undefined ? Number.NEGATIVE_INFINITY : Date.parse(lastSeen.time);
+function seenUntil({ lastSeen }: NodeFacts, clocks: Clocks): number {
+  return lastSeen === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(clocks, lastSeen.time);
 }
 
 /** Until when (ms) a former primary may have accepted writes. That is now, if nothing shows that it stopped. */
-export function wroteUntil(from: NodeFacts, now: number): number {
-  const ends = [endedAt(from, now), offSince(from), refusedSince(from, now), from.memory.loadingSince];
+export function wroteUntil(from: NodeFacts, clocks: Clocks): number {
+  const { now, wall } = clocks;
+  const ends = [
+    endedAt(from, now),
+    offSince(from, wall),
+    refusedSince(from, clocks),
+    from.memory.loadingSince,
+  ];
   return Math.min(now, ...ends.filter((end) => end !== undefined));
 }
 
@@ -112,18 +123,21 @@ function restartedAt({ redis }: NodeFacts, now: number): number | undefined {
 }
 
 /** When (ms) it was proved to be off. */
-function offSince({ off, fence }: NodeFacts): number | undefined {
-  return off === undefined || fence === undefined ? undefined : Date.parse(fence.time);
+function offSince({ off, fence }: NodeFacts, wall: Wall): number | undefined {
+  return off === undefined || fence === undefined ? undefined : instantOf(wall, fence.time);
 }
 
 /** When (ms) it has certainly begun to refuse writes, because no replica acknowledges them or because of its watch. */
-function refusedSince(from: NodeFacts, now: number): number | undefined {
+function refusedSince(from: NodeFacts, clocks: Clocks): number | undefined {
+  const { now } = clocks;
   if (from.lastSeen?.refusesAlone !== true) return refusesWritesAt(from, now);
   const aloneAt = lastReplicaContact(from, now) + (maxLagSeconds + 1) * 1000;
   if (!isWatched(from)) return aloneAt;
   // A dormant fence is woken only once the controller has lost Redis too.
   return Math.max(
     aloneAt,
-    (from.memory.redisDownSince ?? seenUntil(from)) + longestUnseenMs + leaseTimes.fenceHoldMs,
+    (from.memory.redisDownSince ?? instantOf(clocks.wall, from.lastSeen.time)) +
+      longestUnseenMs +
+      leaseTimes.fenceHoldMs,
   );
 }

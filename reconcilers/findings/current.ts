@@ -1,12 +1,13 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, NodeStatus, Status } from '../../crd/status.ts';
 import { isSame } from '../facts/is-same.ts';
+import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { traitsOf } from '../reasons.ts';
 import { inOrder, isSameFinding } from './reported.ts';
 
 /** The expiry of a past event is not worth a status write, so readers of the record filter. */
-export const recordedFindings = ({ findings = [] }: Status, now: number): ReportedFinding[] =>
-  findings.filter(({ until }) => until === undefined || Date.parse(until) > now);
+export const recordedFindings = ({ findings = [] }: Status, now: number, wall?: Wall): ReportedFinding[] =>
+  findings.filter(({ until }) => until === undefined || instantOf(wall, until) > now);
 
 /**
  * The running controller's record, as a command shows it. A single probe has no memory and may have another view of the

@@ -2,7 +2,6 @@ import type { PreservedSnapshot } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { joined, say } from '../facts/advice.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { copyHolding, isDamagedFiles, keptId, placeOf } from '../facts/replication/kept-copies.ts';
 import { isExpendable } from '../facts/replication/restoring.ts';
@@ -15,6 +14,7 @@ import {
   isLargerDataSet,
   isPending,
 } from '../facts/replication/snapshot-comparisons.ts';
+import { stampSecond } from '../facts/time/wall-clock.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { discardsData } from '../plan/preserve.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
@@ -84,9 +84,9 @@ const listedMs = 3_600_000;
 
 /** The nodes whose own data this plan overwrites because the spec says so, or a recent plan has. */
 export function discardedData({ group, verdict, plan }: Pass): Found[] {
-  const { nodes, status, now } = group;
+  const { nodes, status, now, wall } = group;
   const reason = Reason.DataDiscarded;
-  const earlier = recordedFindings(status, now)
+  const earlier = recordedFindings(status, now, wall)
     .filter((one) => one.reason === reason)
     .map((one) => ({ ...one, reason }));
   const source = nodes.find(({ name }) => name === (verdict.change?.to ?? verdict.current));
@@ -96,8 +96,8 @@ export function discardedData({ group, verdict, plan }: Pass): Found[] {
     .map(({ name, data }) => ({
       reason,
       subject: name,
-      until: wholeSecond(now + listedMs),
-      message: `${name} may have had writes that ${source.name} lacks. Its data (keys: ${data?.keys}) was overwritten at ${wholeSecond(now)}, because spec.divergedData.policy is Discard.`,
+      until: stampSecond(wall, now + listedMs),
+      message: `${name} may have had writes that ${source.name} lacks. Its data (keys: ${data?.keys}) was overwritten at ${stampSecond(wall, now)}, because spec.divergedData.policy is Discard.`,
     }));
   return [...found, ...earlier];
 }

@@ -4,12 +4,12 @@ import { nodeOf } from '../facts/derive.ts';
 import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
 import { isRemoved } from '../facts/members.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { activeRestore, isSidelined } from '../facts/replication/restoring.ts';
+import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type FailedProgram, failedPrograms } from '../primary/hung-programs.ts';
@@ -20,7 +20,8 @@ export const pausedFinding = (group: GroupFacts): Finding => ({
   ...say`The group is paused: the controller watches it and changes nothing. To resume it, run: ${understudy(group, 'resume')}`,
 });
 
-const endOf = ({ until }: InForce): string => (until === undefined ? '' : ` until ${wholeSecond(until)}`);
+const endOf = ({ wall }: GroupFacts, { until }: InForce): string =>
+  until === undefined ? '' : ` until ${stampSecond(wall, until)}`;
 
 const because = ({ whyIdle }: GroupFacts): string => (whyIdle === undefined ? '' : `, because ${whyIdle}`);
 
@@ -36,7 +37,7 @@ function heldState(group: GroupFacts, unit: string): string {
 
 function drainedState(group: GroupFacts, drain: InForce): string {
   const hasLeft = isRemoved(nodeOf(group, drain.name).spec);
-  const fact = hasLeft ? 'has left spec.nodes' : `is drained${endOf(drain)}`;
+  const fact = hasLeft ? 'has left spec.nodes' : `is drained${endOf(group, drain)}`;
   if (drain.name === group.status.currentPrimary) return `${fact}, but is still the primary${because(group)}`;
   return hasLeft
     ? `${fact}, and stays in the group until the change of primary is complete`
@@ -49,7 +50,7 @@ export const operatorRequests = (group: GroupFacts): Finding[] => [
     const release = hold.bySpec
       ? 'remove "hold: true" from it in spec.units.'
       : say`run: ${understudy(group, 'release', hold.name)}`;
-    const advice = say`${hold.name} is held${endOf(hold)}${heldState(group, hold.name)}. To let it run again, ${release}`;
+    const advice = say`${hold.name} is held${endOf(group, hold)}${heldState(group, hold.name)}. To let it run again, ${release}`;
     return { reason: Reason.UnitHeld, subject: hold.name, ...advice };
   }),
   ...group.drained.map((drain) => ({
@@ -65,7 +66,7 @@ export const failingSinks = (group: GroupFacts): Finding[] =>
     return {
       reason: Reason.SinkFailing,
       subject: name,
-      ...say`The sink ${name} (spec.notify) has taken nothing since ${wholeSecond(Date.parse(since))}: ${problem}${lost} To try it, run: ${understudy(group, 'notify', 'test')}`,
+      ...say`The sink ${name} (spec.notify) has taken nothing since ${stampSecond(group.wall, instantOf(group.wall, since))}: ${problem}${lost} To try it, run: ${understudy(group, 'notify', 'test')}`,
     };
   });
 

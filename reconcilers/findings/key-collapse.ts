@@ -2,11 +2,11 @@ import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
 import type { NodeMemory } from '../facts/memory.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
+import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { withFields } from '../fields.ts';
 import { hasRegained, keyCountsAfter, keysBeforeCollapse } from '../lineage/key-collapse.ts';
 import { Reason } from '../reasons.ts';
@@ -18,7 +18,7 @@ const shortestMs = 120_000;
 
 /** Memory keeps a collapse until status has it, since only one probe shows it and that pass may write nothing. */
 export function keysNow(
-  { status, now }: GroupFacts,
+  { status, now, wall }: GroupFacts,
   node: NodeFacts,
 ): Pick<NodeMemory, 'keyCounts' | 'keyCollapse'> {
   const { name, primary, memory } = node;
@@ -27,7 +27,8 @@ export function keysNow(
     return { keyCounts: memory.keyCounts, keyCollapse: pending };
   const seen = lastSightOf(status, node);
   const keys = seen && keysBeforeCollapse(seen, memory.keyCounts, primary);
-  const found = keys === undefined ? undefined : { time: wholeSecond(now), keys, ...newestCopy(status) };
+  const found =
+    keys === undefined ? undefined : { time: stampSecond(wall, now), keys, ...newestCopy(status) };
   return { keyCounts: keyCountsAfter(memory.keyCounts, primary, now), keyCollapse: pending ?? found };
 }
 
@@ -53,10 +54,11 @@ function areKeysBack({ status, nodes }: GroupFacts, collapse: KeyCollapse): bool
 }
 
 function isOver(group: GroupFacts, collapse: KeyCollapse): boolean {
-  const { spec, status, now } = group;
-  const at = Date.parse(collapse.time);
+  const { spec, status, now, wall } = group;
+  const at = instantOf(wall, collapse.time);
   const restore = status.restores?.last;
-  const isRestored = restore !== undefined && !restore.failure && Date.parse(restore.completionTime) >= at;
+  const isRestored =
+    restore !== undefined && !restore.failure && instantOf(wall, restore.completionTime) >= at;
   if (isRestored || now - at >= longestMs) return true;
   const delaySeconds = Math.max(0, ...(spec.notify ?? []).map(({ afterSeconds = 0 }) => afterSeconds));
   return now - at >= shortestMs + delaySeconds * 1000 && areKeysBack(group, collapse);
@@ -66,7 +68,7 @@ export function keysCollapsed(group: GroupFacts): Found | undefined {
   if (group.status.keyCollapse === undefined) return undefined;
   const { time, keys, backup } = group.status.keyCollapse;
   const reason = Reason.KeysCollapsed;
-  const until = wholeSecond(Date.parse(time) + longestMs);
+  const until = stampSecond(group.wall, instantOf(group.wall, time) + longestMs);
   const fact = `By ${time} the primary had lost most of its ${keys} keys`;
   // Still a warning, so that it is notified: clients may have written other keys.
   if (areKeysBack(group, group.status.keyCollapse)) {

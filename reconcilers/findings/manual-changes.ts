@@ -4,12 +4,12 @@ import { say } from '../facts/advice.ts';
 import { fenceSetting } from '../facts/closed-to-writes.ts';
 import { isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
 import type { ManualChange } from '../facts/memory.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { runAfter } from '../facts/programs/unit-run.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
+import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { temporaryValues } from '../plan/settings/override-record.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Found } from './reported.ts';
@@ -70,7 +70,7 @@ function advice(
   actions: readonly Effect[],
 ): Advice | undefined {
   const here = actions.filter((action) => 'node' in action && action.node === node);
-  const at = wholeSecond(group.now);
+  const at = stampSecond(group.wall, group.now);
   const switchover = understudy(group, 'switchover', node);
   if (kind === 'stop' && here.some((one) => one.kind === 'startUnits' && one.units.includes(name)))
     return say`${name} was stopped manually on ${node}, or exited cleanly, and the controller started it again at ${at}. To keep it stopped, run: ${understudy(group, 'hold', name)}`;
@@ -92,7 +92,7 @@ function advice(
 
 /** Manual changes that the controller undoes now, or has recently undone. */
 export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Found[] {
-  const { nodes, status, now } = group;
+  const { nodes, status, now, wall } = group;
   const reason = Reason.ManualChangeUndone;
   const found: Found[] = [];
   for (const { name, memory } of nodes)
@@ -102,12 +102,12 @@ export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Fo
         found.push({
           reason,
           subject: subjectOf(name, change.name),
-          until: wholeSecond(now + listedMs),
+          until: stampSecond(wall, now + listedMs),
           ...instead,
         });
     }
   for (const earlier of status.findings ?? [])
-    if (earlier.reason === reason && Date.parse(earlier.until ?? '') > now)
+    if (earlier.reason === reason && instantOf(wall, earlier.until ?? '') > now)
       found.push({ ...earlier, reason });
   return found.filter((one) => !isAdviceObsolete(group, one));
 }
@@ -115,9 +115,9 @@ export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Fo
 const subjectOf = (node: string, changed: string): string => `${node}/${changed}`;
 
 /** The operator has got what they wanted after all: the node is primary, or the program is held. */
-function isAdviceObsolete({ spec, status, held }: GroupFacts, { subject, until = '' }: Found): boolean {
+function isAdviceObsolete({ spec, status, held, wall }: GroupFacts, { subject, until = '' }: Found): boolean {
   const { currentPrimary: primary = '', lastTransition, transition = lastTransition } = status;
-  const hasMovedSince = Date.parse(transition?.startTime ?? '') > Date.parse(until) - listedMs;
+  const hasMovedSince = instantOf(wall, transition?.startTime ?? '') > instantOf(wall, until) - listedMs;
   const units = (hasMovedSince && transition?.to === primary ? spec.units : held).map(({ name }) => name);
   return ['role', ...units].some((name) => subject === subjectOf(primary, name));
 }

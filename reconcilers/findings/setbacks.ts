@@ -2,16 +2,16 @@ import { say } from '../facts/advice.ts';
 import { redisLog } from '../facts/causes/redis-log.ts';
 import { isRepeated } from '../facts/causes/setbacks.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
 import type { Episode } from '../facts/memory.ts';
+import { stampSecond, type Wall } from '../facts/time/wall-clock.ts';
 import { bufferLimit } from '../plan/settings/override-record.ts';
 import { Reason } from '../reasons.ts';
 import type { Found } from './reported.ts';
 
-const expiryOf = ({ until }: Episode): Pick<Found, 'until'> =>
-  until === undefined ? {} : { until: wholeSecond(until) };
+const expiryOf = ({ until }: Episode, wall: Wall): Pick<Found, 'until'> =>
+  until === undefined ? {} : { until: stampSecond(wall, until) };
 
-function crashLoop({ spec }: GroupFacts, node: NodeFacts): Found[] {
+function crashLoop({ spec, wall }: GroupFacts, node: NodeFacts): Found[] {
   const crashes = node.memory.setbacks?.crashes;
   if (!isRepeated(crashes)) return [];
   const cause =
@@ -19,10 +19,13 @@ function crashLoop({ spec }: GroupFacts, node: NodeFacts): Found[] {
       ? `It ends while it loads its data: check its files, its memory, and TimeoutStartSec of ${spec.redis.unit}.`
       : 'A lack of memory is a common cause.';
   const advice = say`Redis on ${node.name} does not stay up: it was started again at least three times in a row. This warning ends after 10 minutes without a crash. ${cause} ${redisLog(spec, node)}`;
-  return [{ reason: Reason.RedisCrashLooping, subject: node.name, ...expiryOf(crashes), ...advice }];
+  return [{ reason: Reason.RedisCrashLooping, subject: node.name, ...expiryOf(crashes, wall), ...advice }];
 }
 
-function failingResync({ spec, status, nodes }: GroupFacts, { name, memory, follows }: NodeFacts): Found[] {
+function failingResync(
+  { spec, status, nodes, wall }: GroupFacts,
+  { name, memory, follows }: NodeFacts,
+): Found[] {
   const resyncs = memory.setbacks?.resyncs;
   const source = nodes.find((node) => node.name === follows);
   if (!isRepeated(resyncs) || source?.primary === undefined) return [];
@@ -31,7 +34,7 @@ function failingResync({ spec, status, nodes }: GroupFacts, { name, memory, foll
       ? ''
       : ' The controller has raised it as far as is safe, until the resync is over.';
   const advice = say`The full resync of ${name} has failed repeatedly. Most often, the writes during it exceed ${bufferLimit} on ${source.name}.${raised} If the log of ${source.name} names that limit, raise it in spec.redis.config, as far as the machine has memory. Otherwise read the log of ${name}: check its disk, its version and repl-timeout. ${redisLog(spec, source)}`;
-  return [{ reason: Reason.ResyncFailing, subject: name, ...expiryOf(resyncs), ...advice }];
+  return [{ reason: Reason.ResyncFailing, subject: name, ...expiryOf(resyncs, wall), ...advice }];
 }
 
 /** Nodes that keep starting over. */

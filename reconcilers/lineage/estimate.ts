@@ -62,6 +62,7 @@ interface Known {
   /** The probe of the primary in status. */
   readonly recorded?: LastSeen | undefined;
   readonly now: number;
+  readonly instantOf?: (time: string) => number;
 }
 
 /**
@@ -70,7 +71,7 @@ interface Known {
  * of the expected size may lack data.
  */
 export function appendOnlySurplus(
-  { ledger, recorded, now }: Known,
+  { ledger, recorded, now, instantOf = Date.parse }: Known,
   primary: History,
   replica: Server,
 ): number | undefined {
@@ -78,7 +79,7 @@ export function appendOnlySurplus(
   if (restart?.aofBytes === undefined) return undefined;
   const before = entryOf(ledger, restart.replicationId)?.last ?? recorded;
   const isKnown = before?.replicationId === restart.replicationId;
-  return isKnown ? surplus(before, restart.aofBytes, replica, now) : undefined;
+  return isKnown ? surplus(before, restart.aofBytes, replica, now - instantOf(before.time)) : undefined;
 }
 
 /** The restart that ended the replica's history, unless a later one has lost data. */
@@ -103,7 +104,7 @@ function heldOf(
 }
 
 /** By how much more the file has grown since `before` than the writes that the replica received. */
-function surplus(before: LastSeen, returned: number, replica: Server, now: number): number | undefined {
+function surplus(before: LastSeen, returned: number, replica: Server, ageMs: number): number | undefined {
   const held = heldOf(replica, before.replicationId);
   if (before.aofBytes === undefined || held === undefined) return undefined;
   const grown = returned - before.aofBytes;
@@ -112,7 +113,7 @@ function surplus(before: LastSeen, returned: number, replica: Server, now: numbe
   if (written !== undefined) return grown - written;
   const notInFile = held - before.offset - grown;
   // safeguard: aof-tail
-  return isOnlyProtocol(notInFile, linkedSeconds(before, replica, now)) ? 0 : -notInFile;
+  return isOnlyProtocol(notInFile, linkedSeconds(replica, ageMs)) ? 0 : -notInFile;
 }
 
 /** The exact size of the writes since `before`, from the replica's own file. That holds no PINGs either. */
@@ -125,8 +126,8 @@ function writtenSince(before: LastSeen, replica: Server): number | undefined {
   return Math.abs(before.offset - file.offset) <= pingBytes ? aofBytes - file.aofBytes : undefined;
 }
 
-/** For how long after `before` the replica can have received PINGs. A dead primary sends none. */
-function linkedSeconds({ time }: LastSeen, replica: Server, now: number): number {
+/** For how long since a probe of this age the replica can have received PINGs. A dead primary sends none. */
+function linkedSeconds(replica: Server, ageMs: number): number {
   const down = replica.role === 'replica' ? (replica.linkDownSeconds ?? 0) : 0;
-  return Math.max(0, (now - Date.parse(time)) / 1000 - down);
+  return Math.max(0, ageMs / 1000 - down);
 }

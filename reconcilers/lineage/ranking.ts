@@ -29,6 +29,8 @@ export interface Past {
   readonly recorded: LastSeen | undefined;
   readonly maxLagBytes: number;
   readonly now: number;
+  /** The instant of a recorded time, on the clock of `now`. Default: the time as it reads. */
+  readonly instantOf?: (time: string) => number;
 }
 
 export interface Standby {

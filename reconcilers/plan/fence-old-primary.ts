@@ -3,9 +3,9 @@ import { say } from '../facts/advice.ts';
 import { maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
 import { confirmOff } from '../facts/operator-command.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
+import { stampSecond } from '../facts/time/wall-clock.ts';
 import { isKeptWriting, isWatched, refusesWritesInMs } from '../fencing/lease.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 import { lastReplicaContact, missingNode, unreachedNode } from '../fencing/replica-contact.ts';
@@ -109,7 +109,7 @@ function refusalByLease(
 
 function waitsForLease(group: GroupFacts, from: NodeFacts, retryInMs: number): Finding {
   const { name } = from;
-  const end = wholeSecond(group.now + retryInMs);
+  const end = stampSecond(group.wall, group.now + retryInMs);
   const advice = say`${name} may still take writes. The failover goes on at about ${end}, when it no longer can. To fail over sooner, power ${name} off and run: ${confirmOff(group, name)}`;
   return { reason: Reason.WaitingForLease, ...advice, retryInMs };
 }

@@ -108,11 +108,12 @@ function retryAt({ count, doneAt }: Repetition, action: Effect): number {
 }
 
 /** The plan without the actions that are in backoff. */
-export function withoutBackedOff({ memory, now }: GroupFacts, plan: Plan): Plan {
+export function withoutBackedOff(group: GroupFacts, plan: Plan): Plan {
+  const { memory, now } = group;
   const repeated = ineffective(memory);
   const waitMs = (action: Effect): number => {
     const repetition = repeated.find(({ id }) => id === identityOf(action));
-    return repetition === undefined ? orderPauseMs(memory, action, now) : retryAt(repetition, action) - now;
+    return repetition === undefined ? orderPauseMs(memory, action, group) : retryAt(repetition, action) - now;
   };
   const waiting = plan.actions.filter((action) => waitMs(action) > 0);
   if (waiting.length === 0) return plan;

@@ -4,6 +4,7 @@ import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
 import { mayRunCommands } from '../facts/replication/server-abilities.ts';
+import { type Clocks, instantOf, offWall, pastInstantOf } from '../facts/time/wall-clock.ts';
 
 const shortestWaitMs = 60_000;
 /** A run that fails this long (ms) after the first one is the last retry. */
@@ -19,23 +20,23 @@ export function isRetryDue(firstAt: number, lastAt: number, now: number): boolea
 }
 
 /** Whether status records a retry that is newer than the backup of this time. The controller's backup watch carries it out. */
-export const isBackupRetryOpen = ({ repairs = [] }: Status, lastTime: string, now: number): boolean =>
-  repairs.some(({ kind, time }) => {
-    // A record from the future would stay newer than every backup.
-    const at = Date.parse(time);
-    return kind === 'failedBackups' && at > Date.parse(lastTime) && at <= now;
-  });
+export const isBackupRetryOpen = ({ repairs = [] }: Status, lastTime: string, clocks: Clocks): boolean =>
+  repairs.some(
+    ({ kind, time }) =>
+      kind === 'failedBackups' && pastInstantOf(clocks, time) > instantOf(clocks.wall, lastTime),
+  );
 
 /** Repeats a scheduled backup that stored nothing. One that was stored is not repeated: its copies would displace older ones. */
 export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
-  const { status, now } = group;
+  const { status, now, wall } = group;
   const due = group.reports.backupDue;
   const last = status.backups?.last;
   if (due === undefined || last?.problem === undefined || last.id !== undefined) return [];
-  if (isBackupRetryOpen(status, last.time, now)) return [];
-  const lastAt = Date.parse(last.time);
+  if (isBackupRetryOpen(status, last.time, group)) return [];
+  const lastAt = instantOf(wall, last.time);
   const repair: Repair = { kind: 'failedBackups', node: primary.name };
-  return lastAt >= due.at && isRetryDue(due.at, lastAt, now) && mayRepair(group, repair) ? [repair] : [];
+  const dueAt = offWall(wall, due.at);
+  return lastAt >= dueAt && isRetryDue(dueAt, lastAt, now) && mayRepair(group, repair) ? [repair] : [];
 }
 
 /** A switchover gets this long (ms) to relieve a primary that cannot save. */

@@ -4,6 +4,7 @@ import { runOn, say, theController } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { shellWord } from '../facts/shell-word.ts';
+import { pastInstantOf } from '../facts/time/wall-clock.ts';
 import type { Advice, Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 
@@ -98,7 +99,13 @@ const afterDrillMs = 3_600_000;
  * no longer knows who switched it off.
  */
 export function switchOnAfterDrill(
-  { status: { drills }, spec, nodes, now }: Pick<GroupFacts, 'status' | 'spec' | 'nodes' | 'now'>,
+  {
+    status: { drills },
+    spec,
+    nodes,
+    now,
+    wall,
+  }: Pick<GroupFacts, 'status' | 'spec' | 'nodes' | 'now' | 'wall'>,
   planned: readonly Effect[],
 ): Effect[] {
   const { open, last } = drills ?? {};
@@ -111,7 +118,7 @@ export function switchOnAfterDrill(
     open === undefined
       ? last !== undefined &&
         last.outcome !== 'Passed' &&
-        now - Date.parse(last.completionTime) < afterDrillMs
+        now - pastInstantOf({ now, wall }, last.completionTime) < afterDrillMs
       : isForgotten && open.step !== 'Watch' && open.step !== 'Strike';
   const isPlanned = planned.some((action) => action.kind === 'switchOn' && action.node === node.name);
   return isWanted && !isPlanned && maySwitchOn(node, now) ? [{ kind: 'switchOn', node: node.name }] : [];

@@ -74,5 +74,5 @@ function haveSlowStart({ host }: NodeFacts): boolean {
 function whyWait(group: GroupFacts, to: NodeFacts): Finding | undefined {
   const silence = briefSilence(group);
   if (silence !== undefined) return { ...silence, retryInMs: 500 };
-  return firstAmong(othersThan(group.nodes, to), (node) => stillStopping(node, group.now));
+  return firstAmong(othersThan(group.nodes, to), (node) => stillStopping(node, group));
 }

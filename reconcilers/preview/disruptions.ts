@@ -87,7 +87,7 @@ function moveOf(group: GroupFacts, decision: Decision | undefined): Disruption |
 function automaticFailback(group: GroupFacts): Disruption | undefined {
   const { primary, failback } = group.spec;
   if (failback.policy !== 'Automatic' || primary === primaryIn(group)) return undefined;
-  if (isFailbackUpToPerson(group.status, primary) || isDrained(group, { name: primary })) return undefined;
+  if (isFailbackUpToPerson(group, primary) || isDrained(group, { name: primary })) return undefined;
   const message = `The primary would fail back to ${primary} as soon as spec.failback allows it.`;
   return { kind: 'move', when: 'later', message };
 }

@@ -3,6 +3,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import type { NodeMemory } from '../facts/memory.ts';
 import type { WriteBlock } from '../facts/observation.ts';
 import { isRepairOn, mayRepair, type Repair } from '../facts/repairs.ts';
+import { pastInstantOf } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
@@ -87,11 +88,11 @@ export function requestForRefusing(
   return to === undefined ? undefined : { kind: 'Switchover', to: to.name, cause };
 }
 
-function mayMove({ spec, status, now }: GroupFacts): boolean {
+function mayMove({ spec, status, now, wall }: GroupFacts): boolean {
   if (spec.paused || spec.failover.mode !== 'Automatic' || !isRepairOn(spec, 'refusedWrites')) return false;
   const moves = (status.history ?? []).filter((record) => {
-    const ageMs = now - Date.parse(record.completionTime);
-    return record.cause === cause && ageMs >= 0 && ageMs < withinMs;
+    const ageMs = now - pastInstantOf({ now, wall }, record.completionTime);
+    return record.cause === cause && ageMs < withinMs;
   });
   return moves.length < mostMoves;
 }

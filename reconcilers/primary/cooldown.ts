@@ -1,5 +1,5 @@
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
+import { pastInstantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isOfDrill } from '../transition/drill.ts';
 import { isWatchStop } from '../transition/history.ts';
@@ -8,23 +8,24 @@ import { analyse } from './analysis.ts';
 import { evidenceOf } from './evidence.ts';
 
 /** When (ms) the cooldown after the last failover ends. undefined: there is none now. */
-export function cooldownEnd({ spec, status, now }: GroupFacts): number | undefined {
+export function cooldownEnd({ spec, status, now, wall }: GroupFacts): number | undefined {
   const last = [status.lastTransition, ...(status.history ?? [])].find(
     (record) =>
-      record !== undefined && !isOwnRestart(record) && !isWatchStop(record) && !isOfDrill(status, record),
+      record !== undefined &&
+      !isOwnRestart(record) &&
+      !isWatchStop(record) &&
+      !isOfDrill(status, record, wall),
   );
   if (last?.kind !== 'Failover') return undefined;
-  const start = Date.parse(last.completionTime);
-  const end = start + spec.failover.cooldownSeconds * 1000;
-  // A time in the future comes from a wrong clock and must not delay anything.
-  return start <= now && now < end ? end : undefined;
+  const end = pastInstantOf({ now, wall }, last.completionTime) + spec.failover.cooldownSeconds * 1000;
+  return now < end ? end : undefined;
 }
 
 /** The cooldown as a finding. It is no obstacle to a failover, so it belongs to no condition. */
 export function cooldownFindings(group: GroupFacts): Finding[] {
   const end = cooldownEnd(group);
   if (end === undefined) return [];
-  const message = `After the last failover, the group cools down until ${wholeSecond(end)} (failover.cooldownSeconds). A crashed primary is still replaced at once, and an unresponsive one after twice the usual wait.`;
+  const message = `After the last failover, the group cools down until ${stampSecond(group.wall, end)} (failover.cooldownSeconds). A crashed primary is still replaced at once, and an unresponsive one after twice the usual wait.`;
   return [{ reason: Reason.CoolingDown, message }];
 }
 

@@ -7,6 +7,7 @@ import { acceptDataOf } from '../facts/operator-command.ts';
 import { redisCommands } from '../facts/redis-command.ts';
 import { resyncObstacle } from '../facts/replication/full-resync.ts';
 import { isOlder, missingModules } from '../facts/replication/server-abilities.ts';
+import { instantOf } from '../facts/time/wall-clock.ts';
 import { unreplicatedMs } from '../fencing/unreplicated-writes.ts';
 import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
@@ -108,10 +109,14 @@ function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Findin
 }
 
 /** It has restarted since it followed its successor, which may have accepted writes all the while. */
-function hasHandedOverLongAgo({ status, spec, now }: GroupFacts, name: string, data: ServerView): boolean {
+function hasHandedOverLongAgo(
+  { status, spec, now, wall }: GroupFacts,
+  name: string,
+  data: ServerView,
+): boolean {
   const { transition: open, primaryReplicationId } = status;
   if (open?.from !== name || !isPlanned(open) || data.replicationId === primaryReplicationId) return false;
-  return hasOnlyItsDisk(data) && now - Date.parse(open.startTime) > toleratedMs(spec);
+  return hasOnlyItsDisk(data) && now - instantOf(wall, open.startTime) > toleratedMs(spec);
 }
 
 /** For how long (ms) the old primary may have accepted writes that the new one did not get. */

@@ -1,10 +1,10 @@
 import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { epochOf } from '../facts/situation.ts';
+import { instantOf, isInFuture, stampSecond } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
@@ -95,14 +95,15 @@ interface Switchover {
   readonly cause?: Reason;
 }
 
-const attemptIsDue: Check<Switchover> = ({ group: { status, now }, to }) => {
+const attemptIsDue: Check<Switchover> = ({ group: { status, now, wall }, to }) => {
   const failed = status.failedAttempt;
   if (failed === undefined || failed.to !== to.name) return undefined;
-  const retryInMs = Date.parse(failed.retryTime) - now;
-  if (retryInMs <= 0 || retryInMs > longestRetryMs) return undefined;
+  const retryInMs = instantOf(wall, failed.retryTime) - now;
+  if (retryInMs <= 0 || retryInMs > longestRetryMs || isInFuture({ now, wall }, failed.time))
+    return undefined;
   return {
     reason: Reason.RetryingLater,
-    message: `The controller tries again at ${wholeSecond(Date.parse(failed.retryTime))}. The last attempt was rolled back: ${failed.message}`,
+    message: `The controller tries again at ${stampSecond(wall, instantOf(wall, failed.retryTime))}. The last attempt was rolled back: ${failed.message}`,
     retryInMs,
   };
 };

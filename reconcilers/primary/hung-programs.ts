@@ -8,6 +8,7 @@ import { processSince } from '../facts/programs/unit-exit.ts';
 import { failingPrograms, hasFailedLately } from '../facts/programs/unit-failures.ts';
 import { endsAtOnce, type UnitFailure } from '../facts/programs/unit-run.ts';
 import { isRepairOn } from '../facts/repairs.ts';
+import { instantOf, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { proofsElsewhere } from '../fencing/proofs.ts';
 import { Reason } from '../reasons.ts';
@@ -75,8 +76,8 @@ export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram
       const isOfHere = recorded?.moved === true || recorded?.node === primary.name;
       const record = isOfHere ? recorded : undefined;
       // It has worked since: this is another silence.
-      const isSame = record !== undefined && (known.beatenAt ?? 0) <= Date.parse(record.since);
-      const since = isSame ? Date.parse(record.since) : known.movedAt;
+      const isSame = record !== undefined && (known.beatenAt ?? 0) <= instantOf(group.wall, record.since);
+      const since = isSame ? instantOf(group.wall, record.since) : known.movedAt;
       const hung = { name, since, record, next: nextStep({ group, primary, all }, program, record) };
       const stays =
         hung.next === 'move' && betterNodes(group, primary, hang(group, primary, hung)).length === 0;
@@ -107,7 +108,7 @@ function nextStep(
   const { restarts = 0, lastStep } = record ?? {};
   // The pauses grow: the second restart comes at once when its time to start is over, the next step later.
   const pause = (startupSeconds + restarts * staleAfterSeconds) * 1000;
-  if (lastStep !== undefined && watchedMs(group, Date.parse(lastStep)) < pause) return 'wait';
+  if (lastStep !== undefined && watchedMs(group, pastInstantOf(group, lastStep)) < pause) return 'wait';
   if (restarts < mostRestarts)
     // It could not start again before that is proved.
     return proofsElsewhere(group, primary, []).unproved.length === 0 ? 'restart' : 'wait';
@@ -158,7 +159,7 @@ function failure(group: GroupFacts, node: NodeFacts, { name, since }: Failing): 
 }
 
 function hang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungProgram): Trouble {
-  const cannotStart = since < Date.parse(record?.lastStep ?? '');
+  const cannotStart = since < instantOf(group.wall, record?.lastStep ?? '');
   return { name, since, isNothingWorking: cannotStart && isAlone(group, node, name) };
 }
 
@@ -199,12 +200,13 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
 }
 
 /** A move there would stop the healthy programs for nothing. The switchover's guards add failed checks and missing units. */
-function isKnownToFail({ spec, status }: GroupFacts, node: NodeFacts): boolean {
+function isKnownToFail(group: GroupFacts, node: NodeFacts): boolean {
+  const { spec, status } = group;
   const { failedAttempt: attempt, rollouts } = status;
   return (
     spec.units.some(({ name }) => hasFailedLately(node, name)) ||
     (attempt?.to === node.name && attempt.reason === Reason.UnitsNotRunning) ||
-    (rollouts?.last?.outcome === 'Failed' && isLeftByRollout(status, node.name))
+    (rollouts?.last?.outcome === 'Failed' && isLeftByRollout(group, node.name))
   );
 }
 

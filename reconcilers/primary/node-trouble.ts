@@ -1,6 +1,7 @@
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { retriedWithinMs } from '../facts/programs/unit-failures.ts';
+import { instantOf } from '../facts/time/wall-clock.ts';
 
 /** A program that hangs or fails on the primary's node. */
 export interface Trouble {
@@ -50,7 +51,7 @@ function filesDiffer(comparison: Comparison): boolean {
 function beganWithFailover({ group, to, trouble }: Comparison): boolean {
   const last = group.status.lastTransition;
   if (last?.kind !== 'Failover' || last.from !== to.name) return false;
-  const afterMs = trouble.since - Date.parse(last.startTime);
+  const afterMs = trouble.since - instantOf(group.wall, last.startTime);
   return afterMs >= 0 && afterMs < retriedWithinMs;
 }
 

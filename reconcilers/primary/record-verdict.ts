@@ -2,9 +2,9 @@ import type { NodeStatus, Status, Transition } from '../../crd/status.ts';
 import { nodeOf, withMemory, withStatus } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { highestEpoch } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { withNodeMemory } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
+import { stamp } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned, ownCauses } from '../transition/change.ts';
 import { closeTransition } from '../transition/close-transition.ts';
@@ -154,7 +154,7 @@ function withPrimary(group: GroupFacts, status: Status, { verdict, current }: Se
     const loss = from === undefined ? restartRecord(group, current) : undefined;
     return loss === undefined ? adopted : { ...adopted, ...withRecord(status, { ...loss, epoch }) };
   }
-  const time = isoTime(group.now);
+  const time = stamp(group.wall, group.now);
   const record = {
     kind: 'Adoption' as const,
     ...(from === undefined ? {} : { from }),

@@ -48,7 +48,7 @@ const wouldBeCopied = (name: string, { data, follows }: NodeFacts): boolean =>
   data !== undefined && data.keys > 0 && follows === name;
 
 /** Whether its Redis has crashed, and nothing is starting it. */
-function hasCrashed(group: Pick<GroupFacts, 'status' | 'now'>, node: NodeFacts): boolean {
+function hasCrashed(group: Pick<GroupFacts, 'status' | 'now' | 'wall'>, node: NodeFacts): boolean {
   if (!hasFailed(node)) return false;
   // A stop that took too long ends in a timeout too. Only after a start of ours is it known to be no person's stop.
   const isTimeout = node.host.state === 'answers' && node.host.redisUnit?.result === 'timeout';

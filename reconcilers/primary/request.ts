@@ -5,6 +5,7 @@ import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isLeftByRollout, isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
 import { epochOf } from '../facts/situation.ts';
+import { offWall, onWall } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 import { mayStart } from '../requests/exclusions.ts';
 import { programCauses } from '../transition/change.ts';
@@ -40,7 +41,7 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
   if (status.transition?.kind === 'Failback' && status.transition.to === to)
     return { kind: 'Failback', to, cause: Reason.FailbackRequested };
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
-  if (isFailbackUpToPerson(status, to) || !mayStart(group, 'automaticFailback')) return undefined;
+  if (isFailbackUpToPerson(group, to) || !mayStart(group, 'automaticFailback')) return undefined;
   if (isDrained(group, { name: to })) return undefined;
   const since = memory.nodes[to]?.inSyncSince;
   const stable = since !== undefined && now - since >= spec.failback.stableSeconds * 1000;
@@ -50,13 +51,13 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
 }
 
 /** Whether the primary left `node` for a cause that an automatic failback would return to. */
-export function isFailbackUpToPerson(status: Status, node: string): boolean {
-  const { transition, lastTransition: last } = status;
+export function isFailbackUpToPerson(group: GroupFacts, node: string): boolean {
+  const { transition, lastTransition: last } = group.status;
   if (programCauses.some((cause) => cause === transition?.cause || cause === last?.cause)) return true;
   // A restart of Redis hides a failing disk until the next save, so only a person can say that the node is mended.
   if (last?.cause === Reason.PrimaryRefusesWrites) return true;
   // A rollout moves the primary itself, and only to programs that have loaded.
-  return isLeftByRollout(status, node);
+  return isLeftByRollout(group, node);
 }
 
 /** The node that a person requests in place of the present primary, by a new spec.primary or by a failback. */
@@ -86,8 +87,9 @@ export function failbackWait(group: GroupFacts): FailbackWait | undefined {
   const { window } = group.spec.failback;
   const cooled = cooldownEnd(group);
   const earliest = cooled ?? group.now;
-  const open = window === undefined ? earliest : nextOpenTime(window, earliest);
-  if (open > earliest) return { cause: 'window', until: open };
+  const reading = onWall(group.wall, earliest);
+  const open = window === undefined ? reading : nextOpenTime(window, reading);
+  if (open > reading) return { cause: 'window', until: offWall(group.wall, open) };
   return cooled === undefined ? undefined : { cause: 'cooldown', until: cooled };
 }
 

@@ -5,7 +5,7 @@ import { joined } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
+import { stamp } from '../facts/time/wall-clock.ts';
 import { pausedFinding } from '../findings/group-state.ts';
 import {
   causeIn,
@@ -175,12 +175,12 @@ const paused = (group: GroupFacts): State =>
     ? { status: 'True', ...pausedFinding(group) }
     : { status: 'False', reason: Reason.NotPaused, message: 'The group is not paused.' };
 
-type Moment = Pick<GroupFacts, 'status' | 'generation' | 'now'>;
+type Moment = Pick<GroupFacts, 'status' | 'generation' | 'now' | 'wall'>;
 
 /** lastTransitionTime changes only when the condition's status does. */
 export function asCondition(at: Moment, type: string, { status, reason, message }: State): Condition {
   const before = at.status.conditions?.find((condition) => condition.type === type);
-  const lastTransitionTime = before?.status === status ? before.lastTransitionTime : isoTime(at.now);
+  const lastTransitionTime = before?.status === status ? before.lastTransitionTime : stamp(at.wall, at.now);
   return { type, status, reason, message, observedGeneration: at.generation, lastTransitionTime };
 }
 

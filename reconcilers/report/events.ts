@@ -3,6 +3,7 @@ import { commitText } from '../../crd/git-source.ts';
 import type { Condition, Status, TransitionKind } from '../../crd/status.ts';
 import type { Action, Outcome } from '../action.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
+import type { Wall } from '../facts/time/wall-clock.ts';
 import type { Absence } from '../facts/time/watched-time.ts';
 import { findingId, wholeGroup } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
@@ -21,11 +22,12 @@ export interface EventContext {
   readonly firstSeen?: ReadonlyMap<string, number>;
   /** The last edit of the spec: when (ms) it was first seen, and the fields that it changed. */
   readonly edit?: { readonly at: number; readonly fields: readonly string[] } | undefined;
+  readonly wall?: Wall;
 }
 
 /** The events between two records of status, causes first. Each fact is reported once. */
 export function eventsOf(before: Status, after: Status, context: EventContext = {}): readonly GroupEvent[] {
-  const occurred = occurrencesOf(before, after);
+  const occurred = occurrencesOf(before, after, context.wall);
   const events = (...lists: readonly Occurrence[][]) => lists.flat().flatMap(({ event }) => event ?? []);
   const completed = events(occurred.changes);
   const failed = occurred.rollback.length > 0 ? events(occurred.rollback) : cancellations(before, after);

@@ -9,6 +9,7 @@ import { calmMs } from '../facts/programs/unit-failures.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
+import { instantOf } from '../facts/time/wall-clock.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { pendingPowerOff } from '../fencing/fence-orders.ts';
 import { isWatched } from '../fencing/lease.ts';
@@ -167,7 +168,7 @@ const cannotRunUnits: Checks<Place> = (place) => {
 const programsFail: Check<Place> = ({ group, node: { name } }) => {
   const attempt = group.status.failedAttempt;
   if (attempt?.to !== name || attempt.reason !== Reason.UnitsNotRunning) return undefined;
-  const isOld = group.now - Date.parse(attempt.time) > calmMs;
+  const isOld = group.now - instantOf(group.wall, attempt.time) > calmMs;
   if (attempt.count === 1 && (attempt.unitResult === undefined ? isOld : attempt.unitResult === 'signal'))
     return undefined;
   const advice = say`The programs would not all run on ${name}: the last switchover there was rolled back. ${attempt}\nTo show that they do, run: ${understudy(group, 'switchover', name)}`;

@@ -3,10 +3,10 @@ import type { Effect } from '../action.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isoTime, wholeSecond } from '../facts/iso-time.ts';
 import { isUnreadable, sourceOf } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { calmMs, unitLog } from '../facts/programs/unit-failures.ts';
+import { instantOf, pastInstantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import type { Found } from '../findings/reported.ts';
 import { type HungProgram, hungPrograms, startedUpProcess } from '../primary/hung-programs.ts';
@@ -22,10 +22,10 @@ export function hungOnRecord(
   primary: NodeFacts | undefined,
   { actions, change }: { readonly actions: readonly Effect[]; readonly change: Change | undefined },
 ): HungUnit[] {
-  const { spec, status, now } = group;
+  const { spec, status, now, wall } = group;
   const hung = primary === undefined ? [] : hungPrograms(group, primary);
   const isMoving = change?.cause === Reason.ProgramHung;
-  const lastStep = isoTime(now);
+  const lastStep = stamp(wall, now);
   const ended = actions.flatMap((action) =>
     action.kind === 'beginStop' && action.node === primary?.name ? action.units : [],
   );
@@ -40,7 +40,7 @@ export function hungOnRecord(
           ...before,
           name,
           node: primary.name,
-          since: isoTime(failure.since),
+          since: stamp(wall, failure.since),
           moved: true,
           lastStep,
         },
@@ -48,7 +48,7 @@ export function hungOnRecord(
     if (heartbeat === undefined && before?.moved !== true) return [];
     if (program === undefined || primary === undefined)
       return before === undefined || isOver(group, primary, before) ? [] : [before];
-    const since = isoTime(program.since);
+    const since = stamp(wall, program.since);
     const entry = { restarts: 0, ...program.record, name, node: primary.name, since };
     if (ended.includes(name)) return [{ ...entry, restarts: entry.restarts + 1, lastStep }];
     return [isMoving && program.next === 'move' ? { ...entry, moved: true, lastStep } : entry];
@@ -74,20 +74,20 @@ export function workingHeartbeats(
 }
 
 /** This pass opens the switchover away from programs that cannot run. */
-const leavesFailures = ({ status: { transition }, now }: GroupFacts, { name }: NodeFacts): boolean =>
+const leavesFailures = ({ status: { transition }, now, wall }: GroupFacts, { name }: NodeFacts): boolean =>
   transition?.cause === Reason.ProgramFailed &&
   transition.from === name &&
-  transition.startTime === isoTime(now);
+  transition.startTime === stamp(wall, now);
 
 /** It has been well for a while: time alone proves nothing. If it hangs or fails again before that, the next step is due. */
 function isOver(
-  { spec, memory, now }: GroupFacts,
+  { spec, memory, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,
   record: HungUnit,
 ): boolean {
   const { name, lastStep, moved } = record;
   if (lastStep === undefined) return true;
-  const step = Date.parse(lastStep);
+  const step = instantOf(wall, lastStep);
   const upSince = primary?.memory.unitRuns?.[name]?.upSince ?? now;
   if (now - step <= calmMs || (moved === true && now - upSince <= calmMs)) return false;
   const hasHeartbeat = spec.units.some((unit) => unit.name === name && unit.heartbeat !== undefined);
@@ -106,9 +106,9 @@ export function whyNotAlive(group: GroupFacts, primary: NodeFacts): Found[] {
   ];
 }
 
-function hungFinding({ whyIdle }: GroupFacts, primary: NodeFacts, hung: HungProgram): Finding {
+function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: HungProgram): Finding {
   const { name, since, record, next } = hung;
-  const fact = `${name} runs on ${primary.name}, but has given no sign of life since ${wholeSecond(since)}.`;
+  const fact = `${name} runs on ${primary.name}, but has given no sign of life since ${stampSecond(wall, since)}.`;
   const steps: Readonly<Record<string, string>> = {
     restart: 'The controller restarts it.',
     move: 'Restarts did not help, so the primary moves to another node as soon as one is ready.',
@@ -122,7 +122,7 @@ function hungFinding({ whyIdle }: GroupFacts, primary: NodeFacts, hung: HungProg
 
 /** A program that was restarted, or moved, because it hung: whether that helped shows with its next sign of life. */
 function notYetBack(group: GroupFacts, primary: NodeFacts): Finding[] {
-  const { status, memory } = group;
+  const { status, memory, wall } = group;
   // It was well before: this process has only not seen it yet.
   const wasWell = isTrue(status, 'ProgramsAlive');
   const waits = (status.hungUnits ?? []).filter(
@@ -130,7 +130,7 @@ function notYetBack(group: GroupFacts, primary: NodeFacts): Finding[] {
       lastStep !== undefined &&
       restarts > 0 &&
       !isHeld(group, name) &&
-      (memory.heartbeats?.[name]?.beatenAt ?? 0) < Date.parse(lastStep),
+      (memory.heartbeats?.[name]?.beatenAt ?? 0) < instantOf(wall, lastStep),
   );
   return (wasWell ? [] : waits).map(({ name }) => ({
     reason: Reason.ProgramHung,
@@ -181,7 +181,7 @@ const quietMs = 600_000;
 
 /** The last exit of each program that is watched for hangs. systemd's watchdog may end a hang before the heartbeat is stale. */
 export function unitExits(
-  { spec, status, now }: GroupFacts,
+  { spec, status, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,
 ): Status['unitExits'] {
   const isExpected = status.transition !== undefined || status.drills?.open !== undefined;
@@ -192,9 +192,12 @@ export function unitExits(
     const isWatched = heartbeat !== undefined || result === 'watchdog';
     const isRepeat = recorded.some(
       (exit) =>
-        Math.abs(now - Date.parse(exit.time)) < quietMs && (result !== 'watchdog' || exit.result === result),
+        now - pastInstantOf({ now, wall }, exit.time) < quietMs &&
+        (result !== 'watchdog' || exit.result === result),
     );
     if (!isWatched || isRepeat) return recorded;
-    return [{ name, node: primary.name, time: isoTime(now), ...(result === 'success' ? {} : { result }) }];
+    return [
+      { name, node: primary.name, time: stamp(wall, now), ...(result === 'success' ? {} : { result }) },
+    ];
   });
 }

@@ -1,6 +1,7 @@
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { isSame, type Tolerance } from '../facts/is-same.ts';
+import type { Wall } from '../facts/time/wall-clock.ts';
 import { isSameFinding } from '../findings/reported.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
@@ -10,7 +11,7 @@ import { isSightDue } from './primary-sight.ts';
  * Whether a reader of status cares about the difference. Values that change all the time (a node's lag, memory, seconds since
  * the last sign of life) are written together with other changes, never alone. So in steady state nothing is written.
  */
-export function isWorthWriting(before: Status, after: Status): boolean {
+export function isWorthWriting(before: Status, after: Status, wall?: Wall): boolean {
   return (
     !isSame(lasting(before), lasting(after)) ||
     !isSame(before.nodes ?? [], after.nodes ?? [], moving) ||
@@ -18,7 +19,7 @@ export function isWorthWriting(before: Status, after: Status): boolean {
     ((after.transition === undefined ||
       after.findings?.some(({ reason }) => reason === Reason.DataDiscarded) === true) &&
       !sameFindings(before, after)) ||
-    isSightDue(before, after)
+    isSightDue(before, after, wall)
   );
 }
 

@@ -15,6 +15,7 @@ import {
   withoutPendingSnapshot,
 } from '../facts/replication/snapshot-comparisons.ts';
 import type { Situation } from '../facts/situation.ts';
+import type { Wall } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 import { drillNames, isOfDrill } from '../transition/drill.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
@@ -52,10 +53,10 @@ export interface Occurrence {
 }
 
 /** What happened between two records of status, in the order of the notifications. The timeline has its own order. */
-export const occurrencesOf = (before: Status, after: Status) =>
+export const occurrencesOf = (before: Status, after: Status, wall?: Wall) =>
   ({
     watchStops: freshWatchStops(before, after).map((record) => watchStop(record, after)),
-    changes: freshChanges(before, after).map((record) => change(record, after)),
+    changes: freshChanges(before, after).map((record) => change(record, after, wall)),
     drill: endedDrill(before, after),
     outage: outageEnd(before, after),
     rollout: endedRollout(before, after),
@@ -101,10 +102,10 @@ const isIncident = (record: TransitionRecord): boolean =>
   record.kind === 'Failover' || isOwnRestart(record) || forced.includes(record.cause);
 
 /** A drill or rollout has one notification for all its changes. A switchover that outlasts its rollout has its own. */
-function change(record: TransitionRecord, after: Status): Occurrence {
+function change(record: TransitionRecord, after: Status, wall: Wall): Occurrence {
   const event = completion(record);
   const isOfRollout = record.cause === Reason.Rollout && after.rollouts?.open !== undefined;
-  if (isOfRollout || isOfDrill(after, record)) return { event };
+  if (isOfRollout || isOfDrill(after, record, wall)) return { event };
   const { kind, from, epoch } = record;
   const { title, severity, downtime, losses } = describeChange(withoutPendingSnapshot(record, after));
   const previous = kind === 'Adoption' && from !== undefined ? [`the previous primary was ${from}`] : [];

@@ -3,9 +3,9 @@ import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { hasNoHeir, howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
 import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
+import { stampSecond } from '../facts/time/wall-clock.ts';
 import type { Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { failbackWait, isFailbackUpToPerson } from '../primary/request.ts';
@@ -84,7 +84,7 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
       ? say`To make ${wanted} primary again, ${again}`
       : say`${wanted} cannot be primary again yet: ${hindrance}\nOnce it can, ${again}`;
   const how =
-    spec.failback.policy === 'Automatic' && !isFailbackUpToPerson(status, wanted)
+    spec.failback.policy === 'Automatic' && !isFailbackUpToPerson(group, wanted)
       ? automaticFailback(group)
       : byCommand;
   if (status.lastTransition?.cause === Reason.Restored)
@@ -100,7 +100,7 @@ function automaticFailback(group: GroupFacts): Advice | string {
   if (wait === undefined)
     return `${primary} becomes primary again when it has been in sync for failback.stableSeconds.`;
   const event = wait.cause === 'window' ? 'failback.window opens' : 'the cooldown ends';
-  return say`The failback to ${primary} waits until ${wholeSecond(wait.until)}, when ${event}. To fail back now, run: ${understudy(group, 'failback')}`;
+  return say`The failback to ${primary} waits until ${stampSecond(group.wall, wait.until)}, when ${event}. To fail back now, run: ${understudy(group, 'failback')}`;
 }
 
 /** Why the primary is still on a node that is drained, if it is. */

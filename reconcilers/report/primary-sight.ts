@@ -1,6 +1,7 @@
 import type { Condition, LastSeen, Status } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import type { Memory } from '../facts/memory.ts';
+import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { isShortOf } from '../lineage/compare.ts';
 import { lastWriteOf } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
@@ -51,16 +52,16 @@ const longestMs = 3_600_000;
  * 4, 8 s and so on, with pauses of at most an hour. Each pause is as long as the replicas had been away at the last write, so
  * no memory is needed.
  */
-export function isSightDue(before: Status, after: Status): boolean {
+export function isSightDue(before: Status, after: Status, wall?: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
   // An API server with an older CRD drops the field, so without this check it would be written with every look.
   if (known === undefined || seen === undefined || known.offset === seen.offset) return false;
   const synced = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
   if (synced?.status !== 'False' || synced.reason !== Reason.NoReplica) return false;
-  return Date.parse(seen.time) - Date.parse(known.time) >= pauseMs(known, synced);
+  return instantOf(wall, seen.time) - instantOf(wall, known.time) >= pauseMs(known, synced, wall);
 }
 
-function pauseMs(known: LastSeen, { lastTransitionTime: since }: Condition): number {
-  const awayMs = Date.parse(known.time) - Date.parse(since);
+function pauseMs(known: LastSeen, { lastTransitionTime: since }: Condition, wall: Wall): number {
+  const awayMs = instantOf(wall, known.time) - instantOf(wall, since);
   return Math.min(longestMs, Math.max(shortestMs, awayMs));
 }

@@ -9,9 +9,10 @@ import { type Finding, Reason } from '../reasons.ts';
 import { formatTime } from './quantities.ts';
 
 /** The status with the running backup of the schedule, and the one that the controller made last. */
-export function withBackup({ spec, status, reports, now }: GroupFacts): Status {
+export function withBackup(group: GroupFacts): Status {
+  const { spec, status, reports } = group;
   const { backup: last, backupSince } = reports;
-  const known = scheduleInForce(spec.backup, status.backups, now);
+  const known = scheduleInForce(spec.backup, status.backups, group);
   const isNew = last !== undefined && last.time !== known?.last?.time;
   const backups = isNew
     ? { ...known, last, ...(last.problem === undefined ? { lastGoodTime: last.time } : {}) }
@@ -29,7 +30,7 @@ export function whyNoBackup(group: GroupFacts): Finding | undefined {
     const advice = say`The backup of ${formatTime(last.time)} is not good: ${last.problem} To make one now, run: ${again}`;
     return { reason: Reason.BackupFailed, ...advice };
   }
-  const from = overdueSince(lastGoodTime ?? since, group.reports.backupDue);
+  const from = overdueSince(group, lastGoodTime ?? since, group.reports.backupDue);
   if (from === undefined) return undefined;
   const advice = say`There was no good backup since ${formatTime(from)}. To make one now, run: ${again}`;
   return { reason: Reason.BackupOverdue, ...advice };
@@ -43,7 +44,7 @@ export function whyNotDrilled(group: GroupFacts): Finding | undefined {
     const advice = say`The drill of ${formatTime(last.startTime)} failed: ${last.message} The schedule waits until one has passed. To hold one, run: ${again}`;
     return { reason: Reason.DrillFailed, ...advice };
   }
-  const from = overdueSince(lastPassTime ?? since, group.reports.drillDue);
+  const from = overdueSince(group, lastPassTime ?? since, group.reports.drillDue);
   if (from === undefined) return undefined;
   const advice = say`No drill has passed since ${formatTime(from)}. One of the schedule begins only while the group is healthy and FailoverReady. To hold one now, run: ${again}`;
   return { reason: Reason.DrillOverdue, ...advice };

@@ -11,7 +11,6 @@ import { isDrained } from '../facts/drained-nodes.ts';
 import { askedEpoch, type GroupFacts, type NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { withInternal } from '../facts/internal.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
 import { pastOf } from '../facts/last-seen.ts';
 import { processEvidence } from '../facts/process-evidence.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
@@ -25,6 +24,7 @@ import { addressesOnRecord } from '../facts/replication/node-addresses.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts';
 import type { Overrides } from '../facts/situation.ts';
+import { stampSecond, type Wall } from '../facts/time/wall-clock.ts';
 import { fencesOnRecord } from '../fencing/fence-orders.ts';
 import { currentFences } from '../fencing/proofs.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
@@ -77,8 +77,8 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
       replicaLagBytes: reportedLag(Math.max(0, ...lags), group.spec.failover.maxLagBytes),
       conditions,
       findings,
-      heldUnits: group.held.map(onRecord),
-      drainedNodes: group.drained.map(onRecord),
+      heldUnits: group.held.map((one) => onRecord(one, group.wall)),
+      drainedNodes: group.drained.map((one) => onRecord(one, group.wall)),
       ...repairsOnRecord(group, plan.repairs),
       unitExits: unitExits(group, primary),
       loadedCode: loadedCodeOnRecord(group),
@@ -95,9 +95,9 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
   );
 }
 
-const onRecord = ({ name, until, bySpec }: InForce) => ({
+const onRecord = ({ name, until, bySpec }: InForce, wall: Wall) => ({
   name,
-  ...(until === undefined ? {} : { until: wholeSecond(until) }),
+  ...(until === undefined ? {} : { until: stampSecond(wall, until) }),
   ...(bySpec ? { bySpec } : {}),
 });
 

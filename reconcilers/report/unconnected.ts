@@ -1,5 +1,6 @@
 import type { Status } from '../../crd/status.ts';
 import { conditionOf } from '../facts/condition-of.ts';
+import type { Clocks } from '../facts/time/wall-clock.ts';
 import { reported } from '../findings/reported.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { asCondition } from './conditions.ts';
@@ -8,7 +9,7 @@ import { asCondition } from './conditions.ts';
 export function unconnectedStatus(
   status: Status,
   why: Finding,
-  at: { readonly generation: number; readonly now: number },
+  at: Clocks & { readonly generation: number },
 ): Status {
   const others = (status.conditions ?? []).map(({ type }) => type).filter((type) => type !== 'Ready');
   return {

@@ -1,11 +1,13 @@
 import type { Refusal, TimedRequest } from '../../crd/requests/timed-request.ts';
+import { type Clocks, onWall } from '../facts/time/wall-clock.ts';
 import type { Finding } from '../reasons.ts';
 import { blocker, type Recorded, type Wanted } from './exclusions.ts';
 
 /** A request is accepted within this time (ms) or never: its annotation may stay for years. */
 const requestMs = 60_000;
 
-export const hasExpired = (at: number, now: number): boolean => Math.abs(now - at) > requestMs;
+export const hasExpired = (at: number, { now, wall }: Clocks): boolean =>
+  Math.abs(onWall(wall, now) - at) > requestMs;
 
 /** What status keeps for one kind of request. */
 export interface Records<Open = { readonly request?: string | undefined }> {
@@ -30,8 +32,7 @@ export function withAnswer<Known extends Records>(
   group: Recorded,
   { kind, asked, known, begin }: Answering<Known, NonNullable<Known['open']>>,
 ): Known | undefined {
-  if (asked === undefined || hasExpired(asked.at, group.now) || isAnswered(known, asked.request))
-    return known;
+  if (asked === undefined || hasExpired(asked.at, group) || isAnswered(known, asked.request)) return known;
   const { request } = asked;
   const answer = blocker(group, kind) ?? begin(request);
   if (answer === undefined) return known;

@@ -2,10 +2,11 @@ import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { understudy } from '../facts/operator-command.ts';
 import type { Situation } from '../facts/situation.ts';
+import { type Clocks, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** Only the record counts, so the reconciler, the watches and the commands all get the same answer. */
-export type Recorded = Pick<Situation, 'status' | 'now'> & {
+export type Recorded = Pick<Situation, 'status' | 'now' | 'wall'> & {
   readonly commandOptions?: readonly string[] | undefined;
 };
 
@@ -14,17 +15,17 @@ interface Work {
   readonly reason: Reason;
   /** The command that shows it. Default: `status --watch`. */
   readonly shownBy?: readonly string[];
-  readonly isRunning: (status: Status, now: number) => boolean;
+  readonly isRunning: (status: Status, clocks: Clocks) => boolean;
 }
 
 /** A password change that stalls for this long (ms) no longer holds up other work: its command or a node may be gone for good. */
 const stalledMs = 60_000;
 
-function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status, now: number): boolean {
+function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status, clocks: Clocks): boolean {
   if (newPassword?.step === 'Adding' || newPassword?.step === 'Removing') return true;
   const addedAt = newPassword?.step === 'Added' ? newPassword.stepTime : undefined;
   const since = addedAt ?? (rotation?.formerUntil === undefined ? rotation?.startTime : undefined);
-  return since !== undefined && Math.abs(now - Date.parse(since)) <= stalledMs;
+  return since !== undefined && clocks.now - pastInstantOf(clocks, since) <= stalledMs;
 }
 
 const hasTask = ({ tasks = [] }: Status, wanted: string): boolean =>
@@ -125,15 +126,15 @@ export const exclusions = {
 
 export type Wanted = keyof typeof exclusions;
 
-export const isIdle = ({ status, now }: Recorded): boolean =>
-  columns.every((kind) => !works[kind].isRunning(status, now));
+export const isIdle = (group: Recorded): boolean =>
+  columns.every((kind) => !works[kind].isRunning(group.status, group));
 
 /** The running work that refuses this or makes it wait. With `only`, work that makes it wait is ignored. */
 export function blocker(group: Recorded, wanted: Wanted, only?: 'refused'): Finding | undefined {
   const cells = exclusions[wanted];
   const kind = columns.find(
     (one) =>
-      (cells[one] === no || cells[one] === (only ?? wait)) && works[one].isRunning(group.status, group.now),
+      (cells[one] === no || cells[one] === (only ?? wait)) && works[one].isRunning(group.status, group),
   );
   if (kind === undefined) return undefined;
   const { name, reason, shownBy = ['status', '--watch'] }: Work = works[kind];

@@ -116,7 +116,7 @@ function isQuietAt(now: number, { situation, decision }: Rest): boolean {
 
 /** Whether a full pass found the group healthy and converged, with no request, no recorded work and nothing to wait for. */
 function isAtRest(situation: Situation, decision: Decision): boolean {
-  const { spec, overrides, problem, now } = situation;
+  const { spec, overrides, problem, now, wall } = situation;
   const { verdict, actions, status, lookAgainInMs } = decision;
   return (
     actions.length === 0 &&
@@ -127,7 +127,7 @@ function isAtRest(situation: Situation, decision: Decision): boolean {
     // The age of a heartbeat is an input that grows by itself.
     spec.units.every(({ heartbeat }) => heartbeat === undefined) &&
     isHealthy(spec, status) &&
-    isIdle({ status, now }) &&
+    isIdle({ status, now, wall }) &&
     status.failedAttempt === undefined &&
     // The end of a collapse depends on the key count, which may differ between probes at rest.
     status.keyCollapse === undefined &&

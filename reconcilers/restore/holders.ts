@@ -3,6 +3,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { jobKey, type RestoreJob } from '../facts/replication/restoring.ts';
+import { instantOf } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 
@@ -21,7 +22,10 @@ export const membersOf = ({ nodes }: GroupFacts, { members }: Restore): NodeFact
 /** A supplying command counts as dead after this long without a heartbeat, in ms. */
 const supplierMs = 30_000;
 
-export function jobOf({ restoreJob, overrides, now }: GroupFacts, restore: Restore): RestoreJob | undefined {
+export function jobOf(
+  { restoreJob, overrides, now, wall }: GroupFacts,
+  restore: Restore,
+): RestoreJob | undefined {
   const key = jobKey(restore);
   if (restore.supplied !== true) return restoreJob?.key === key ? restoreJob : undefined;
   const supplier = overrides.restore?.time === restore.request ? overrides.restore.supplier : undefined;
@@ -29,7 +33,7 @@ export function jobOf({ restoreJob, overrides, now }: GroupFacts, restore: Resto
   const job = supplier.job?.key === key ? supplier.job : undefined;
   // Each duration is measured on one clock.
   const aliveMs = Date.parse(supplier.time) - Date.parse(restore.request);
-  if (now - Date.parse(restore.startTime) - aliveMs <= supplierMs) return job;
+  if (now - instantOf(wall, restore.startTime) - aliveMs <= supplierMs) return job;
   const message = 'The command that supplied the backups has exited. Run it again.';
   return { ...job, key, failure: { kind: 'Failed', message } };
 }

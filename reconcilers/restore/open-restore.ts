@@ -3,10 +3,10 @@ import type { Status } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
 import { epochOf } from '../facts/situation.ts';
+import { stamp } from '../facts/time/wall-clock.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
 import { byPreference } from '../primary/choose-successor.ts';
 import { hasExpired, isAnswered, withAnswer } from '../requests/accept.ts';
@@ -84,7 +84,7 @@ export const mayRunPrograms = (group: GroupFacts, node: NodeFacts): boolean =>
 
 /** Records a new request, or its refusal. */
 export function withRequestedRestore(group: GroupFacts): Status {
-  const { status, overrides, now } = group;
+  const { status, overrides, now, wall } = group;
   if (overrides.restore === undefined) return status;
   const { time: request, backup, node, directory, supplier } = overrides.restore;
   const at = Date.parse(request);
@@ -99,11 +99,13 @@ export function withRequestedRestore(group: GroupFacts): Status {
     });
     return withOutcome(status, 'restores', restores);
   }
-  const isOlder = known?.last !== undefined && at <= Date.parse(known.last.request);
-  if (hasExpired(at, now) || isOlder || isAnswered(known, request)) return status;
+  const lastAt = Date.parse(known?.last?.request ?? '');
+  // A wrong clock may have dated the last request far ahead.
+  const isOlder = at <= lastAt && !hasExpired(lastAt, group);
+  if (hasExpired(at, group) || isOlder || isAnswered(known, request)) return status;
   const placed = placement(group, node);
   if ('kind' in placed && hasRecentTimeout(group)) return status;
-  const time = isoTime(now);
+  const time = stamp(wall, now);
   if ('kind' in placed)
     return { ...status, restores: { ...known, last: { request, completionTime: time, failure: placed } } };
   const open: Restore = {

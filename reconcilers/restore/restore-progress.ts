@@ -3,8 +3,8 @@ import type { Status } from '../../crd/status.ts';
 import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { isCommitted, isLoadingAhead, transferSeconds } from '../facts/replication/restoring.ts';
+import { instantOf, stamp } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { hasReached } from '../lineage/compare.ts';
 import {
@@ -31,14 +31,14 @@ type Step = (group: GroupFacts, restore: Restore) => Move;
 
 /** Advances the restore by at most one step. See docs/design/restore.md. */
 export function withRestore(group: GroupFacts): Status {
-  const { status, now } = group;
+  const { status, now, wall } = group;
   const restore = status.restores?.open;
   if (restore === undefined) return status;
   const move = steps[restore.step](group, restore);
   if (move === undefined) return status;
   if (move === 'commit') return commitRestore(group, restore);
   if ('end' in move) return closeRestore(group, move.end);
-  const open = { ...move.next, stepTime: isoTime(now) };
+  const open = { ...move.next, stepTime: stamp(wall, now) };
   // Each step has its own epoch, so that the nodes refuse a late command of an earlier step.
   const moved = { ...status, restores: { ...status.restores, open }, epoch: highestEpoch(group) + 1 };
   if (!isLoadingAhead(open)) return moved;
@@ -49,7 +49,7 @@ export function withRestore(group: GroupFacts): Status {
 const failed = (message: string): RestoreFailure => ({ kind: 'Failed', message });
 const isClosed = ({ data }: NodeFacts): boolean => data !== undefined && isClosedToWrites(data);
 const elapsedMs = (group: GroupFacts, { stepTime }: Restore): number =>
-  watchedMs(group, Date.parse(stepTime));
+  watchedMs(group, instantOf(group.wall, stepTime));
 
 function timedOut(group: GroupFacts, restore: Restore): RestoreFailure | undefined {
   const { step, bytes } = restore;

@@ -1,10 +1,11 @@
 /** What status says when a restore has its new primary, and when it ends. */
+
 import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { isCommitted } from '../facts/replication/restoring.ts';
+import { restamp, stamp } from '../facts/time/wall-clock.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 import { withRecord } from '../transition/history.ts';
@@ -13,7 +14,7 @@ import { sidelinedIn, withSidelined } from './sidelined.ts';
 
 /** Records the promoted node as the primary. The ordinary plan then opens it, starts the programs and resyncs the others. */
 export function commitRestore(group: GroupFacts, restore: Restore): Status {
-  const { status, now } = group;
+  const { status, now, wall } = group;
   const { original, startTime, members, backup = '', before = '', directory, failure } = restore;
   const { name: to, primary, memory } = holderOf(group, restore).node;
   if (primary === undefined) return status;
@@ -25,8 +26,8 @@ export function commitRestore(group: GroupFacts, restore: Restore): Status {
     to,
     epoch,
     cause: Reason.Restored,
-    startTime,
-    completionTime: isoTime(now),
+    startTime: restamp(wall, startTime),
+    completionTime: stamp(wall, now),
   };
   const place = directory === undefined ? {} : { directory };
   const isNewUndo = failure === undefined && status.restores?.undo?.backup !== before;
@@ -49,11 +50,11 @@ export function commitRestore(group: GroupFacts, restore: Restore): Status {
 
 /** Records the result. */
 export function closeRestore(group: GroupFacts, restore: Restore): Status {
-  const { status } = group;
+  const { status, wall } = group;
   const { request, backup, before, failure, loaded, original } = restore;
   const last = {
     request,
-    completionTime: isoTime(group.now),
+    completionTime: stamp(wall, group.now),
     primary: (loaded ?? original).node,
     ...(backup === undefined ? {} : { backup }),
     ...(before === undefined ? {} : { before }),

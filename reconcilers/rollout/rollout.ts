@@ -4,11 +4,11 @@ import type { Status } from '../../crd/status.ts';
 import { firstFinding } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isoTime, secondsSince } from '../facts/iso-time.ts';
 import { isUnitDown, type UnitView } from '../facts/observation.ts';
 import { isLoaded, programsExcept, rolloutChecks } from '../facts/programs/rolling-out.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
+import { type Clocks, instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { usualStartupSeconds } from '../plan/programs/warm-standby.ts';
@@ -40,7 +40,7 @@ export function withRollout(group: GroupFacts): Status {
 
 function opened(group: GroupFacts, request: string): Rollout | undefined {
   const [first, ...next] = plannedSteps(group);
-  const startTime = isoTime(group.now);
+  const startTime = stamp(group.wall, group.now);
   return first && { request, startTime, steps: [], ...first, stepTime: startTime, next };
 }
 
@@ -48,26 +48,26 @@ type WithOpen = Rollouts & { readonly open: Rollout };
 
 function advanced(group: GroupFacts, rollouts: WithOpen): Rollouts {
   const { open } = rollouts;
-  const { now } = group;
+  const { now, wall } = group;
   const result = interruption(group, open) ?? judgeStep(group, open);
   if (result === 'waiting') return rollouts;
-  if (result !== 'done') return ended(rollouts, result, now);
+  if (result !== 'done') return ended(rollouts, result, group);
   const steps = [
     ...open.steps,
-    { step: open.step, node: open.node, seconds: secondsSince(open.stepTime, now) },
+    { step: open.step, node: open.node, seconds: secondsSince(group, open.stepTime) },
   ];
   const [following, ...next] = open.next;
   if (following !== undefined)
-    return { ...rollouts, open: { ...open, steps, ...following, stepTime: isoTime(now), next } };
-  const message = `The programs were restarted in ${formatSeconds(secondsSince(open.startTime, now))}, and ${open.node} is primary again.`;
-  return ended({ ...rollouts, open: { ...open, steps } }, { outcome: 'Completed', message }, now);
+    return { ...rollouts, open: { ...open, steps, ...following, stepTime: stamp(wall, now), next } };
+  const message = `The programs were restarted in ${formatSeconds(secondsSince(group, open.startTime))}, and ${open.node} is primary again.`;
+  return ended({ ...rollouts, open: { ...open, steps } }, { outcome: 'Completed', message }, group);
 }
 
-function ended({ open, ...rollouts }: WithOpen, ending: Ending, now: number): Rollouts {
+function ended({ open, ...rollouts }: WithOpen, ending: Ending, { now, wall }: Clocks): Rollouts {
   const { request, startTime, steps, step, node } = open;
   return {
     ...rollouts,
-    last: { request, startTime, steps, step, node, completionTime: isoTime(now), ...ending },
+    last: { request, startTime, steps, step, node, completionTime: stamp(wall, now), ...ending },
   };
 }
 
@@ -149,7 +149,7 @@ function judgeStep(group: GroupFacts, open: Rollout): 'done' | 'waiting' | Endin
   const result = progress(group, node, open);
   const isWaiting = result !== 'done' && 'waitsFor' in result;
   if (!isWaiting) return result;
-  if (watchedMs(group, Date.parse(open.stepTime)) <= limitMs) return 'waiting';
+  if (watchedMs(group, instantOf(group.wall, open.stepTime)) <= limitMs) return 'waiting';
   const host = node.host.state === 'answers' ? '' : ` ${hostTrouble(node.name, node.host)}.`;
   return failed(`Timed out after ${limitMs / 1000} s waiting for ${result.waitsFor}${host}`);
 }
@@ -161,8 +161,8 @@ const stopped = (message: string): Ending => ({ outcome: 'Stopped', message });
 
 /** What ends a rollout at any step: a rollback, a change of primary that it did not ask for, or another request. */
 function interruption(group: GroupFacts, open: Rollout): Ending | undefined {
-  const { status, problem } = group;
-  const isDuring = (time: string): boolean => Date.parse(time) >= Date.parse(open.startTime);
+  const { status, problem, wall } = group;
+  const isDuring = (time: string): boolean => pastInstantOf(group, time) >= instantOf(wall, open.startTime);
   const attempt = status.failedAttempt;
   // First, because a rollback changes lastRequestedPrimary, too.
   if (attempt !== undefined && isDuring(attempt.time))

@@ -2,11 +2,11 @@ import type { Status, TransitionRecord } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import type { Progress } from '../facts/memory.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { isResting } from '../facts/programs/unit-run.ts';
+import { restamp, stamp } from '../facts/time/wall-clock.ts';
 import { isPowerOff } from '../fencing/fence-orders.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
@@ -86,8 +86,8 @@ export function closeTransition(group: GroupFacts): Status {
     to: open.to,
     epoch: open.epoch,
     cause: open.cause,
-    startTime: open.startTime,
-    completionTime: isoTime(group.now),
+    startTime: restamp(group.wall, open.startTime),
+    completionTime: stamp(group.wall, group.now),
     ...timings(group.progress),
     ...countedLosses(group, open),
     ...disconnectedSubscribers(group, open),

@@ -1,5 +1,6 @@
 import type { DrillKind, DrillStep } from '../../crd/spec/drill-spec.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
+import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
 
 /**
  * A drill tries a switchover, or ends something on purpose, and puts everything back. Its way through the code: an operator or
@@ -20,11 +21,14 @@ export const stepsOf: Readonly<Record<DrillKind, readonly DrillStep[]>> = {
 export function isOfDrill(
   { drills }: Pick<Status, 'drills'>,
   { startTime }: Pick<TransitionRecord, 'startTime'>,
+  wall: Wall,
 ): boolean {
   const { open, last } = drills ?? {};
-  const at = Date.parse(startTime);
-  if (open !== undefined && at >= Date.parse(open.startTime)) return true;
-  return last !== undefined && at >= Date.parse(last.startTime) && at <= Date.parse(last.completionTime);
+  const at = instantOf(wall, startTime);
+  if (open !== undefined && at >= instantOf(wall, open.startTime)) return true;
+  return (
+    last !== undefined && at >= instantOf(wall, last.startTime) && at <= instantOf(wall, last.completionTime)
+  );
 }
 
 /** What a drill is called at the beginning of a sentence. */

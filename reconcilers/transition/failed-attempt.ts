@@ -1,7 +1,7 @@
 import type { FailedAttempt, Status } from '../../crd/status.ts';
 import { backoffMs } from '../backoff.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
+import { stamp } from '../facts/time/wall-clock.ts';
 import { type Advice, Reason } from '../reasons.ts';
 
 const firstRetryMs = 5_000;
@@ -26,7 +26,7 @@ export interface Cause extends Advice {
 
 /** Status without its transition, with the reason for the reader. The next try comes later, or when somebody asks for it. */
 export function withFailedAttempt(
-  { status, now }: Pick<GroupFacts, 'status' | 'now'>,
+  { status, now, wall }: Pick<GroupFacts, 'status' | 'now' | 'wall'>,
   { reason, message, remedies, unitResult }: Cause,
   next: 'later' | 'asked',
 ): Status {
@@ -40,7 +40,7 @@ export function withFailedAttempt(
     message,
     ...(remedies && { remedies: [...remedies] }),
     ...(unitResult && { unitResult }),
-    time: isoTime(now),
+    time: stamp(wall, now),
   };
   if (next === 'asked')
     return {
@@ -49,7 +49,7 @@ export function withFailedAttempt(
       ...(transition.cause === Reason.NodeDrained ? {} : { lastRequestedPrimary: transition.to }),
       failedAttempt: { ...attempt, retryTime: attempt.time },
     };
-  const retryTime = isoTime(now + backoffMs(before + 1, firstRetryMs, longestRetryMs));
+  const retryTime = stamp(wall, now + backoffMs(before + 1, firstRetryMs, longestRetryMs));
   return { ...rest, failedAttempt: { ...attempt, fromEpoch: transition.fromEpoch, retryTime } };
 }
 

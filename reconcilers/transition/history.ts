@@ -1,7 +1,7 @@
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { epochOf } from '../facts/situation.ts';
+import { instantOf, stamp } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 
 /** How many changes of primary status keeps. */
@@ -29,7 +29,8 @@ export function withWatchStops({
   status,
   nodes,
   now,
-}: Pick<GroupFacts, 'status' | 'nodes' | 'now'>): Pick<Status, 'history'> {
+  wall,
+}: Pick<GroupFacts, 'status' | 'nodes' | 'now' | 'wall'>): Pick<Status, 'history'> {
   let { history = [] } = status;
   for (const { name, host } of nodes) {
     const ago = host.state === 'answers' ? host.stoppedByWatchSeconds : undefined;
@@ -39,10 +40,10 @@ export function withWatchStops({
       (record) =>
         isWatchStop(record) &&
         record.to === name &&
-        Math.abs(Date.parse(record.startTime) - at) < driftMs + ago,
+        Math.abs(instantOf(wall, record.startTime) - at) < driftMs + ago,
     );
     if (isKnown) continue;
-    const time = { startTime: isoTime(at), completionTime: isoTime(at) };
+    const time = { startTime: stamp(wall, at), completionTime: stamp(wall, at) };
     const record = {
       kind: 'Adoption',
       to: name,

@@ -1,6 +1,7 @@
 import type { LastSeen, Transition } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { type Clocks, instantOf, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { heardToTheEnd, unreplicatedMs, wroteUntil } from '../fencing/unreplicated-writes.ts';
 import { Reason } from '../reasons.ts';
 import type { Change } from './change.ts';
@@ -33,16 +34,19 @@ export function unreplicatedSeconds(
   // A clean stop waits for its replicas (redis.conf: shutdown-timeout).
   if (cause === Reason.PrimaryStopped && heardToTheEnd(successor, old, group)) return 0;
   const unseenMs =
-    wroteUntil(old, group.now) - (probe === undefined ? Number.NEGATIVE_INFINITY : Date.parse(probe.time));
+    wroteUntil(old, group) -
+    (probe === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(group, probe.time));
   const unheardMs = old.data === undefined ? unreplicatedMs(successor, old, group) : unseenMs;
   const milliseconds = Math.min(unseenMs, unheardMs + lagMs);
-  if (ended.includes(cause) && unheardMs <= 2 * lagMs && wasIdle(probe, successor)) return 0;
+  if (ended.includes(cause) && unheardMs <= 2 * lagMs && wasIdle(probe, successor, group)) return 0;
   return Number.isFinite(milliseconds) ? roundedUp(Math.max(1, milliseconds)) : undefined;
 }
 
 /** Neither the last probe nor the replica saw a write. A dying process still sends what it has acknowledged. */
-const wasIdle = (probe: LastSeen | undefined, { memory: { run } }: NodeFacts): boolean =>
-  probe?.idleFrom !== undefined && run?.written !== undefined && run.written.at <= Date.parse(probe.time);
+const wasIdle = (probe: LastSeen | undefined, { memory: { run } }: NodeFacts, clocks: Clocks): boolean =>
+  probe?.idleFrom !== undefined &&
+  run?.written !== undefined &&
+  run.written.at <= pastInstantOf(clocks, probe.time);
 
 /** Adds the time after the change began, if the old primary may still have run then: it accepted writes until its end was proved. */
 export function unreplicatedInAll(
@@ -53,6 +57,6 @@ export function unreplicatedInAll(
   if (before === undefined || from === undefined) return {};
   const laterMs = ended.includes(cause)
     ? 0
-    : wroteUntil(nodeOf(group, from), group.now) - Date.parse(startTime);
+    : wroteUntil(nodeOf(group, from), group) - instantOf(group.wall, startTime);
   return { unreplicatedSeconds: roundedUp(Math.round(before * 1000) + Math.max(0, laterMs)) };
 }

@@ -3,9 +3,9 @@ import type { Effect } from '../action.ts';
 import { gapTexts, userGaps } from '../facts/clients/locked-out.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { endedHistories, heldByReplicas, sightAtDemotion } from '../facts/last-seen.ts';
 import { epochOf } from '../facts/situation.ts';
+import { stamp } from '../facts/time/wall-clock.ts';
 import type { Change } from './change.ts';
 import { unreplicatedSeconds } from './loss-bound.ts';
 import { lossAtOpening } from './lost-writes.ts';
@@ -33,7 +33,7 @@ function isAnswered(
 
 /** The record that precedes the first irreversible step. A taken-over one gets an epoch of its own. */
 export function openTransition(group: GroupFacts, change: Change, first: TransitionStep): Transition {
-  const { status, now } = group;
+  const { status, now, wall } = group;
   const earlier = status.transition;
   const open = earlier?.to === change.to && earlier.from === change.from ? earlier : undefined;
   const old = nodeOf(group, change.from);
@@ -58,7 +58,7 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
     step: first,
     cause: open?.kind === change.kind ? open.cause : change.cause,
     // A planned change that became a failover is a new decision.
-    startTime: open?.kind === change.kind ? open.startTime : isoTime(now),
+    startTime: open?.kind === change.kind ? open.startTime : stamp(wall, now),
     ...(lastSeen === undefined ? {} : { lastSeen }),
     ...(unreplicated === undefined ? {} : { unreplicatedSeconds: unreplicated }),
     ...lossAtOpening(group, change, lastSeen),

@@ -3,6 +3,7 @@ import type { LastSeen, Transition } from '../../crd/status.ts';
 import type { Effect, Outcome } from '../action.ts';
 import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
 import { type Memory, nodeMemory, type Progress } from '../facts/memory.ts';
+import { instantOf } from '../facts/time/wall-clock.ts';
 import { isPowerOff } from '../fencing/fence-orders.ts';
 import { withFields } from '../fields.ts';
 import { entryOf, type History } from '../lineage/history.ts';
@@ -148,10 +149,11 @@ export function handedTo(
  * `seen` may be from a time when it was the primary long before.
  */
 export function latestSight(
-  group: Pick<GroupFacts, 'status' | 'progress'>,
+  group: Pick<GroupFacts, 'status' | 'progress' | 'wall'>,
   name: string,
   seen: LastSeen | undefined,
 ): LastSeen | undefined {
   const handed = handedTo(group, name);
-  return handed !== undefined && (seen === undefined || handed.time > seen.time) ? handed : seen;
+  if (handed === undefined || seen === undefined) return handed ?? seen;
+  return instantOf(group.wall, handed.time) > instantOf(group.wall, seen.time) ? handed : seen;
 }

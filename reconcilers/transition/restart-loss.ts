@@ -1,11 +1,11 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { endedHistories, heldByReplicas, sightOnRecord } from '../facts/last-seen.ts';
 import type { PrimaryView } from '../facts/observation.ts';
 import { replicatedOffset } from '../facts/replication/probed-ledger.ts';
 import { epochOf } from '../facts/situation.ts';
+import { stamp } from '../facts/time/wall-clock.ts';
 import { entryOf, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
@@ -109,7 +109,12 @@ function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Tran
   const { data } = nodeOf(group, to);
   if (data === undefined || data.replicationId !== group.progress?.promotedAs) return [];
   return [
-    missingOf(group, { ...historyOf(data), keys: data.keys, time: isoTime(group.now) }, view, data.offset),
+    missingOf(
+      group,
+      { ...historyOf(data), keys: data.keys, time: stamp(group.wall, group.now) },
+      view,
+      data.offset,
+    ),
   ];
 }
 
@@ -163,7 +168,7 @@ export function restartRecord(
 ): TransitionRecord | undefined {
   const loss = lossFound(group, node, dropped);
   if (loss.lostBytes === undefined) return undefined;
-  const time = isoTime(group.now);
+  const time = stamp(group.wall, group.now);
   const cause = Reason.PrimaryRestartedStale;
   const at = { epoch: epochOf(group.status), cause, startTime: time, completionTime: time };
   return { kind: 'Adoption', to: node.name, ...at, ...loss };

@@ -8,6 +8,7 @@ import { unitsToRun } from '../facts/programs/held-units.ts';
 import { resultOfExit } from '../facts/programs/unit-exit.ts';
 import { retriedWithinMs, unitLog } from '../facts/programs/unit-failures.ts';
 import { isLoop, isResting, provedAt, type UnitRun } from '../facts/programs/unit-run.ts';
+import { instantOf } from '../facts/time/wall-clock.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
@@ -63,21 +64,21 @@ function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Ca
   return refusal ?? failedTrial(primary, group);
 }
 
-type Wanted = Pick<GroupFacts, 'spec' | 'status' | 'held' | 'nodes' | 'now'>;
+type Wanted = Pick<GroupFacts, 'spec' | 'status' | 'held' | 'nodes' | 'now' | 'wall'>;
 
 /** These changes exist to try the programs, so every program is on trial. */
 const trials: readonly string[] = [Reason.Rollout, Reason.Drill];
 
 /** The programs that could not run on the old primary either. Going back for them would only stop the others again. */
-function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec }: Wanted): string[] {
+function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, wall }: Wanted): string[] {
   if (transition === undefined || trials.includes(transition.cause)) return [];
-  const startedAt = Date.parse(transition.startTime);
+  const startedAt = instantOf(wall, transition.startTime);
   const failures = nodes.find(({ name }) => name === transition.from)?.memory.unitFailures;
   const isMovedFor = (unit: string): boolean =>
     transition.cause === Reason.ProgramFailed &&
     hungUnits.some(
       ({ name, moved, lastStep = '' }) =>
-        name === unit && moved === true && Date.parse(lastStep) >= startedAt,
+        name === unit && moved === true && instantOf(wall, lastStep) >= startedAt,
     );
   return spec.units
     .map(({ name }) => name)
@@ -120,7 +121,7 @@ function isRefusalExpected({ host }: NodeFacts, group: Wanted): boolean {
 function failedTrial(node: NodeFacts, group: Wanted): Cause | undefined {
   const { host, memory } = node;
   if (host.state !== 'answers') return undefined;
-  const startedAt = Date.parse(group.status.transition?.startTime ?? '');
+  const startedAt = instantOf(group.wall, group.status.transition?.startTime ?? '');
   // Until its start, a unit still shows the crash of an earlier attempt.
   const hasFailed = (run: UnitRun | undefined): boolean =>
     run !== undefined && (run.crashes > 0 || isLoop(run)) && (run.failedAt ?? startedAt) >= startedAt;

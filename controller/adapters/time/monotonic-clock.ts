@@ -3,11 +3,23 @@ import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { onBeat } from './shared-beat.ts';
 
-/** Starts with the wall clock's time and then follows the monotonic clock, so a jump of the wall clock has no effect. */
+/** A smaller difference (ms) between the two clocks is ignored, so that the times in messages stay the same. */
+const leastStepMs = 500;
+
+/** Starts with the wall clock's time and then follows the monotonic clock. */
 export function monotonicClock(): Clock {
   const offset = Date.now() - performance.now();
   let log: AbsenceLog | undefined;
+  let aheadMs = 0;
   return {
+    wallAheadMs: () => {
+      const [before, wall, after] = [performance.now(), Date.now(), performance.now()];
+      // The process may have been paused between the readings, so the step is only known to lie in this range.
+      const [least, most] = [wall - offset - after, wall - offset - before];
+      const isWithin = (ms: number): boolean => least - leastStepMs < ms && ms < most + leastStepMs;
+      if (!isWithin(aheadMs)) aheadMs = isWithin(0) ? 0 : Math.round(most);
+      return aheadMs;
+    },
     now: () => offset + performance.now(),
     sleep: async (milliseconds) => {
       await delay(milliseconds);

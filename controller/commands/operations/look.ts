@@ -4,6 +4,7 @@ import { groupInForce } from '../../../reconcilers/facts/members.ts';
 import { emptyMemory, type Memory, withNodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { addressOf, type NodeObservation, type Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { instantOf, type Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { recordedRival } from '../../../reconcilers/report/unconnected.ts';
@@ -11,6 +12,7 @@ import { monotonicClock } from '../../adapters/time/monotonic-clock.ts';
 import { withClientNeeds } from '../../loop/pass/client-needs.ts';
 import { Observer } from '../../loop/pass/observe.ts';
 import { overridesOf } from '../../loop/pass/overrides.ts';
+import { WallTracker } from '../../loop/pass/wall-tracker.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { type ControllerConnection, isLive } from '../../ports/presence.ts';
@@ -75,6 +77,7 @@ export class Looker {
   readonly #nodes: readonly GroupNode[];
   readonly #clock = monotonicClock();
   readonly #observer = new Observer(this.#clock);
+  readonly #wall = new WallTracker(this.#clock);
 
   constructor(access: LookSource, nodes: readonly GroupNode[]) {
     this.#access = access;
@@ -130,6 +133,7 @@ export class Looker {
     const controllerRunning = isRunning && !controllerAdvice.isStuck;
     const controllers = controllerAdvice.isStuck ? [] : addressesOf(connections, observation);
     const now = this.#clock.now();
+    const wall = this.#wall.read(status);
     const invalid =
       specProblem === undefined ? undefined : { reason: Reason.SpecInvalid, message: specProblem };
     const problem = (controllerRunning ? recordedRival(status) : undefined) ?? invalid;
@@ -139,8 +143,9 @@ export class Looker {
       overrides: overridesOf(group.metadata.annotations ?? {}),
       status,
       observation,
-      memory: recalled(status, { observation, now }),
+      memory: recalled(status, { observation, now, wall }),
       now,
+      ...(wall && { wall }),
       ...(problem === undefined ? {} : { problem }),
       isUnattended: !controllerRunning && controllers.length === 0,
       ...(commandOptions === undefined ? {} : { commandOptions }),
@@ -193,9 +198,9 @@ export function addressesOf(
  */
 export function recalled(
   status: Status,
-  { observation, now }: Pick<Situation, 'observation' | 'now'>,
+  { observation, now, wall }: Pick<Situation, 'observation' | 'now' | 'wall'>,
 ): Memory {
-  let memory = sinceDown(status);
+  let memory = sinceDown(status, wall);
   for (const { name, redis } of observation.nodes) {
     const wasInSync = status.nodes?.find((node) => node.name === name)?.inSync === true;
     if (!wasInSync || redis.state !== 'answers' || redis.role !== 'replica') continue;
@@ -206,11 +211,11 @@ export function recalled(
   return memory;
 }
 
-function sinceDown({ currentPrimary, conditions }: Status): Memory {
+function sinceDown({ currentPrimary, conditions }: Status, wall: Wall): Memory {
   const available = conditions?.find((condition) => condition.type === 'PrimaryAvailable');
   if (currentPrimary === undefined || available === undefined || available.status === 'True')
     return emptyMemory;
-  const since = Date.parse(available.lastTransitionTime);
+  const since = instantOf(wall, available.lastTransitionTime);
   return withNodeMemory(emptyMemory, currentPrimary, { redisDownSince: since, hostSilentSince: since });
 }
 

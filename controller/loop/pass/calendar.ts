@@ -1,6 +1,7 @@
 import type { Due, Schedule } from '../../../crd/spec/schedule-spec.ts';
 import { dueAt } from '../../../crd/spec/schedule-spec.ts';
 import type { LastDue } from '../../../reconcilers/facts/schedule-in-force.ts';
+import { onWall, type Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { Clock } from '../../ports/clock.ts';
 
 /** When something is due. Computed once for each time: a look has no time for calendars. */
@@ -12,8 +13,8 @@ export class Calendar {
     this.#clock = clock;
   }
 
-  lastDue(schedule: Schedule): LastDue | undefined {
-    const now = this.#clock.now();
+  lastDue(schedule: Schedule, wall?: Wall): LastDue | undefined {
+    const now = onWall(wall, this.#clock.now());
     const words = `${schedule.schedule} ${schedule.timeZone}`;
     if (this.#due?.words !== words || now >= this.#due.next || now < this.#due.at) {
       const due = dueAt(schedule, now);

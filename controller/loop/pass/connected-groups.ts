@@ -1,6 +1,7 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import { emptyMemory, type Memory } from '../../../reconcilers/facts/memory.ts';
+import type { Clocks } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { afterDeliveries, withNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
@@ -54,7 +55,11 @@ export interface Connecting {
   readonly probeMs: number;
 }
 
-interface ConnectedGroupsOptions extends Connecting {
+export interface GroupClocks {
+  readonly clocksOf: (key: string) => Clocks;
+}
+
+interface ConnectedGroupsOptions extends Connecting, GroupClocks {
   readonly timers: Timers;
   /** Called when a node has something new to tell. */
   readonly onNews: (key: string) => void;
@@ -297,17 +302,17 @@ function hostsOf({ spec }: FailoverGroup): string[] {
 
 /** Writes into status why the controller makes no pass, since operators look there. Resolves with whether status says so. */
 export async function recordUnconnected(
-  { store, clock, notifier }: Pick<Connecting, 'store' | 'clock' | 'notifier'>,
+  { store, clocksOf, notifier }: Pick<Connecting, 'store' | 'notifier'> & GroupClocks,
   stored: StoredGroup,
   problem: Finding,
 ): Promise<boolean> {
   const { group, commandOptions } = stored;
-  const [generation, now] = [group.metadata.generation ?? 0, clock.now()];
+  const [generation, clocks] = [group.metadata.generation ?? 0, clocksOf(stored.key)];
   const { spec } = group;
-  const known = afterDeliveries({ spec, status: stored.status, now }, notifier?.take(stored));
+  const known = afterDeliveries({ spec, status: stored.status, ...clocks }, notifier?.take(stored));
   const status = withNotices(
-    { spec, status: stored.status, now, ...(commandOptions === undefined ? {} : { commandOptions }) },
-    unconnectedStatus(known, problem, { generation, now }),
+    { spec, status: stored.status, ...clocks, ...(commandOptions === undefined ? {} : { commandOptions }) },
+    unconnectedStatus(known, problem, { generation, ...clocks }),
   );
   if (!isWorthWriting(stored.status, status)) return true;
   return (await store.writeStatus(stored.key, status, stored.version)).kind === 'done';

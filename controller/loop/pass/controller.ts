@@ -4,6 +4,7 @@ import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts'
 import { ledgerOf } from '../../../reconcilers/facts/group-facts.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Overrides, Situation } from '../../../reconcilers/facts/situation.ts';
+import type { Clocks } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { renewals } from '../../../reconcilers/fencing/lease.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
@@ -23,6 +24,7 @@ import {
   type ConnectedGroup,
   ConnectedGroups,
   type Connecting,
+  type GroupClocks,
   recordUnconnected,
 } from './connected-groups.ts';
 import { firstBackoffMs, longestBackoffMs } from './failing-actions.ts';
@@ -35,6 +37,7 @@ import { type KeepLeases, type PassEvent, type PassResult, reconcilePass } from 
 import { Retirement } from './retirement.ts';
 import { taskRunnerFor } from './task-wiring.ts';
 import { TimelineRecorder, withTimeline } from './timeline-recorder.ts';
+import { WallTracker } from './wall-tracker.ts';
 import type { SnapshotNews } from './watches/snapshot-watch.ts';
 import { WorkQueue } from './work-queue.ts';
 
@@ -90,7 +93,7 @@ const mostBusy = 20;
 
 /** The loop. Every event enqueues a group's key, and every pass looks once and acts on what it saw. */
 export class Controller {
-  readonly #options: ControllerOptions;
+  readonly #options: ControllerOptions & GroupClocks;
   readonly #timers: Timers;
   readonly #queue: WorkQueue;
   readonly #groups: ConnectedGroups;
@@ -103,11 +106,14 @@ export class Controller {
   /** The last reported reason why a group could not be claimed. */
   readonly #unclaimed = new Map<string, string>();
   readonly #recorders = new Map<string, TimelineRecorder>();
+  readonly #walls = new Map<string, WallTracker>();
 
   constructor(given: ControllerOptions) {
+    const clocksOf = (key: string): Clocks => ({ now: given.clock.now(), wall: this.#walls.get(key)?.wall });
     const options = {
       ...given,
-      store: withTimeline(given.store, given.clock, (key) => this.#recorderOf(key)),
+      store: withTimeline(given.store, clocksOf, (key) => this.#recorderOf(key)),
+      clocksOf,
     };
     this.#options = options;
     this.#timers = options.timers ?? processTimers;
@@ -175,6 +181,7 @@ export class Controller {
     const stored = await this.#claimed(key);
     if (stored === 'notClaimed') return;
     if (stored === undefined) return this.#forget(key);
+    this.#trackerOf(key).read(stored.status);
     if (stored.retiring === true) return this.#retire(key, stored);
     return this.#owners.of(stored).isWaiting ? this.#wait(key, stored) : this.#manage(key, stored);
   }
@@ -212,9 +219,12 @@ export class Controller {
     held.passes += 1;
     const pass = held.passes;
     const { nodes, observer, slow, failing, programs, drills, backups } = held;
+    const tracker = this.#trackerOf(key);
+    const { wall } = tracker;
     let isSkipped = false;
     const note = (event: PassEvent): void => {
       if (event.kind === 'decided') {
+        tracker.decided = event.decision;
         held.passwordRefused = isRefused(event.situation.observation);
         this.#queue.setFailing(key, isFailing(event.decision));
         programs.rehearsals.noteStarts(group.spec, event.decision.memory);
@@ -233,19 +243,20 @@ export class Controller {
       ...reach,
       comparisons: (seen: Observation, overrides: Overrides) => ({
         ...held.contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
-        ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides }, seen),
+        ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides, wall }, seen),
       }),
       fences: (seen: Observation) => held.fences.take(nodes, seen),
       programs: () => ({
         ...contributions(this.#options, stored),
         ...programs.take(group, nodes, stored.status),
-        ...drills.take(group.spec, stored.status, nodes),
-        ...backups.take(group, stored.status, nodes),
+        ...drills.take(group.spec, stored.status, nodes, wall),
+        ...backups.take(group, stored.status, nodes, wall),
         ...held.restores.take(group, stored.status.restores?.open?.supplied ? {} : stored.status, nodes),
         ...reported(notifier?.take({ ...stored, group })),
       }),
       problem: problem ?? invalid(stored),
       keepLeases,
+      wall,
       masker: this.#options.masker,
       isElected: this.#options.isElected,
       decide: (situation: Situation) => {
@@ -277,6 +288,12 @@ export class Controller {
     if (held.failures > 0) this.#scheduleRetry(key, held, lookAgainInMs);
     else if (result === 'acted' || owesRenewal) this.#queue.add(key);
     else this.#scheduleProbe(key, held, lookAgainInMs);
+  }
+
+  #trackerOf(key: string): WallTracker {
+    const tracker = this.#walls.get(key) ?? new WallTracker(this.#options.clock);
+    this.#walls.set(key, tracker);
+    return tracker;
   }
 
   #recorderOf(key: string): TimelineRecorder {
@@ -339,6 +356,7 @@ export class Controller {
       this.#groups.release(key);
       this.#queue.forget(key);
       this.#recorders.delete(key);
+      this.#walls.delete(key);
       tell({ kind: 'gone', key });
       store.handOver?.(key);
       return;
@@ -346,10 +364,11 @@ export class Controller {
     const { status, version, generation, problem } = rejected;
     // Without a valid document the nodes are unknown, so a watch from an earlier document stays there.
     if (rejected.retiring === true) return this.#vanish(key, []);
+    const wall = this.#trackerOf(key).read(status);
     const told = unconnectedStatus(
       status,
       { reason: Reason.SpecInvalid, message: problem },
-      { generation, now: clock.now() },
+      { generation, now: clock.now(), wall },
     );
     if (!isWorthWriting(status, told)) return;
     tell({ kind: 'problem', key, message: problem });
@@ -372,6 +391,7 @@ export class Controller {
     this.#owners.forget(key);
     this.#queue.setFailing(key, false);
     this.#recorders.delete(key);
+    this.#walls.delete(key);
     this.#groups.release(key);
     this.#options.notifier?.forget(key);
     this.#options.tell({ kind: 'retired', key, unreached });

@@ -2,6 +2,7 @@ import type { Action } from '../../../reconcilers/action.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, Observation } from '../../../reconcilers/facts/observation.ts';
 import { epochOf, type Overrides, type Situation } from '../../../reconcilers/facts/situation.ts';
+import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { renewals } from '../../../reconcilers/fencing/lease.ts';
 import { withoutWaiting } from '../../../reconcilers/plan/repeated-actions.ts';
 import { beginsPatientMove } from '../../../reconcilers/primary/client-access.ts';
@@ -41,6 +42,7 @@ export interface PassDependencies extends ActionDependencies {
   /** Absent: secrets in status are masked only by their form. */
   readonly masker?: Masker | undefined;
   readonly isElected?: boolean | undefined;
+  readonly wall?: Wall;
   /** Called for every step, for logs and tests. */
   readonly tell: (event: PassEvent) => void;
 }
@@ -98,6 +100,7 @@ export async function reconcilePass(
     observation,
     memory,
     now: clock.now(),
+    ...(dependencies.wall && { wall: dependencies.wall }),
     ...(dependencies.isElected === true && { isElected: true }),
     ...(dependencies.problem === undefined ? {} : { problem: dependencies.problem }),
     ...(stored.commandOptions === undefined ? {} : { commandOptions: stored.commandOptions }),

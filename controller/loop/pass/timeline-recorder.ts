@@ -3,6 +3,7 @@ import type { Status } from '../../../crd/status.ts';
 import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import { isSame } from '../../../reconcilers/facts/is-same.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import type { Clocks } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { findingId } from '../../../reconcilers/findings/reported.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import {
@@ -20,7 +21,6 @@ import {
   timelineLimits,
   withEvents,
 } from '../../../reconcilers/report/timeline/timeline.ts';
-import type { Clock } from '../../ports/clock.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 import type { PassEvent, PassResult } from './reconcile-pass.ts';
 
@@ -83,14 +83,14 @@ export class TimelineRecorder {
   async write(
     before: Status,
     after: Status,
-    now: number,
+    { now, wall }: Clocks,
     send: (status: Status) => Promise<Outcome>,
   ): Promise<Outcome> {
     this.#settle(before);
     const pending = this.#pending;
-    const derived = eventsOf(before, after, { firstSeen: this.#firstSeen, edit: this.#edit });
+    const derived = eventsOf(before, after, { firstSeen: this.#firstSeen, edit: this.#edit, wall });
     const decidedAt = this.#last?.status === after ? this.#last.now : now;
-    const events = withEvents(before.events ?? [], [...pending, ...derived], decidedAt);
+    const events = withEvents(before.events ?? [], [...pending, ...derived], decidedAt, wall);
     const write = { pending, derived, newest: events.at(-1) };
     const outcome = await send(events.length === 0 ? after : { ...after, events });
     this.#isWritable = outcome.kind === 'done';
@@ -162,7 +162,7 @@ function changedFields(before: Readonly<Record<string, unknown>>, after: typeof 
 /** The store, with a timeline in every status that is written through it. */
 export function withTimeline(
   store: StorePort,
-  clock: Clock,
+  clocksOf: (key: string) => Clocks,
   recorderOf: (key: string) => TimelineRecorder,
 ): StorePort {
   return {
@@ -175,7 +175,7 @@ export function withTimeline(
     ...(store.handOver === undefined ? {} : { handOver: (key: string) => store.handOver?.(key) }),
     writeStatus: (key, status, version) => {
       const before = (store.get(key) ?? store.rejected(key))?.status ?? {};
-      return recorderOf(key).write(before, status, clock.now(), (whole) =>
+      return recorderOf(key).write(before, status, clocksOf(key), (whole) =>
         store.writeStatus(key, whole, version),
       );
     },

@@ -10,7 +10,7 @@ import {
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { blocker, type Recorded } from '../../../reconcilers/requests/exclusions.ts';
-import type { Clock } from '../../ports/clock.ts';
+import { type Clock, wallNow } from '../../ports/clock.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 import type { TaskContext } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -35,7 +35,7 @@ export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | un
 
 interface RunnerOptions {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
-  readonly clock: Pick<Clock, 'now'>;
+  readonly clock: Pick<Clock, 'now' | 'wallAheadMs'>;
   readonly perform: (
     task: Task,
     stored: StoredGroup,
@@ -51,6 +51,8 @@ interface Run {
   readonly stopper: AbortController;
   entry: TaskStatus;
   isStarted: boolean;
+  /** When (ms) it ended, on the loop's clock. */
+  endedAt?: number;
 }
 
 const failure = (message: string): TaskReply => ({ code: 'TaskFailed', message });
@@ -96,7 +98,7 @@ export class TaskRunner {
   }
 
   #wanted({ key, group, status }: StoredGroup): ReadonlyMap<string, Run> {
-    const now = this.#options.clock.now();
+    const { clock } = this.#options;
     const runs = [...taskRequestsIn(group.metadata.annotations)].map(
       ([id, request]) =>
         this.#runs.get(key)?.get(id) ??
@@ -108,29 +110,34 @@ export class TaskRunner {
     );
     // An uncollected result stays until its request has certainly expired.
     const started = runs.filter(
-      ({ isStarted, entry: { endTime } }) =>
-        isStarted && (endTime === undefined || now - Date.parse(endTime) < 2 * taskRequestMs),
+      ({ isStarted, endedAt }) =>
+        isStarted && (endedAt === undefined || Math.abs(clock.now() - endedAt) < 2 * taskRequestMs),
     );
-    const waiting = runs.filter(({ isStarted, request }) => !isStarted && !isExpired(request, now));
+    const waiting = runs.filter(
+      ({ isStarted, request }) => !isStarted && !isExpired(request, wallNow(clock)),
+    );
     return new Map([...started, ...waiting].slice(0, mostTasks).map((run) => [run.entry.id, run]));
   }
 
   /** `recorded`: what a previous controller wrote about this request. */
   #runOf(id: string, request: TaskRequest, recorded: TaskStatus | undefined): Run {
-    const run = {
+    const { clock } = this.#options;
+    const run: Run = {
       request,
       stopper: new AbortController(),
       entry: recorded ?? { id, kind: request.kind },
       isStarted: recorded !== undefined,
     };
-    if (run.isStarted && run.entry.endTime === undefined)
+    if (recorded?.endTime !== undefined)
+      run.endedAt = clock.now() - (wallNow(clock) - Date.parse(recorded.endTime));
+    else if (run.isStarted)
       this.#end(run, failure('The controller restarted before it reported a result. Run the command again.'));
     return run;
   }
 
   /** Before the task is recorded, so that a refused one never counts as running. */
   #refuseIfExcluded(run: Run, stored: StoredGroup): void {
-    const refusal = refusalOf(run.request, { ...stored, now: this.#options.clock.now() });
+    const refusal = refusalOf(run.request, { ...stored, now: wallNow(this.#options.clock) });
     if (refusal === undefined) return;
     run.isStarted = true;
     this.#end(run, { code: refusal.code, message: refusal.message });
@@ -168,7 +175,9 @@ export class TaskRunner {
 
   #end(run: Run, reply: TaskReply): void {
     const result = seal(reply, run.request.replyKey) ?? '';
+    const { clock } = this.#options;
+    run.endedAt = clock.now();
     if (result.length > longestResult) this.#end(run, failure('The result is too large for status.'));
-    else run.entry = { ...run.entry, endTime: isoTime(this.#options.clock.now()), result };
+    else run.entry = { ...run.entry, endTime: isoTime(wallNow(clock)), result };
   }
 }

@@ -4,6 +4,7 @@ import type { TransitionRecord } from '../../../crd/status.ts';
 import { isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import { lastBeatAt } from '../../../reconcilers/facts/programs/heartbeat.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
+import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { underCauses } from '../../../reconcilers/findings/reported.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
@@ -72,12 +73,13 @@ export function pageView(look: Look, key: string, history: LagHistory): PageView
   const { recorded, situation, decision } = look;
   const { epoch, lastTransition: last, events = [] } = recorded;
   const account = accountOf(look);
-  const top = headlines(account, situation.spec, situation.now);
+  const now = onWall(situation.wall, situation.now);
+  const top = headlines(account, situation.spec, now);
   const current = decision.verdict.current;
   const sections = [
     ...fenceSections(fenceViewOf(look)),
     ...programSections(recorded),
-    ...changeSections(recorded, situation, unrecordedStops(look)),
+    ...changeSections(recorded, { ...situation, now }, unrecordedStops(look)),
   ];
   return {
     group: key,

@@ -2,6 +2,7 @@ import type { ReportedFinding, Severity } from '../../../crd/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { joined, runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { currentStatus, recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
 import { type Advice, type ConditionType, Reason } from '../../../reconcilers/reasons.ts';
@@ -17,11 +18,12 @@ export interface Account extends Pick<Status, 'currentPrimary' | 'transition' | 
 
 export function accountOf(look: Look): Account {
   const { recorded, decision, situation, controllerRunning, isOwnPass } = look;
+  const now = onWall(situation.wall, situation.now);
   const isRecordNeeded = controllerRunning && isOwnPass !== true;
-  const status = isRecordNeeded ? currentStatus(recorded, decision.status, situation.now) : decision.status;
+  const status = isRecordNeeded ? currentStatus(recorded, decision.status, now) : decision.status;
   const unrecorded = [...controllerFindings(look), ...storeFindings(look.recordProblem, look.leaderProblem)];
   // A command's decision may open a change of primary that nobody carries out.
-  return { ...account(status, unrecorded, situation.now), transition: recorded.transition };
+  return { ...account(status, unrecorded, now), transition: recorded.transition };
 }
 
 /** The same without a probe. */

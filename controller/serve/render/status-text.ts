@@ -1,5 +1,6 @@
 import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { NodeStatus } from '../../../crd/status.ts';
+import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { underCauses } from '../../../reconcilers/findings/reported.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { type Account, accountOf, recordedAccount } from './conditions.ts';
@@ -29,7 +30,8 @@ export function statusText(look: Look, page: Page): string {
   const leader = look.leader === undefined ? '' : `, leader ${look.leader}`;
   const title = `${paint.bold(document.group.metadata.name)}${paint.dim(`  ${document.location}${epoch}${leader}`)}`;
   const account = accountOf(look);
-  const top = headlines(account, situation.spec, situation.now);
+  const now = onWall(situation.wall, situation.now);
+  const top = headlines(account, situation.spec, now);
   const findings = account.findings.filter((one) => !top.some(({ text }) => text === one));
   return paragraphs([
     [
@@ -43,7 +45,11 @@ export function statusText(look: Look, page: Page): string {
     sectionLines(fenceSections(fenceViewOf(look)), page),
     ...programSections(recorded).map((section) => sectionLines([section], page)),
     sectionLines(
-      changeSections({ ...recorded, findings: [...account.findings] }, situation, unrecordedStops(look)),
+      changeSections(
+        { ...recorded, findings: [...account.findings] },
+        { ...situation, now },
+        unrecordedStops(look),
+      ),
       page,
     ),
   ]);

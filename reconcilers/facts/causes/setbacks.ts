@@ -1,4 +1,5 @@
 /** Counts what sets a node back again and again. Each single probe shows it as progress. */
+
 import type { Fault } from '../../../crd/status/internal-status.ts';
 import { Reason } from '../../reasons.ts';
 import { isDrained } from '../drained-nodes.ts';
@@ -6,6 +7,7 @@ import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { faultOn } from '../internal.ts';
 import type { Crashes, Episode, Setbacks } from '../memory.ts';
 import { episodeMs, failedRepairs } from '../repairs.ts';
+import { instantOf } from '../time/wall-clock.ts';
 
 const reportedFrom = 3;
 /** A full resync has succeeded when the replica has been in sync for this long (ms). */
@@ -31,9 +33,13 @@ export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
 type Probed = Omit<Setbacks, 'crashes' | 'resyncs'>;
 
 /** A new controller continues the episode that status records. */
-function onRecord({ status, now }: GroupFacts, node: string, reason: Fault['reason']): Episode | undefined {
+function onRecord(
+  { status, now, wall }: GroupFacts,
+  node: string,
+  reason: Fault['reason'],
+): Episode | undefined {
   const found = faultOn(status, node, reason);
-  const until = found?.until === undefined ? undefined : Date.parse(found.until);
+  const until = found?.until === undefined ? undefined : instantOf(wall, found.until);
   return found === undefined || (until ?? now) < now ? undefined : { count: reportedFrom, until };
 }
 

@@ -6,10 +6,11 @@ export const heldUnits = ({
   spec,
   overrides: { holds = [] },
   now,
-}: Pick<Situation, 'spec' | 'overrides' | 'now'>): InForce[] =>
+  wall,
+}: Pick<Situation, 'spec' | 'overrides' | 'now' | 'wall'>): InForce[] =>
   spec.units.flatMap(({ name, hold }) => {
     const commands = holds.filter(({ unit }) => unit === name);
-    return inForce({ name, bySpec: hold === true }, commands, now);
+    return inForce({ name, bySpec: hold === true }, commands, { now, wall });
   });
 
 interface Held {

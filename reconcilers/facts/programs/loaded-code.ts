@@ -1,8 +1,8 @@
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
-import { isoTime } from '../iso-time.ts';
 import { isBehindGate, type UnitView, unitsOn } from '../observation.ts';
+import { instantOf, stamp } from '../time/wall-clock.ts';
 import type { LoadedCode, RehearsalMemory } from './rehearsal.ts';
 
 /** The files changed around the start, so the process may have either version. It equals no version. */
@@ -24,7 +24,7 @@ export function versionOf(
 
 /** What the node's warm programs have loaded after this probe. `rehearsal` already includes it. */
 export function loadedCodeAfter(
-  group: Pick<GroupFacts, 'spec' | 'status' | 'rehearsals' | 'now'>,
+  group: Pick<GroupFacts, 'spec' | 'status' | 'rehearsals' | 'now' | 'wall'>,
   { name: node, host, memory }: NodeFacts,
   rehearsal: RehearsalMemory | undefined,
 ): Readonly<Record<string, LoadedCode>> | undefined {
@@ -37,7 +37,7 @@ export function loadedCodeAfter(
     // Past its gate it is no waiting copy, and is about to be stopped.
     if (unit !== undefined && unit.state === 'running' && !isBehindGate(unit)) return [];
     const instance = host.state === 'answers' ? processOf(host.bootId, unit) : undefined;
-    const before = memory.loadedCode?.[name] ?? recorded(group.status, { node, name });
+    const before = memory.loadedCode?.[name] ?? recorded(group, { node, name });
     const files = versionOf(spec, rehearsal);
     const after =
       unit === undefined || files === undefined ? before : codeAfter(before, { ...probe, files, instance });
@@ -51,11 +51,11 @@ const processOf = (boot: string, unit: UnitView | undefined): string | undefined
 
 /** A new controller assumes that the recorded process still waits. At worst, that costs one needless restart. */
 function recorded(
-  { loadedCode = [] }: Status,
+  { status: { loadedCode = [] }, wall }: Pick<GroupFacts, 'status' | 'wall'>,
   { node, name }: Readonly<Record<'node' | 'name', string>>,
 ): LoadedCode | undefined {
   const record = loadedCode.find((one) => one.node === node && one.name === name);
-  return record && { files: record.files, since: Date.parse(record.since), instance: anyProcess };
+  return record && { files: record.files, since: instantOf(wall, record.since), instance: anyProcess };
 }
 
 interface Probe {
@@ -76,13 +76,16 @@ function codeAfter(before: LoadedCode | undefined, { files, instance, isHashed, 
 }
 
 /** Status keeps the versions, so that a new controller notices a deployment that it did not see. */
-export function loadedCodeOnRecord({ nodes }: Pick<GroupFacts, 'nodes'>): Status['loadedCode'] {
+export function loadedCodeOnRecord({
+  nodes,
+  wall,
+}: Pick<GroupFacts, 'nodes' | 'wall'>): Status['loadedCode'] {
   return nodes.flatMap(({ name: node, memory }) =>
     Object.entries(memory.loadedCode ?? {}).map(([name, { files, since }]) => ({
       node,
       name,
       files,
-      since: isoTime(since),
+      since: stamp(wall, since),
     })),
   );
 }

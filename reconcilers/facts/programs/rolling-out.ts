@@ -6,6 +6,7 @@ import type { Status } from '../../../crd/status.ts';
 import { Reason } from '../../reasons.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { type CheckView, type UnitView, unitsOn } from '../observation.ts';
+import { instantOf } from '../time/wall-clock.ts';
 import { clockErrorMs } from './rehearsal.ts';
 
 /** The open rollout, if it is at this step on this node. */
@@ -39,11 +40,15 @@ export const isLoaded = ({ state, gate }: UnitView): boolean => state === 'runni
  * Whether the last rollout ended early, on this node or after it had moved the primary, and the primary has not moved since.
  * The node's programs may then not work.
  */
-export function isLeftByRollout({ rollouts, lastTransition }: Status, node: string): boolean {
+export function isLeftByRollout(
+  { status, wall }: Pick<GroupFacts, 'status' | 'wall'>,
+  node: string,
+): boolean {
+  const { rollouts, lastTransition } = status;
   const last = rollouts?.last;
   if (last === undefined || last.outcome === 'Completed') return false;
   if (last.node !== node && lastTransition?.cause !== Reason.Rollout) return false;
-  return Date.parse(lastTransition?.startTime ?? last.startTime) <= Date.parse(last.completionTime);
+  return instantOf(wall, lastTransition?.startTime ?? last.startTime) <= instantOf(wall, last.completionTime);
 }
 
 /** An answer that arrives this soon after the checks were started may have been requested before, in ms. */
@@ -57,11 +62,11 @@ type RolloutChecks = 'due' | 'pending' | 'passed' | 'failed';
  * process started during the step counts. A new controller runs them again.
  */
 export function rolloutChecks(
-  { rehearsals, now }: Pick<GroupFacts, 'rehearsals' | 'now'>,
+  { rehearsals, now, wall }: Pick<GroupFacts, 'rehearsals' | 'now' | 'wall'>,
   { name, memory: { rehearsedAt } }: NodeFacts,
   { stepTime }: Pick<Rollout, 'stepTime'>,
 ): RolloutChecks {
-  if (rehearsedAt === undefined || rehearsedAt < Date.parse(stepTime)) return 'due';
+  if (rehearsedAt === undefined || rehearsedAt < instantOf(wall, stepTime)) return 'due';
   const view = rehearsals[name];
   if (view === undefined || now - rehearsedAt < inFlightMs) return 'pending';
   if ('problem' in view || view.checks.some(({ state }) => state === 'missing')) return 'failed';

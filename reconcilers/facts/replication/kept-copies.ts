@@ -5,6 +5,7 @@ import { isMovedByPings } from '../../lineage/history.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { HostCopy, ServerView, SnapshotDisk } from '../observation.ts';
 import { epochOf } from '../situation.ts';
+import { offWall, type Wall } from '../time/wall-clock.ts';
 import type { ClosedData } from './preserving.ts';
 
 /** A copy of diverged data, and the node on whose host it is. */
@@ -17,24 +18,29 @@ interface KeptCopy extends HostCopy {
 /** How far (ms) the clock of a host may be behind the controller's. */
 const clockSlackMs = 60_000;
 
-const madeAt = ({ time }: HostCopy): number => (time === undefined ? 0 : Date.parse(time) - clockSlackMs);
+const madeAt = ({ time }: HostCopy, wall: Wall): number =>
+  time === undefined ? 0 : offWall(wall, Date.parse(time)) - clockSlackMs;
 
 /** The copies on one node, the newest first, from the index on its disk. Without an index: the copy that its host reported. */
-function copiesAt({ name, memory: { preserved: own }, host }: NodeFacts, epoch: number): KeptCopy[] {
+function copiesAt(
+  { name, memory: { preserved: own }, host }: NodeFacts,
+  epoch: number,
+  wall: Wall,
+): KeptCopy[] {
   if (host.state === 'answers' && host.copies !== undefined)
     return host.copies.map((copy) => ({
       ...copy,
-      at: madeAt(copy),
+      at: madeAt(copy, wall),
       ...(copy.path === own?.path ? own : {}),
       node: name,
     }));
   return own === undefined ? [] : [{ ...own, node: name, epoch }];
 }
 
-const pulledFrom = ({ name, pulled }: NodeFacts): KeptCopy[] =>
-  (pulled?.copies ?? []).map((copy) => ({ ...copy, at: madeAt(copy), node: name }));
+const pulledFrom = ({ name, pulled }: NodeFacts, wall: Wall): KeptCopy[] =>
+  (pulled?.copies ?? []).map((copy) => ({ ...copy, at: madeAt(copy, wall), node: name }));
 
-type Look = Pick<GroupFacts, 'nodes' | 'now'>;
+type Look = Pick<GroupFacts, 'nodes' | 'now' | 'wall'>;
 
 /**
  * Whether a server has no data beyond this position (history and offset), which was taken at time `at` (ms). If the
@@ -72,7 +78,7 @@ export function copyHolding(look: Look & Pick<GroupFacts, 'status'>, view: Serve
   const epoch = epochOf(look.status);
   // A replica behind a snapshot gets none of its own: older node scripts would replace the fuller one with it.
   return look.nodes
-    .flatMap((node) => [...copiesAt(node, epoch), ...pulledFrom(node)])
+    .flatMap((node) => [...copiesAt(node, epoch, look.wall), ...pulledFrom(node, look.wall)])
     .find((copy) => isReplicaWithin(view, copy) || isWithin(look, view, copy));
 }
 
@@ -110,14 +116,15 @@ export const isSameSnapshot = (one: Place, other: Place): boolean =>
 export function preservedCopies({
   nodes,
   status,
-}: Pick<GroupFacts, 'nodes' | 'status'>): PreservedSnapshot[] {
+  wall,
+}: Pick<GroupFacts, 'nodes' | 'status' | 'wall'>): PreservedSnapshot[] {
   const folders = nodes.flatMap((node): Folder[] => [
     {
       node,
-      found: copiesAt(node, epochOf(status)),
+      found: copiesAt(node, epochOf(status), wall),
       disk: node.host.state === 'answers' ? node.host : undefined,
     },
-    { node, found: pulledFrom(node), disk: node.pulled, onController: true },
+    { node, found: pulledFrom(node, wall), disk: node.pulled, onController: true },
   ]);
   return folders.reduceRight(withFolder, status.preserved ?? []);
 }

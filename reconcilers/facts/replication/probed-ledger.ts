@@ -8,6 +8,7 @@ import { ledgerAfter } from '../../lineage/update-ledger.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { ledgerOf } from '../group-facts.ts';
 import { probeOf } from '../last-seen.ts';
+import { instantOf } from '../time/wall-clock.ts';
 import { copyHolding } from './kept-copies.ts';
 import { journalOf } from './node-journal.ts';
 
@@ -35,7 +36,7 @@ export function withProbedLedger(group: GroupFacts): GroupFacts {
 /** For how long (ms) the file sizes in status are compared with those after a restart. */
 const recentMs = 600_000;
 
-function dataOnRecord({ status, now }: GroupFacts, name: string): BeforeRestart | undefined {
+function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRestart | undefined {
   const { primaryLastSeen: seen, currentPrimary } = status;
   if (seen === undefined || seen.replicationId !== status.primaryReplicationId) return undefined;
   const shared = {
@@ -44,7 +45,7 @@ function dataOnRecord({ status, now }: GroupFacts, name: string): BeforeRestart 
     persistentKeys: seen.persistentKeys,
     hadBacklog: hadReplica(status, seen),
   };
-  const isOld = now - Date.parse(seen.time) > recentMs;
+  const isOld = now - instantOf(wall, seen.time) > recentMs;
   if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
   const file = seen.replicaFiles?.find(({ node }) => node === name);
   // Nothing says how much of this history the node had.
@@ -72,7 +73,7 @@ function onReplica(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | 
     if (replica === undefined || follows !== name || replica.keys === 0) return [];
     if (primary !== undefined && !mayLoseData(ledgerOf(group), replica, primary)) return [];
     if (copyHolding(group, replica) !== undefined) return [];
-    return [probeOf(replica, processAfter(memory.run, replica, group.now), group.now)];
+    return [probeOf(replica, processAfter(memory.run, replica, group.now), group)];
   });
   return held.sort((one, other) => other.offset - one.offset)[0];
 }

@@ -6,9 +6,9 @@ import { entryOf } from '../../lineage/history.ts';
 import { Reason } from '../../reasons.ts';
 import { nodeOf } from '../derive.ts';
 import { type GroupFacts, ledgerOf } from '../group-facts.ts';
-import { isoTime } from '../iso-time.ts';
 import type { HostCopy, PrimaryView } from '../observation.ts';
 import type { Situation } from '../situation.ts';
+import { instantOf, offWall, pastInstantOf, stamp, type Wall } from '../time/wall-clock.ts';
 import { isDamagedFiles, isSameSnapshot, preservedCopies } from './kept-copies.ts';
 import { journalOf } from './node-journal.ts';
 
@@ -20,13 +20,15 @@ const mostFailures = 3;
 
 /** The preserved snapshots, each with the result of its comparison, or the time until which that is awaited. */
 export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
-  const { status, now } = group;
+  const { status, now, wall } = group;
   const reports = group.reports.snapshotReports;
   const restoredAt = lastRestoreAt(group);
   return preservedCopies(group).map(({ pendingUntil: recordedUntil, ...snapshot }) => {
     const { content, failures = 0 } = reports?.find((one) => isSameSnapshot(one, snapshot)) ?? {};
     const isWanted =
-      content !== undefined && Date.parse(content.time) >= restoredAt && isToCompare(snapshot, restoredAt);
+      content !== undefined &&
+      instantOf(wall, content.time) >= restoredAt &&
+      isToCompare(snapshot, restoredAt, wall);
     const comparison =
       isWanted && canJudge(group, snapshot) ? judged(group, snapshot, content) : snapshot.comparison;
     const compared = {
@@ -37,9 +39,9 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
       }),
     };
     const isNew = reports !== undefined && !status.preserved?.some((one) => isSameSnapshot(one, snapshot));
-    const pendingUntil = isNew ? isoTime(now + longestPendingMs) : recordedUntil;
+    const pendingUntil = isNew ? stamp(wall, now + longestPendingMs) : recordedUntil;
     if (pendingUntil === undefined || isFinal(compared) || failures >= mostFailures) return compared;
-    return Date.parse(pendingUntil) > now ? { ...compared, pendingUntil } : compared;
+    return instantOf(wall, pendingUntil) > now ? { ...compared, pendingUntil } : compared;
   });
 }
 
@@ -48,15 +50,20 @@ export function lastRestoreAt({
   status,
   overrides,
   now,
-}: Pick<Situation, 'status' | 'overrides' | 'now'>): number {
+  wall,
+}: Pick<Situation, 'status' | 'overrides' | 'now' | 'wall'>): number {
   const full = status.history?.find(({ cause }) => cause === Reason.Restored)?.completionTime;
-  const times = [full === undefined ? 0 : Date.parse(full), overrides.keysRestoredAt ?? 0];
+  const keys = overrides.keysRestoredAt;
+  const times = [
+    full === undefined ? 0 : pastInstantOf({ now, wall }, full),
+    keys === undefined ? 0 : offWall(wall, keys),
+  ];
   return Math.max(0, ...times.filter((time) => time <= now));
 }
 
 /** It has no lasting result yet, or a restore has since added keys to the primary, or removed some. */
-export const isToCompare = (snapshot: PreservedSnapshot, restoredAt: number): boolean =>
-  !isFinal(snapshot) || Date.parse(snapshot.comparison?.time ?? '') < restoredAt;
+export const isToCompare = (snapshot: PreservedSnapshot, restoredAt: number, wall: Wall): boolean =>
+  !isFinal(snapshot) || instantOf(wall, snapshot.comparison?.time ?? '') < restoredAt;
 
 /** The snapshot stays. A redundant one is compared again, unless this controller deletes it at once. */
 const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>

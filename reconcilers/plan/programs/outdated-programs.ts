@@ -9,6 +9,7 @@ import type { LoadedCode } from '../../facts/programs/rehearsal.ts';
 import { isLoaded } from '../../facts/programs/rolling-out.ts';
 import { hasFailedLately } from '../../facts/programs/unit-failures.ts';
 import { isRepairOn, mayRepair, recentRepair } from '../../facts/repairs.ts';
+import { instantOf } from '../../facts/time/wall-clock.ts';
 import { mayStart } from '../../requests/exclusions.ts';
 
 /** After one restart, the next waits until the files have not changed for this long (ms): some change all the time. */
@@ -41,10 +42,10 @@ function whyKept(
   node: NodeFacts,
   { unit, loaded }: { readonly unit: UnitSpec; readonly loaded: LoadedCode },
 ): WhyKept | undefined {
-  const { spec, status, nodes } = group;
+  const { spec, status, nodes, wall } = group;
   const last = status.rollouts?.last;
   const wasRestarted = last?.steps.some((step) => step.node === node.name);
-  if (last?.outcome === 'Failed' && !wasRestarted && loaded.since < Date.parse(last.startTime))
+  if (last?.outcome === 'Failed' && !wasRestarted && loaded.since < instantOf(wall, last.startTime))
     return 'rolloutFailed';
   if (nodes.some((one) => one.name === status.currentPrimary && hasFailedLately(one, unit.name)))
     return 'failsOnPrimary';

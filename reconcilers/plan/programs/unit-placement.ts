@@ -4,12 +4,12 @@ import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { joined, say } from '../../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
-import { wholeSecond } from '../../facts/iso-time.ts';
 import { isBehindGate, isUnitDown } from '../../facts/observation.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
 import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
 import { isCrashLooping, unitLog } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
+import { stampSecond } from '../../facts/time/wall-clock.ts';
 import { hostTrouble } from '../../facts/why-silent.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
@@ -20,12 +20,12 @@ import { isOrAre, stillStopping } from './unit-stop.ts';
 
 /** Stops the group's units on every node except `keep`. A node whose units are already stopping gets no further order. */
 export function stopElsewhere(
-  { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
+  { nodes, now, wall }: Pick<GroupFacts, 'nodes' | 'now' | 'wall'>,
   keep: NodeFacts,
 ): EffectOf<'stopUnits'>[] {
   return othersThan(nodes, keep).flatMap((node) => {
     const units = node.activeUnits ?? [];
-    const isDone = units.length === 0 || stillStopping(node, now) !== undefined;
+    const isDone = units.length === 0 || stillStopping(node, { now, wall }) !== undefined;
     return isDone ? [] : [{ kind: 'stopUnits' as const, node: node.name, units }];
   });
 }
@@ -78,7 +78,7 @@ export function startBeside(
   if (units.length === 0 || node.isLeaving) return { actions: [], ...blocked };
   const stopping = stops.map((stop) => stop.node);
   const { proofs, unproved } = proofsElsewhere(group, node, stopping);
-  const late = firstAmong(unproved, (other) => stillStopping(other, group.now));
+  const late = firstAmong(unproved, (other) => stillStopping(other, group));
   if (late !== undefined) return { actions: [], blocked: late };
   if (unproved.length > 0) return { actions: [], blocked: notProved(group, unproved) };
   const starts = node.memory.unitStarts;
@@ -114,7 +114,7 @@ function notProved(group: GroupFacts, unproved: readonly NodeFacts[]): Finding {
   );
   const rest = joined(others.map((line) => say`\nAlso ${line}`));
   if (Number.isFinite(retryInMs)) {
-    const end = wholeSecond(group.now + retryInMs);
+    const end = stampSecond(group.wall, group.now + retryInMs);
     const advice = say`${where} The lease there stops them by ${end} at the latest. To start them sooner, ${first}${rest}`;
     return { reason: Reason.WaitingForLease, ...advice, retryInMs };
   }
@@ -168,7 +168,7 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
   const once = units.find(({ runsOnce }) => runsOnce === true);
   if (once !== undefined) return cannotBeKeptRunning(name, once.name);
-  const unsteady = crashLoop(group, node) ?? stillStopping(node, group.now);
+  const unsteady = crashLoop(group, node) ?? stillStopping(node, group);
   if (unsteady !== undefined) return unsteady;
   const stuck = units.find(({ result }) => result === 'watchdog');
   if (stuck !== undefined)

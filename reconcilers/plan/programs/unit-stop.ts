@@ -1,9 +1,9 @@
 import type { Effect, EffectOf } from '../../action.ts';
 import { runOn, say } from '../../facts/advice.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
-import { wholeSecond } from '../../facts/iso-time.ts';
 import type { UnitView } from '../../facts/observation.ts';
 import { unitsOn } from '../../facts/observation.ts';
+import { type Clocks, stampSecond } from '../../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 
 /** The verb after a list of units. */
@@ -16,13 +16,13 @@ const killMs = 5_000;
  * The wait for a node on which every active unit of the group is stopping, within the time that the unit itself allows
  * (TimeoutStopSec=). undefined: nothing runs there, or its units have not been asked to stop.
  */
-export function stillStopping(node: NodeFacts, now: number): Finding | undefined {
+export function stillStopping(node: NodeFacts, { now, wall }: Clocks): Finding | undefined {
   const { name, host, activeUnits: active = [] } = node;
   if (host.state !== 'answers' || active.length === 0) return undefined;
   const stopping = host.units.filter((unit) => active.includes(unit.name));
   const killedAt = stopping.map((unit) => killedBy(node, unit));
   if (killedAt.some((at) => at <= now)) return undefined;
-  const time = wholeSecond(Math.max(...killedAt));
+  const time = stampSecond(wall, Math.max(...killedAt));
   // A timer has no processes of its own.
   const services = stopping.map((unit) => unit.job?.name ?? unit.name);
   const kill =

@@ -2,7 +2,7 @@ import type { NewPassword } from '../../../crd/requests/password-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Effect } from '../../action.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { isoTime } from '../../facts/iso-time.ts';
+import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { watchedMs } from '../../facts/time/watched-time.ts';
 import { hasExpired } from '../../requests/accept.ts';
 import { blocker, mayStart, works } from '../../requests/exclusions.ts';
@@ -22,24 +22,24 @@ const isRunning = ({ step }: NewPassword): boolean => step === 'Adding' || step 
  * only a cancellation removes it: the secret may already have changed where the controller cannot see it yet.
  */
 export function withNewPassword(group: GroupFacts): Status {
-  const { status, overrides, now } = group;
+  const { status, overrides, now, wall } = group;
   const { newPassword: known, ...rest } = status;
   const request = overrides.newPassword;
   const isOwn = ({ hash }: NewPassword): boolean => request?.hash === hash;
   // The next request must not displace a password that is about to be written to the secret.
   const isAwaited = ({ step }: NewPassword): boolean =>
-    step === 'Added' && works.password.isRunning(status, now);
+    step === 'Added' && works.password.isRunning(status, group);
   if (known !== undefined && (isRunning(known) || isOwn(known) || isAwaited(known))) {
     const next = advanced(group, known);
     return next === undefined
       ? status
-      : { ...rest, newPassword: { ...known, ...next, stepTime: isoTime(now) } };
+      : { ...rest, newPassword: { ...known, ...next, stepTime: stamp(wall, now) } };
   }
-  if (request === undefined || hasExpired(request.at, now)) return known === undefined ? status : rest;
+  if (request === undefined || hasExpired(request.at, group)) return known === undefined ? status : rest;
   const message = obstacle(group);
   const first =
     message === undefined ? ({ step: 'Adding' } as const) : ({ step: 'Removed', message } as const);
-  return { ...rest, newPassword: { hash: request.hash, stepTime: isoTime(now), ...first } };
+  return { ...rest, newPassword: { hash: request.hash, stepTime: stamp(wall, now), ...first } };
 }
 
 function obstacle(group: GroupFacts): string | undefined {
@@ -52,12 +52,12 @@ function obstacle(group: GroupFacts): string | undefined {
 }
 
 function advanced(group: GroupFacts, known: NewPassword): Partial<NewPassword> | undefined {
-  const { nodes, overrides, status } = group;
+  const { nodes, overrides, status, wall } = group;
   const { step, hash, stepTime } = known;
   if (step === 'Removed' || step === 'InUse') return undefined;
   if (step === 'Added' && status.passwordRotation !== undefined) return { step: 'InUse' };
   const pending = nodes.find((node) => replyOf(node, known) === undefined);
-  const isLate = watchedMs(group, Date.parse(stepTime)) > stepMs;
+  const isLate = watchedMs(group, instantOf(wall, stepTime)) > stepMs;
   if (step === 'Removing') return pending === undefined || isLate ? { step: 'Removed' } : undefined;
   if (overrides.newPassword?.hash === hash && overrides.newPassword.isCancelled)
     return { step: 'Removing', message: 'The request was cancelled.' };
@@ -98,13 +98,13 @@ const isTakenUp = (nodes: Nodes): boolean =>
  * accepts only the present one. Passwords that we never had are nobody's business but the operator's. So even a controller that does not know the previous password knows that there is one.
  */
 export function passwordRotation(group: GroupFacts): Status['passwordRotation'] {
-  const { status, nodes, now } = group;
+  const { status, nodes, now, wall } = group;
   const open = status.passwordRotation;
   // A node may return with a password that the primary has revoked. No client uses that one, so it gets no time.
   const isRevoked = nodes.some(
     ({ name, data }) => name === status.currentPrimary && data?.password === 'only',
   );
-  const begun = { startTime: isoTime(now), ...(isRevoked && { formerUntil: isoTime(now) }) };
+  const begun = { startTime: stamp(wall, now), ...(isRevoked && { formerUntil: stamp(wall, now) }) };
   if (behind(nodes).length > 0) {
     const goesOn = open !== undefined && (open.formerUntil === undefined || isRevoked);
     return goesOn ? open : begun;
@@ -112,7 +112,7 @@ export function passwordRotation(group: GroupFacts): Status['passwordRotation'] 
   if (open === undefined) return nodes.some(({ data }) => data?.password === 'both') ? begun : undefined;
   if (isRetired(nodes) && disconnects(group).length === 0) return undefined;
   if (open.formerUntil !== undefined || !isTakenUp(nodes)) return open;
-  return { ...open, formerUntil: isoTime(now + keepFormerMs(group)) };
+  return { ...open, formerUntil: stamp(wall, now + keepFormerMs(group)) };
 }
 
 const isRetired = (nodes: Nodes): boolean =>
@@ -134,7 +134,10 @@ const keepFormerMs = ({ spec }: Pick<GroupFacts, 'spec'>): number =>
 function isFormerDue(group: GroupFacts): boolean {
   const { startTime, formerUntil } = group.status.passwordRotation ?? {};
   if (startTime !== undefined && group.overrides.endFormerOf === startTime) return true;
-  return keepFormerMs(group) === 0 || (formerUntil !== undefined && Date.parse(formerUntil) <= group.now);
+  return (
+    keepFormerMs(group) === 0 ||
+    (formerUntil !== undefined && instantOf(group.wall, formerUntil) <= group.now)
+  );
 }
 
 /**

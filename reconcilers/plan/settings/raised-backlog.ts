@@ -1,9 +1,11 @@
 /** When, and how far, a node's replication backlog is raised: while somebody must be able to continue its stream. */
+
 import type { Status } from '../../../crd/status.ts';
 import type { EffectOf } from '../../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { fastestPace } from '../../facts/last-seen.ts';
 import { isLarge } from '../../facts/replication/restoring.ts';
+import { pastInstantOf } from '../../facts/time/wall-clock.ts';
 import { isPlanned } from '../../transition/change.ts';
 import { backlogSize, temporaryOn, temporaryValues, withTemporaryValues } from './override-record.ts';
 
@@ -48,13 +50,13 @@ export function streamTerms(
   };
 }
 
-function isForSwitchover({ status, nodes, now }: GroupFacts, node: NodeFacts): boolean {
+function isForSwitchover({ status, nodes, now, wall }: GroupFacts, node: NodeFacts): boolean {
   const { transition: open, lastTransition: last } = status;
   const isOpen = open?.to === node.name && isPlanned(open);
   if (node.primary === undefined) return isOpen;
   const { replicationId } = node.primary;
   const isAwaited = othersThan(nodes, node).some(({ data }) => data?.replicationId !== replicationId);
-  return isAwaited && (isOpen || Math.abs(now - Date.parse(last?.completionTime ?? '')) < graceMs);
+  return isAwaited && (isOpen || now - pastInstantOf({ now, wall }, last?.completionTime ?? '') < graceMs);
 }
 
 /** The primary whose writes a restore has yet to add to its backup of the current data. */

@@ -2,11 +2,12 @@
  * Redis keeps a setting that leaves spec.redis.config. It is reported and not reverted, because an earlier maxmemory or
  * appendonly could cost data by now.
  */
+
 import type { Status } from '../../../crd/status.ts';
 import { say } from '../../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { wholeSecond } from '../../facts/iso-time.ts';
 import { lastingRedisCommand } from '../../facts/redis-command.ts';
+import { instantOf, stampSecond } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { editOnRecord } from './costly-settings.ts';
@@ -40,15 +41,15 @@ function inSpec(group: GroupFacts, facts: NodeFacts): Setting[] {
   });
 }
 
-function leftOver({ spec, status, now }: GroupFacts, { name: node, data }: NodeFacts): Setting[] {
+function leftOver({ spec, status, now, wall }: GroupFacts, { name: node, data }: NodeFacts): Setting[] {
   return (status.settings ?? []).flatMap((setting) => {
     if (setting.node !== node || Object.hasOwn(spec.redis.config, setting.name)) return [];
     const [value, report] = [data?.config[setting.name], setting.leftOver];
     if (report !== undefined)
-      return now < Date.parse(report.until) && (value ?? report.value) === report.value ? setting : [];
+      return now < instantOf(wall, report.until) && (value ?? report.value) === report.value ? setting : [];
     if (data === undefined) return setting;
     if (value === undefined || value === setting.previous) return [];
-    return { ...setting, leftOver: { value, until: wholeSecond(now + reportMs) } };
+    return { ...setting, leftOver: { value, until: stampSecond(wall, now + reportMs) } };
   });
 }
 

@@ -1,9 +1,9 @@
+import { mapStrings } from '../../../crd/mask.ts';
 import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { isoTime } from '../../facts/iso-time.ts';
 import { isBehindGate, type UnitView } from '../../facts/observation.ts';
 import { isUnreadable, lastBeatAt } from '../../facts/programs/heartbeat.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
@@ -11,6 +11,7 @@ import { programsOf } from '../../facts/programs/rolling-out.ts';
 import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
 import { isResting, recoveryMs } from '../../facts/programs/unit-run.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
+import { instantOf, pastInstantOf, restamp, stamp, type Wall } from '../../facts/time/wall-clock.ts';
 import { briefSeconds } from '../../findings/redis-limits.ts';
 import { lastingBlock } from '../../primary/blocked-writes.ts';
 import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
@@ -37,15 +38,17 @@ interface Fault {
  * first stop of writes or programs until all of them work again, across any number of changes and controllers.
  */
 export function withOutage(pass: Pass): Status {
-  const { status } = pass;
+  const { status, wall } = pass;
   const outage = pass.before.currentPrimary === undefined ? undefined : outageAfter(pass);
   const { outage: _previous, ...rest } = status;
   if (outage === undefined) return rest;
   const { lastTransition: last, history = [] } = status;
-  const { startTime, endTime = isoTime(pass.now), writesStopTime = startTime } = outage;
-  const isWithin = last !== undefined && startTime <= last.startTime && last.startTime <= endTime;
+  const { startTime, endTime = stamp(wall, pass.now), writesStopTime = startTime } = outage;
+  const isInOrder = (one: string, other: string): boolean => instantOf(wall, one) <= instantOf(wall, other);
+  const isWithin =
+    last !== undefined && isInOrder(startTime, last.startTime) && isInOrder(last.startTime, endTime);
   // A later stop of writes belongs to the next change.
-  if (!isWithin || writesStopTime > last.completionTime) return { ...rest, outage };
+  if (!isWithin || !isInOrder(writesStopTime, last.completionTime)) return { ...rest, outage };
   const record = { ...last, outage };
   return { ...rest, outage, lastTransition: record, history: [record, ...history.slice(1)] };
 }
@@ -54,18 +57,22 @@ export const lacksWrites = (outage: Outage | undefined): boolean =>
   outage?.writesStopTime !== undefined && outage.writesResumeTime === undefined;
 
 function outageAfter(pass: Pass): Outage | undefined {
-  const { before, verdict, now } = pass;
+  const { before, verdict, now, wall } = pass;
   // The facts have no progress once the change is closed.
   const { progress } = pass.memory;
-  const open = before.outage?.endTime === undefined ? before.outage : undefined;
+  const open = before.outage?.endTime === undefined ? restamped(before.outage, wall) : undefined;
   const primary = nodeOf(pass, verdict.current ?? '');
   const stop = writeFault(pass, primary);
   if (stop !== undefined) {
     if (lacksWrites(open)) return open;
     const { writesResumeTime: _resumed, unitsStartTime: _started, ...outage } = open ?? begun(pass, stop);
-    const since = Math.max(stop.since, Date.parse(open?.writesResumeTime ?? outage.startTime));
+    const since = Math.max(stop.since, instantOf(wall, open?.writesResumeTime ?? outage.startTime));
     const earlier = stoppedSeconds(open);
-    return { ...outage, ...(earlier ? { earlierStopSeconds: earlier } : {}), writesStopTime: isoTime(since) };
+    return {
+      ...outage,
+      ...(earlier ? { earlierStopSeconds: earlier } : {}),
+      writesStopTime: stamp(wall, since),
+    };
   }
   if (!verdict.settled || primary.primary === undefined) return before.outage;
   const fault = programFault(pass, primary, open);
@@ -76,24 +83,32 @@ function outageAfter(pass: Pass): Outage | undefined {
   if (open.cause === Reason.PrimaryUnreachable && lacksWrites(open) && isSameRun && !fault) return undefined;
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
-  const outage = lacksWrites(open) ? { ...open, writesResumeTime: isoTime(promotedAt ?? now) } : open;
+  const outage = lacksWrites(open) ? { ...open, writesResumeTime: stamp(wall, promotedAt ?? now) } : open;
   const { unitsStartTime: _started, ...unstarted } = outage;
   return fault === undefined ? recovering(pass, primary, outage) : unstarted;
 }
 
-const begun = ({ before, now }: Pass, { cause, since }: Fault): Outage => ({
+/** Readers subtract the times of an outage from each other, so all of them must come from one wall clock. */
+const restamped = (outage: Outage | undefined, wall: Wall): Outage | undefined =>
+  wall === undefined ? outage : mapStrings(outage, (text) => restamp(wall, text));
+
+const begun = ({ before, now, wall }: Pass, { cause, since }: Fault): Outage => ({
   cause,
   ...(before.currentPrimary === undefined ? {} : { node: before.currentPrimary }),
-  startTime: isoTime(Math.min(now, Math.max(since, Date.parse(before.outage?.endTime ?? isoTime(0))))),
-  detectionTime: isoTime(now),
+  startTime: stamp(
+    wall,
+    Math.min(now, Math.max(since, pastInstantOf({ now, wall }, before.outage?.endTime ?? stamp(wall, 0)))),
+  ),
+  detectionTime: stamp(wall, now),
 });
 
 /** A program that exits in its trial or soon after its start, without a heartbeat, has not been working. */
 function begunOrContinued(pass: Pass, fault: Fault): Outage {
-  const { outage, transition } = pass.before;
+  const { transition } = pass.before;
+  const outage = restamped(pass.before.outage, pass.wall);
   if (outage?.unitsStartTime === undefined || outage.heartbeatTime !== undefined) return begun(pass, fault);
   const { endTime: _ended, unitsStartTime, ...continued } = outage;
-  const isSoon = transition !== undefined || fault.since - Date.parse(unitsStartTime) < recoveryMs;
+  const isSoon = transition !== undefined || fault.since - instantOf(pass.wall, unitsStartTime) < recoveryMs;
   const hasFailed = fault.cause === Reason.PutBack || fault.cause === Reason.UnitsNotRunning;
   return isSoon && hasFailed ? { ...continued, relapsed: true } : begun(pass, fault);
 }
@@ -109,7 +124,8 @@ const unproven: readonly string[] = [
 function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const { analysis } = pass.verdict;
   const restore = activeRestore(pass.status);
-  if (restore !== undefined) return { cause: Reason.RestoreInProgress, since: Date.parse(restore.stepTime) };
+  if (restore !== undefined)
+    return { cause: Reason.RestoreInProgress, since: instantOf(pass.wall, restore.stepTime) };
   if (lostCopy(pass) !== undefined)
     return { cause: Reason.RestoreInProgress, since: lastAliveAt(pass, primary) };
   if (analysis !== undefined && analysis.verdict !== 'alive' && !unproven.includes(analysis.reason))
@@ -124,7 +140,7 @@ function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
 const contactSlackMs = 2_000;
 
 /** Replicas know better than a controller that was cut off from the primary, or was not probing when it failed. */
-function lastAliveAt({ nodes, before, now }: Pass, { name, memory }: NodeFacts): number {
+function lastAliveAt({ nodes, before, now, wall }: Pass, { name, memory }: NodeFacts): number {
   const unansweredSince = memory.redisDownSince ?? now;
   const wasAbsent = (memory.redisHeardAt ?? Number.NEGATIVE_INFINITY) < unansweredSince - contactSlackMs;
   const contacts = nodes.flatMap(({ follows, replica, memory: { heard } }) => {
@@ -133,7 +149,10 @@ function lastAliveAt({ nodes, before, now }: Pass, { name, memory }: NodeFacts):
     return (wasAbsent ? undefined : heard?.at) ?? now - silentSeconds * 1000;
   });
   if (contacts.length === 0) return unansweredSince;
-  const contact = Math.max(...contacts, Date.parse(before.primaryLastSeen?.time ?? isoTime(0)));
+  const contact = Math.max(
+    ...contacts,
+    pastInstantOf({ now, wall }, before.primaryLastSeen?.time ?? stamp(wall, 0)),
+  );
   const wasMissed = wasAbsent && contact < unansweredSince - contactSlackMs;
   return wasMissed || contact > unansweredSince + contactSlackMs ? contact : unansweredSince;
 }
@@ -145,7 +164,7 @@ const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
 
 /** Why the programs do not work beside a primary that accepts writes. */
 function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined): Fault | undefined {
-  const { before, status, now } = pass;
+  const { before, status, now, wall } = pass;
   const { transition, lastTransition: last } = status;
   const { name, host, memory } = primary;
   const wanted = wantedPrograms(pass);
@@ -153,7 +172,7 @@ function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined):
   const [hung] = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
   if (hung !== undefined) return { cause: Reason.ProgramHung, since: hung.since };
   if (transition !== undefined && transition.to !== name)
-    return { cause: transition.cause, since: Date.parse(transition.startTime) };
+    return { cause: transition.cause, since: instantOf(wall, transition.startTime) };
   const notRunning = { cause: Reason.UnitsNotRunning, since: now };
   if (host.state !== 'answers') {
     const hasMoved = transition !== undefined || last?.outage?.startTime === open?.startTime;
@@ -170,7 +189,7 @@ function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined):
   if (down.length === 0) return undefined;
   if (open !== undefined || before.currentPrimary !== name) return notRunning;
   const [expired] = freshWatchStops(before, status);
-  if (expired?.to === name) return { cause: expired.cause, since: Date.parse(expired.startTime) };
+  if (expired?.to === name) return { cause: expired.cause, since: instantOf(wall, expired.startTime) };
   // A program that was just added or released has not been interrupted.
   const recorded = before.nodes?.find((node) => node.name === name)?.units ?? [];
   const exited = down.find((unit) =>
@@ -181,11 +200,11 @@ function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined):
 
 /** Writes work and the programs run. The outage ends with the last heartbeat that is due, or else with their start. */
 function recovering(pass: Pass, { memory: { unitRuns } }: NodeFacts, outage: Outage): Outage {
-  const { memory, heartbeats, now } = pass;
-  const began = Date.parse(outage.startTime);
-  const resumed = Date.parse(outage.writesResumeTime ?? outage.startTime);
+  const { memory, heartbeats, now, wall } = pass;
+  const began = instantOf(wall, outage.startTime);
+  const resumed = instantOf(wall, outage.writesResumeTime ?? outage.startTime);
   // A new controller has not seen the start that its predecessor recorded.
-  const latestStart = Date.parse(outage.unitsStartTime ?? isoTime(now));
+  const latestStart = instantOf(wall, outage.unitsStartTime ?? stamp(wall, now));
   const startOf = (unit: string): number => Math.min(unitRuns?.[unit]?.upSince ?? 0, latestStart);
   const programs = wantedPrograms(pass);
   const started = programs.filter(({ name }) => startOf(name) >= began);
@@ -206,13 +225,14 @@ function recovering(pass: Pass, { memory: { unitRuns } }: NodeFacts, outage: Out
     return beat !== undefined && beat > Math.max(resumed, startOf(name)) ? beat : Number.NaN;
   });
   const starts = started.map(({ name }) => startOf(name));
-  const running = starts.length === 0 ? outage : { ...outage, unitsStartTime: isoTime(Math.max(...starts)) };
+  const running =
+    starts.length === 0 ? outage : { ...outage, unitsStartTime: stamp(wall, Math.max(...starts)) };
   if (beats.some(Number.isNaN)) return running;
   const end = Math.max(resumed, ...starts, ...beats);
   const { relapsed: _relapsed, ...proven } = running;
   return {
     ...(beats.length > 0 || now - end >= recoveryMs ? proven : running),
-    ...(beats.length === 0 ? {} : { heartbeatTime: isoTime(Math.max(...beats)) }),
-    endTime: isoTime(end),
+    ...(beats.length === 0 ? {} : { heartbeatTime: stamp(wall, Math.max(...beats)) }),
+    endTime: stamp(wall, end),
   };
 }

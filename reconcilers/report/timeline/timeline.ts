@@ -1,7 +1,7 @@
 import type { RecordedEvent } from '../../../crd/event-status.ts';
 import type { Severity } from '../../../crd/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import { isoTime } from '../../facts/iso-time.ts';
+import { stamp, type Wall } from '../../facts/time/wall-clock.ts';
 import { Reason } from '../../reasons.ts';
 
 /** One thing that happened to a group: an entry of its timeline, a line of the log, a Kubernetes Event. */
@@ -33,6 +33,7 @@ export function withEvents(
   timeline: readonly RecordedEvent[],
   events: readonly GroupEvent[],
   now: number,
+  wall?: Wall,
 ): RecordedEvent[] {
   const all = [...timeline];
   for (const { at = now, ...event } of events.toSorted((one, other) => (one.at ?? now) - (other.at ?? now))) {
@@ -40,7 +41,7 @@ export function withEvents(
     const old = foldedInto(all, event);
     if (old !== undefined) all.splice(all.indexOf(old), 1);
     const repeats = old && { count: (old.count ?? 1) + 1, firstTime: old.firstTime ?? old.time };
-    all.push({ id, time: isoTime(at), ...event, message: storable(event.message), ...repeats });
+    all.push({ id, time: stamp(wall, at), ...event, message: storable(event.message), ...repeats });
   }
   return withinLimits(all);
 }

@@ -18,7 +18,11 @@ test('a weekday schedule is overdue after missed runs, not after a weekend', () 
     const calendar = new Calendar({ now: () => Date.parse(now) } as Clock);
     const friday = '2027-01-01T02:00:00Z';
     return (
-      overdueSince(friday, calendar.lastDue({ schedule: '0 2 * * MON-FRI', timeZone: 'UTC' })) !== undefined
+      overdueSince(
+        { now: Date.parse(now) },
+        friday,
+        calendar.lastDue({ schedule: '0 2 * * MON-FRI', timeZone: 'UTC' }),
+      ) !== undefined
     );
   };
   assert.deepEqual(['2027-01-03T23:00Z', '2027-01-04T02:01Z', '2027-01-05T02:01Z'].map(isOverdue), [
@@ -57,7 +61,7 @@ test('the retry of a failed backup is made once status records it', async (t) =>
   const watch = new BackupWatch({ now: Date.now } as Clock, stage.secrets);
   const report = await until('a report', async () => watch.take(stage.group, status, nodes).backup);
   assert.equal(report.problem, undefined);
-  assert.equal(isBackupRetryOpen(status, report.time, Date.now()), false);
+  assert.equal(isBackupRetryOpen(status, report.time, { now: Date.now() }), false);
 });
 
 test('a scheduled backup that was stored is reported with its ID, even if old ones cannot be deleted', async (t) => {

@@ -159,5 +159,5 @@ const lastWrites: readonly (readonly [string, GroupTerms, number])[] = [
 
 for (const [what, terms, seconds] of lastWrites)
   test(`ct100 took its last write ${seconds} s ago at the latest when ${what}`, () => {
-    assert.equal((now - wroteUntil(nodeOf(groupOf(terms), 'ct100'), now)) / 1000, seconds);
+    assert.equal((now - wroteUntil(nodeOf(groupOf(terms), 'ct100'), { now })) / 1000, seconds);
   });

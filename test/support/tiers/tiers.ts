@@ -66,8 +66,8 @@ type Pace = (typeof paces)[number];
 
 /** No test that reads the docs belongs here: the gate repeats nothing after a change of prose. */
 const slow: readonly string[] = [
-  'checkers/{fields/fields,model/model,simulator/{fence-pairs,node-scenarios,requests,restore-crashes,simulator}}',
-  'properties/{drain,failover-ready,lease,notices,ordinary-days,release,reworded-report,skipped-passes,steady-state,switchover,views}',
+  'checkers/{fields/fields,model/model,simulator/{clock-steps,fence-pairs,node-scenarios,requests,restore-crashes,simulator}}',
+  'properties/{clock-steps,drain,failover-ready,lease,notices,ordinary-days,release,reworded-report,skipped-passes,steady-state,switchover,views}',
   'checkers/{advice/on-redis,crash-points/crash-points}',
   'controller/{access/postgres-commands,git/{follower,run-git},serve/page/page,tasks/other-user,traffic/traffic}',
   'controller/{backup/{join-parts,keys},conformance/postgres,daemon/{file-faults,held-ports,setting-findings}}',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Observer } from '../../../controller/loop/pass/observe.ts';
 import type { PassEvent, PassResult } from '../../../controller/loop/pass/reconcile-pass.ts';
 import { reconcilePass } from '../../../controller/loop/pass/reconcile-pass.ts';
+import { WallTracker } from '../../../controller/loop/pass/wall-tracker.ts';
 import { FenceWatch } from '../../../controller/loop/pass/watches/fence-watch.ts';
 import type { ProgramLook } from '../../../controller/loop/pass/watches/program-watch.ts';
 import type { FencePort } from '../../../controller/ports/fence.ts';
@@ -14,6 +15,7 @@ import { groupInForce } from '../../../reconcilers/facts/members.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
 import { traitsOf } from '../../../reconcilers/reasons.ts';
 import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
@@ -75,6 +77,9 @@ export class SimGroup {
   controllerOn: string | undefined;
   /** By node: a fence that takes the place of the one that works. */
   fences: Record<string, FencePort> = {};
+  /** How far (ms) the controller's wall clock is ahead of the true time. */
+  clockErrorMs = 0;
+  #tracker = this.#newTracker();
   #memory: Memory = emptyMemory;
   #observer: Observer;
   #fences: FenceWatch;
@@ -90,6 +95,15 @@ export class SimGroup {
 
   get preserved(): World['preserved'] {
     return this.world.preserved;
+  }
+
+  #newTracker(): WallTracker {
+    return new WallTracker({ now: () => this.world.now, wallAheadMs: () => this.clockErrorMs });
+  }
+
+  /** The wall clock as the next pass will have it. */
+  get wall(): Wall {
+    return this.#tracker.read(this.status);
   }
 
   #newObserver(): Observer {
@@ -130,6 +144,7 @@ export class SimGroup {
   /** The process dies: what it remembered is gone, what it recorded stays. */
   restart(): void {
     this.#memory = emptyMemory;
+    this.#tracker = this.#newTracker();
     this.#observer = this.#newObserver();
     this.#fences = new FenceWatch(simClock(this.world));
     this.meddling.killAfter = undefined;
@@ -178,7 +193,11 @@ export class SimGroup {
           clock: simClock(world),
           commandTimeoutMs: 500,
           store: { get: () => this.#stored(), writeStatus: async (_key, status) => this.#write(status) },
-          tell: (event) => this.events.push(event),
+          wall: this.wall,
+          tell: (event) => {
+            if (event.kind === 'decided') this.#tracker.decided = event.decision;
+            this.events.push(event);
+          },
         },
         this.#stored(),
         this.#memory,

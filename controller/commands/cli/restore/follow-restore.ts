@@ -7,7 +7,9 @@ import {
   restoreSteps,
 } from '../../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../../crd/status.ts';
+import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import { restoreStepText } from '../../../../reconcilers/restore/restore-plan.ts';
+import { monotonicClock } from '../../../adapters/time/monotonic-clock.ts';
 import { RestoreWatch, storedBackups } from '../../../loop/pass/watches/restore-watch.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -131,7 +133,9 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   const byName = new Map(nodes.map((node) => [node.name, node]));
   let latest: Status = {};
   const take = () => watch.take(access.group, latest, byName).restoreJob;
-  const report = (): void => update({ supplier: { time: new Date().toISOString(), job: take() } });
+  // The controller subtracts these times from each other, so a step of the wall clock must not show in them.
+  const clock = monotonicClock();
+  const report = (): void => update({ supplier: { time: isoTime(clock.now()), job: take() } });
   const watch: RestoreWatch = new RestoreWatch(storedBackups(access.secrets), report);
   const timer = setInterval(report, heartbeatMs);
   return {

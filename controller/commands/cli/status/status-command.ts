@@ -1,5 +1,6 @@
 import { withFormerNames } from '../../../../crd/former-names.ts';
 import { withoutRemoved } from '../../../../reconcilers/facts/members.ts';
+import { onWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { GroupAccess, GroupChoice, ListedDocument } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type Account, accountOf, isReady, recordedAccount } from '../../../serve/render/conditions.ts';
@@ -57,7 +58,12 @@ export function lookReport(look: Look, page: Page): StatusReport {
     code: codeOf(account),
     text: statusText(look, page),
     document: {
-      ...groupDocument(document, { controllerRunning, status }, account, situation.now),
+      ...groupDocument(
+        document,
+        { controllerRunning, status },
+        account,
+        onWall(situation.wall, situation.now),
+      ),
       recordProblem,
       leader,
       worstDowntime: downtimeOf(look),

@@ -2,13 +2,15 @@ import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import type { BackupReport, Observation } from '../../../../reconcilers/facts/observation.ts';
+import { recordedRun } from '../../../../reconcilers/facts/schedule-in-force.ts';
+import { onWall, stamp, type Wall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { isBackupRetryOpen } from '../../../../reconcilers/plan/retries.ts';
 import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
 import { knownBackups } from '../../../adapters/backup/find-copy.ts';
 import { inStore } from '../../../adapters/backup/in-store.ts';
 import { type Backup, isGood } from '../../../adapters/backup/manifest.ts';
 import { takeBackup } from '../../../adapters/backup/take-backup.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import { type Clock, wallNow } from '../../../ports/clock.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
 import { Calendar } from '../calendar.ts';
@@ -52,29 +54,31 @@ export class BackupWatch {
     group: FailoverGroup,
     status: Status,
     nodes: ReadonlyMap<string, GroupNode>,
+    wall?: Wall,
   ): Pick<Observation, 'backup' | 'backupDue' | 'backupSince'> {
     const { backups, currentPrimary } = status;
     const { schedule, timeZone } = group.spec.backup ?? {};
     if (schedule === undefined || timeZone === undefined) return this.#last ? { backup: this.#last } : {};
-    const due = this.#calendar.lastDue({ schedule, timeZone });
+    const due = this.#calendar.lastDue({ schedule, timeZone }, wall);
     const last = this.#last?.time ?? backups?.last?.time ?? backups?.since;
+    const clocks = { now: this.#clock.now(), wall };
+    // A backup that is dated in the future is of unknown age, so another one is made.
     const isDue =
       due !== undefined &&
       last !== undefined &&
-      (due.at > Date.parse(last) || isBackupRetryOpen(status, last, this.#clock.now()));
+      (due.at > (recordedRun(clocks, last, due) ?? 0) || isBackupRetryOpen(status, last, clocks));
     // A drill that may be due at the same minute goes first: it would end the connection that the copy comes over.
-    const mayDrill = group.spec.drill !== undefined && this.#clock.now() - (due?.at ?? 0) < drillFirstMs;
+    const mayDrill =
+      group.spec.drill !== undefined && onWall(wall, clocks.now) - (due?.at ?? 0) < drillFirstMs;
     const isCalm =
-      currentPrimary !== undefined &&
-      !mayDrill &&
-      mayStart({ status, now: this.#clock.now() }, 'scheduledBackup');
+      currentPrimary !== undefined && !mayDrill && mayStart({ status, ...clocks }, 'scheduledBackup');
     const secrets = this.#secrets;
     if (secrets !== undefined && this.#pending === 0) {
       const failure =
         this.#hasCheckedStore || backups?.last?.problem === undefined ? undefined : backups.last;
       if (isDue && isCalm) {
         // Set at once, so that this very pass accepts no request that the backup excludes.
-        const time = isoTime(this.#clock.now());
+        const time = stamp(wall, clocks.now);
         this.#since = time;
         void this.#inTurn(() => this.#run({ group, nodes, secrets }, time));
       } else if (failure !== undefined) void this.#inTurn(() => this.#findNewer(failure, { group, secrets }));
@@ -90,7 +94,7 @@ export class BackupWatch {
   /** Runs a manual backup in turn with the scheduled ones. A good one counts as theirs. */
   manual<T extends { readonly backup?: Backup }>(work: () => Promise<T>): Promise<T> {
     return this.#inTurn(async () => {
-      const time = isoTime(this.#clock.now());
+      const time = isoTime(wallNow(this.#clock));
       const result = await work();
       if (result.backup !== undefined && isGood(result.backup))
         this.#last = reportOf({ ...result.backup, time });
@@ -113,7 +117,10 @@ export class BackupWatch {
     { group, secrets }: Omit<Source, 'nodes'>,
   ): Promise<void> {
     const found = await knownBackups({ group, secrets }).catch(() => undefined);
-    const newest = found?.backups.find((one) => isGood(one) && one.before === undefined);
+    const newest = found?.backups.find(
+      (one) =>
+        isGood(one) && one.before === undefined && Date.parse(one.time) <= wallNow(this.#clock) + 1_000,
+    );
     if (newest !== undefined && Date.parse(newest.time) > Date.parse(failure.time))
       this.#last = reportOf(newest);
   }

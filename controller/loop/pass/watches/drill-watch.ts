@@ -2,6 +2,7 @@ import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import type { Drill } from '../../../../crd/spec/drill-spec.ts';
 import type { Status } from '../../../../crd/status.ts';
 import type { DrillProbe, Observation } from '../../../../reconcilers/facts/observation.ts';
+import type { Wall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { ClientPort } from '../../../ports/client.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
@@ -23,9 +24,10 @@ export class DrillWatch {
     spec: FailoverGroupSpec,
     { drills }: Status,
     nodes: ReadonlyMap<string, GroupNode>,
+    wall?: Wall,
   ): Pick<Observation, 'drillDue' | 'drillProbe'> {
     this.#follow(drills?.open, nodes);
-    const due = spec.drill === undefined ? undefined : this.#calendar.lastDue(spec.drill);
+    const due = spec.drill === undefined ? undefined : this.#calendar.lastDue(spec.drill, wall);
     const isWanted = this.#probe?.startTime === drills?.last?.startTime;
     return {
       ...(due === undefined ? {} : { drillDue: due }),

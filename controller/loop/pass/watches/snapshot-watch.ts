@@ -9,9 +9,10 @@ import {
   lastRestoreAt,
 } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import type { Overrides } from '../../../../reconcilers/facts/situation.ts';
+import type { Wall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
 import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import { type Clock, wallNow } from '../../../ports/clock.ts';
 import { wordsOf } from '../../../ports/error-code.ts';
 import { type GroupNode, holderOf } from '../../../ports/group-nodes.ts';
 
@@ -38,6 +39,7 @@ export interface WatchedGroup {
   readonly status: Status;
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly overrides: Overrides;
+  readonly wall?: Wall;
 }
 
 /**
@@ -45,12 +47,12 @@ export interface WatchedGroup {
  * as redundant. No pass waits for it.
  */
 export class SnapshotWatch {
-  readonly #clock: Pick<Clock, 'now'>;
+  readonly #clock: Pick<Clock, 'now' | 'wallAheadMs'>;
   readonly #onResult: (news?: SnapshotNews) => void;
   #attempts: Attempts[] = [];
   #running: { readonly of: Attempts; readonly basis: string; readonly abort: AbortController } | undefined;
 
-  constructor(clock: Pick<Clock, 'now'>, onResult: (news?: SnapshotNews) => void) {
+  constructor(clock: Pick<Clock, 'now' | 'wallAheadMs'>, onResult: (news?: SnapshotNews) => void) {
     this.#clock = clock;
     this.#onResult = onResult;
   }
@@ -75,8 +77,8 @@ export class SnapshotWatch {
     this.#running?.abort.abort();
   }
 
-  #mayCompare({ spec, status }: WatchedGroup): boolean {
-    return !spec.paused && mayStart({ status, now: this.#clock.now() }, 'compareSnapshots');
+  #mayCompare({ spec, status, wall }: WatchedGroup): boolean {
+    return !spec.paused && mayStart({ status, now: this.#clock.now(), wall }, 'compareSnapshots');
   }
 
   #restoredAt(group: WatchedGroup): number {
@@ -102,7 +104,7 @@ export class SnapshotWatch {
     if (view === undefined || compareSnapshot === undefined || !this.#mayCompare(group)) return;
     const basis = this.#basisOf(group, view);
     for (const snapshot of status.preserved ?? []) {
-      if (!isToCompare(snapshot, this.#restoredAt(group)) || snapshot.pruning === true) continue;
+      if (!isToCompare(snapshot, this.#restoredAt(group), group.wall) || snapshot.pruning === true) continue;
       if (!isAvailable(snapshot, view, seen)) continue;
       const of = this.#attemptsOf(snapshot);
       if (this.#running !== undefined || this.#clock.now() < of.dueAt) continue;
@@ -111,7 +113,7 @@ export class SnapshotWatch {
         this.#run(of, basis, async (signal) => {
           const found = await compareSnapshot({ snapshot, nodes, primaryRunId: view.runId, signal });
           signal.throwIfAborted();
-          of.proof = { content: { ...found, time: isoTime(this.#clock.now()) }, basis };
+          of.proof = { content: { ...found, time: isoTime(wallNow(this.#clock)) }, basis };
           return undefined;
         });
       // Only the result of this very comparison allows the deletion, and only once it is on record.

@@ -1,0 +1,57 @@
+import { type Clocks, instantOf, type Pin, type Wall } from './wall-clock.ts';
+
+/** The names of the fields that hold a recorded time, and of those among them that lie ahead by design. */
+export const timeFields = /(?:time|since|until|^lastStep)$/i;
+const deadlineFields = /(?:until|^retryTime)$/i;
+/** A time may be rounded up to a whole second. */
+const roundingMs = 1_000;
+
+interface Recorded {
+  readonly time: string;
+  readonly isDeadline: boolean;
+}
+
+function timesIn(value: unknown, field = ''): Recorded[] {
+  if (typeof value === 'object' && value !== null)
+    return Object.entries(value).flatMap(([name, item]) => timesIn(item, name));
+  const isTime = typeof value === 'string' && timeFields.test(field) && !Number.isNaN(Date.parse(value));
+  return isTime ? [{ time: value, isDeadline: deadlineFields.test(field) }] : [];
+}
+
+/**
+ * The wall clock after a new reading of it. Every time in `records` keeps its instant, so no wait changes and no record has
+ * to be rewritten.
+ */
+export function wallAfter(
+  before: Wall,
+  { now, aheadMs }: Readonly<Record<'now' | 'aheadMs', number>>,
+  records: readonly unknown[],
+): Wall {
+  const times = timesIn(records);
+  const hasStepped = aheadMs !== (before?.aheadMs ?? 0);
+  const pinned: Record<string, Pin> = {};
+  for (const { time } of times) {
+    const pin = before?.pinned[time] ?? (hasStepped ? { instant: instantOf(before, time) } : undefined);
+    if (pin !== undefined) pinned[time] = pin;
+  }
+  Object.assign(pinned, pulledBack(times, { now, wall: { aheadMs, pinned } }));
+  return aheadMs === 0 && Object.keys(pinned).length === 0 ? undefined : { aheadMs, pinned };
+}
+
+/**
+ * Events in the future move back together, so that the latest is now and their order stays. A deadline moves with them if
+ * it may come from the same wrong clock.
+ */
+function pulledBack(times: readonly Recorded[], { now, wall }: Clocks): Record<string, Pin> {
+  const events = times.filter(({ isDeadline }) => !isDeadline).map(({ time }) => instantOf(wall, time));
+  const future = events.filter((instant) => instant > now + roundingMs);
+  if (future.length === 0) return {};
+  const [first, excessMs] = [Math.min(...future), Math.max(...future) - Math.floor(now)];
+  const lastPlausible = Math.max(...events.filter((instant) => instant <= now));
+  const moved = times.flatMap(({ time }): [string, Pin][] => {
+    const instant = instantOf(wall, time);
+    if (instant < first) return [];
+    return [[time, { instant: Math.max(lastPlausible, instant - excessMs), isAssumed: true }]];
+  });
+  return Object.fromEntries(moved);
+}
