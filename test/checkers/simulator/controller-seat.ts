@@ -83,6 +83,7 @@ export class ControllerSeat {
     if (machine !== undefined && (!machine.powered || machine.leaving !== undefined)) return;
     note(`${this.name}: started`);
     const process = new SimProcess(this.name, network.time);
+    process.clockErrorMs = () => this.#terms.store.clocks.errorMs(this.name);
     process.onKilled = () => this.#killed();
     process.onFrozen = (thawsAt) => this.#frozen(process, thawsAt);
     this.process = process;

@@ -160,9 +160,14 @@ export class Losses {
     const { sights, tally, breach } = this.#bench;
     if (isNew) tally.lossesTold += 1;
     // Promoted by hand, or before that: that is another story.
-    if (lost === undefined || lost.from !== told.from || lost.promotedAt < Date.parse(told.startTime)) return;
+    if (
+      lost === undefined ||
+      lost.from !== told.from ||
+      lost.promotedAt < this.#bench.store.clocks.trueTime(told.startTime)
+    )
+      return;
     // So is a later promotion whose record was lost.
-    if (lost.promotedAt > Date.parse(told.completionTime) + 1_000) return;
+    if (lost.promotedAt > this.#bench.store.clocks.trueTime(told.completionTime) + 1_000) return;
     // It had copied a life of the old primary that nobody had seen, and that was poorer: nobody can have known.
     const limit = this.#wasWiped(lost) ? 'untraceable-loss' : excuse;
     const isCounted = isNew && limit === undefined;

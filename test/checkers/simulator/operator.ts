@@ -23,9 +23,9 @@ const urgent = ({ findings = [] }: Status): Remedy[] =>
 const wakesAfterMs = 180_000;
 
 /** Runs what critical findings advise on the nodes, unless a question comes first. The judge excuses nothing for that. */
-export function followAdvice(stage: Stage, status: Status): Remedy[] {
+export function followAdvice(stage: Stage, { status, clocks }: SimStore): Remedy[] {
   const since = Math.max(
-    ...(status.conditions ?? []).map(({ lastTransitionTime }) => Date.parse(lastTransitionTime)),
+    ...(status.conditions ?? []).map(({ lastTransitionTime }) => clocks.trueTime(lastTransitionTime)),
   );
   if (offered(status).length > 0 || stage.now - since < wakesAfterMs) return [];
   return urgent(status).filter((remedy) => runOnNode(stage, remedy));

@@ -15,6 +15,8 @@ export class SimProcess {
   freezeAtSend: { orders: number; readonly forMs: number } | undefined;
   /** Kills the process when this many more of its orders have been carried out. */
   killAfter: number | undefined;
+  /** How far (ms) the wall clock of its machine is ahead of the true time. */
+  clockErrorMs: () => number = () => 0;
   onKilled: () => void = () => undefined;
   onFrozen: (thawsAt: number) => void = () => undefined;
 
@@ -33,6 +35,7 @@ export class SimProcess {
 
   readonly clock: Clock = {
     now: () => this.time.now,
+    wallAheadMs: () => this.clockErrorMs(),
     sleep: (milliseconds) =>
       new Promise((resolve) => {
         this.time.after(milliseconds, () => this.run(resolve));

@@ -4,6 +4,7 @@ import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { Network } from './network.ts';
 import type { SimProcess } from './sim-process.ts';
+import { WallClocks } from './wall-clocks.ts';
 
 export const groupKey = 'sim';
 type Spec = FailoverGroup['spec'];
@@ -19,6 +20,8 @@ const newsMs = 20;
 /** Where the document and its status are: an API server, or a folder. Every controller has a mirror of it. */
 export class SimStore {
   readonly network: Network;
+  /** The wall clocks that have written the times in status. */
+  readonly clocks: WallClocks;
   spec: Spec;
   annotations: Readonly<Record<string, string>> = {};
   generation = 1;
@@ -43,6 +46,7 @@ export class SimStore {
 
   constructor(network: Network, spec: Spec) {
     this.network = network;
+    this.clocks = new WallClocks(network.time);
     this.spec = spec;
   }
 

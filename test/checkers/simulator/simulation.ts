@@ -51,6 +51,8 @@ export interface RunOptions {
   /** The faults of a scenario, in place of those drawn from the seed. */
   readonly scenario?: Scenario;
   readonly recorder?: Recorder;
+  /** The controllers' wall clocks step. Absent: in a fifth of the random runs. */
+  readonly hasClockSteps?: boolean;
 }
 
 /** Measures a part of a run. */
@@ -119,8 +121,12 @@ export class Simulation {
       faultRate: setting.messageFaults,
     });
     this.#store = new SimStore(this.#network, specOf(setting));
+    const steps = new Chance(seed, 'clocks');
+    if (options.hasClockSteps ?? (scenario === undefined && steps.happens(0.2)))
+      this.#store.clocks.stepBy(steps, (words) => this.#trace.remark(this.#time.now, words));
     const note = (words: string): void => {
       this.#stirs();
+      this.#store.clocks.disturb();
       this.#trace.note(this.#time.now, words);
     };
     this.#judge = new Judge({
@@ -266,6 +272,7 @@ export class Simulation {
     }
     if (event.kind === 'decided') {
       this.#passes += 1;
+      this.#store.clocks.decided(event);
       this.#lastLookAt = this.#time.now;
       this.#awaitedAt = this.#time.now + (event.decision.lookAgainInMs ?? Number.POSITIVE_INFINITY);
       const { observation } = event.situation;
@@ -303,7 +310,7 @@ export class Simulation {
     this.#isAnswering = true;
     this.#time.after(operatorMs, () => {
       this.#isAnswering = false;
-      for (const { on, args } of followAdvice(this.#stage, this.#store.status)) {
+      for (const { on, args } of followAdvice(this.#stage, this.#store)) {
         this.#trace.note(this.#time.now, `* the operator runs on ${on}: ${args.join(' ')}`);
         this.#stirs();
       }

@@ -166,7 +166,9 @@ export class Standstills {
     const { transition: open } = this.#bench.store.status;
     if (open === undefined || open.to === old.name) return undefined;
     const { raisedAt, process } = this.#bench.stage.server(open.to);
-    return raisedAt >= Date.parse(open.startTime) && process === 'stopped' ? 'stopped-primary' : undefined;
+    return raisedAt >= this.#bench.store.clocks.trueTime(open.startTime) && process === 'stopped'
+      ? 'stopped-primary'
+      : undefined;
   }
 
   /** A new primary has the data, and maybe writes, from its promotion on: the record names it when all else is done. */
@@ -185,7 +187,7 @@ export class Standstills {
     const { stage, store } = this.#bench;
     const { transition: open } = store.status;
     if (open?.from === undefined) return false;
-    const wasPromoted = stage.server(open.to).raisedAt >= Date.parse(open.startTime);
+    const wasPromoted = stage.server(open.to).raisedAt >= this.#bench.store.clocks.trueTime(open.startTime);
     const isHandedOver = isPlanned(open) && stage.server(open.from).of === open.to;
     if (!wasPromoted && !isHandedOver) return false;
     return !stage.machine(open.to).powered || !stage.reaches(`${leader}/host`, open.to);
