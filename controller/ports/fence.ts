@@ -11,9 +11,10 @@ export interface FencePort {
   powerOff(leftMs?: () => number): Promise<Outcome>;
   /**
    * Nothing is switched. done: the device says that the node is off. Refused with the reason `FenceNotConfirmed`: it says that
-   * the node is on. Any other outcome: it gave no usable answer.
+   * the node is on. Any other outcome: it gave no usable answer. `routine`: nothing waits for the answer, so it may
+   * come over a connection that is kept between calls.
    */
-  isOff(): Promise<Outcome>;
+  isOff(purpose?: 'routine'): Promise<Outcome>;
   /** Switches the node on again. done: the command succeeded; the node boots. */
   powerOn(): Promise<Outcome>;
   close(): void;

@@ -59,8 +59,8 @@ test('a slow fence gets one order, and the programs start on its confirmation', 
 test('a fence is asked every 30 s at rest, and at once when a node goes', async () => {
   let asked = 0;
   const loop = await fencedLoop(({ isOff }) => ({
-    isOff: () => {
-      asked += 1;
+    isOff: (purpose) => {
+      if (purpose === 'routine') asked += 1;
       return isOff();
     },
   }));
@@ -78,7 +78,7 @@ test('a slow fence rests for twice the time of its answer, however often a node 
   const loop = await fencedLoop(({ isOff }, slow) => ({
     isOff: () => {
       asked += 1;
-      return isSlow ? slow.sleep(2_000).then(isOff) : isOff();
+      return isSlow ? slow.sleep(2_000).then(() => isOff()) : isOff();
     },
   }));
   [asked, isSlow] = [0, true];

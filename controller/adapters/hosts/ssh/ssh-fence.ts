@@ -18,6 +18,8 @@ export interface SshFenceOptions {
   readonly powerOn?: readonly string[];
   /** Each call ends within this (ms). */
   readonly limitMs: number;
+  /** Routine checks log in again after this long (ms), so that a revoked key is found. */
+  readonly keepMs?: number;
 }
 
 /** What the confirming command reports. `unusable`: it failed. `silent`: it did not end, or was never sent. */
@@ -33,15 +35,23 @@ interface Call {
   isOver: boolean;
 }
 
+/** The connection of the routine checks. */
+interface Kept {
+  /** Absent: the host is not known to have room for another beside it. */
+  session?: SshSession;
+  readonly until: Deadline;
+}
+
 const pauseMs = 200;
+const defaultKeepMs = 360_000;
 /** A power-off command that still runs after this long (ms) is confirmed alongside. */
 const slowCommandMs = 500;
 const done: Outcome = { kind: 'done' };
 const late: Ran = { kind: 'lost', detail: 'there was no answer in time' };
 
 /**
- * Powers a node off from another machine; it counts as off only when the confirming command says so. Each call logs in
- * anew: a kept connection would hide a revoked key from the checks, and could be dead when the order is due.
+ * Powers a node off from another machine; it counts as off only when the confirming command says so. Only routine checks
+ * share a connection. Every other call logs in anew, since a kept connection could be dead when the order is due.
  */
 export class SshFence implements FencePort {
   readonly #options: SshFenceOptions;
@@ -49,6 +59,7 @@ export class SshFence implements FencePort {
   readonly #roundTrip = new RoundTrip();
   readonly #sessions = new Set<SshSession>();
   #refusal: { readonly unreached: Unreached; readonly until: Deadline } | undefined;
+  #kept: Kept | undefined;
   #isClosed = false;
 
   constructor(options: SshFenceOptions) {
@@ -82,14 +93,8 @@ export class SshFence implements FencePort {
     return outcome;
   }
 
-  isOff(): Promise<Outcome> {
-    return this.#call(async (call) => {
-      const { state, text } = await this.#ask(call);
-      const message = `${this.#name}: ${text}.`;
-      if (state === 'off') return done;
-      if (state === 'silent') return unknown(message);
-      return refused(state === 'on' ? 'FenceNotConfirmed' : 'FenceUnusable', message);
-    });
+  isOff(purpose?: 'routine'): Promise<Outcome> {
+    return purpose === 'routine' ? this.#checkRoutinely() : this.#call((call) => this.#check(call));
   }
 
   async powerOn(): Promise<Outcome> {
@@ -106,6 +111,48 @@ export class SshFence implements FencePort {
   close(): void {
     this.#isClosed = true;
     for (const session of this.#sessions) session.close();
+  }
+
+  async #check(call: Call): Promise<Outcome> {
+    const { state, text } = await this.#ask(call);
+    const message = `${this.#name}: ${text}.`;
+    if (state === 'off') return done;
+    if (state === 'silent') return unknown(message);
+    return refused(state === 'on' ? 'FenceNotConfirmed' : 'FenceUnusable', message);
+  }
+
+  /** Asks over the kept connection. If that is old or gives no answer, a new login takes its place. */
+  async #checkRoutinely(): Promise<Outcome> {
+    const deadline = new Deadline(this.#options.limitMs);
+    if (this.#kept !== undefined && this.#kept.until.left > 0) {
+      const { session } = this.#kept;
+      if (session === undefined) return this.isOff();
+      const outcome = session.isOpen ? await this.#check({ deadline, session, isOver: false }) : undefined;
+      if (outcome !== undefined && (outcome.kind !== 'unknown' || deadline.left <= 1)) return outcome;
+    }
+    const previous = this.#kept?.session;
+    const session = await this.#logIn(deadline);
+    const isBeside = previous?.isOpen === true;
+    previous?.close();
+    this.#kept = undefined;
+    if (!(session instanceof SshSession)) return unsent(session);
+    const call: Call = { deadline, session, isOver: false };
+    const outcome = await this.#check(call);
+    if (outcome.kind === 'unknown') call.session.close();
+    else void this.#keep(call.session, isBeside);
+    return outcome;
+  }
+
+  /** A kept connection must leave room for the login of an order. `hasRoom`: two have just been open at once. */
+  async #keep(session: SshSession, hasRoom: boolean): Promise<void> {
+    const { limitMs, keepMs = defaultKeepMs } = this.#options;
+    const kept: Kept = { until: new Deadline(keepMs) };
+    this.#kept = kept;
+    const second = hasRoom ? session : await this.#logIn(new Deadline(limitMs));
+    if (second !== session) session.close();
+    if (!(second instanceof SshSession)) return;
+    if (this.#kept === kept) kept.session = second;
+    else second.close();
   }
 
   /** A command that fails is not the end: the node may be off already, and the confirmation tells. */

@@ -70,7 +70,7 @@ export class FenceWatch {
   async #ask(fence: FencePort, watched: Watched): Promise<void> {
     const askedAt = this.#clock.now();
     Object.assign(watched, { isAsking: true, askedAt });
-    const outcome = await fence.isOff();
+    const outcome = await fence.isOff('routine');
     const answeredAt = this.#clock.now();
     const power = powerOf(outcome);
     const changedAt = power === watched.power ? watched.changedAt : answeredAt;

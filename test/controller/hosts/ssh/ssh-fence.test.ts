@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import { SshFence } from '../../../../controller/adapters/hosts/ssh/ssh-fence.ts';
 import { refused, unknown } from '../../../../reconcilers/action.ts';
+import { until } from '../../../support/redis/until.ts';
 import { type Arrival, newKey, type SshServer, say } from './ssh-server.ts';
 import { startServer } from './ssh-stage.ts';
 
@@ -175,4 +178,91 @@ test('closing the fence ends an order that waits', { timeout: 30_000 }, async (c
   const fence = fenceAt(context, server);
   server.answer = () => fence.close();
   assert.equal((await fence.powerOff()).kind, 'unknown');
+});
+
+/** After its first routine check, a fence logs in once more, and keeps that connection. */
+async function untilKept(fence: SshFence, server: SshServer): Promise<void> {
+  await until('a check without a login', async () => {
+    const { logins } = server;
+    await fence.isOff('routine');
+    return server.logins === logins;
+  });
+}
+
+test('routine checks share a login, and each asks the device', async (context) => {
+  const server = await startServer(context, { answer: hypervisor(1e9) });
+  const fence = fenceAt(context, server);
+  await untilKept(fence, server);
+  const { logins } = server;
+  for (let check = 0; check < 20; check += 1) assert.equal((await fence.isOff('routine')).kind, 'refused');
+  server.answer = hypervisor(0);
+  assert.deepEqual([await fence.isOff('routine'), server.logins], [{ kind: 'done' }, logins]);
+});
+
+test('a kept connection that has died carries no order, and fails no check', async (context) => {
+  const server = await startServer(context, { answer: hypervisor(0) });
+  const fence = fenceAt(context, server);
+  await untilKept(fence, server);
+  const { logins } = server;
+  server.freeze();
+  assert.deepEqual([await fence.powerOff(), await fence.isOff()], [{ kind: 'done' }, { kind: 'done' }]);
+  assert.deepEqual([ordersAt(server), server.logins], [1, logins + 2]);
+  assert.deepEqual(await fence.isOff('routine'), { kind: 'done' });
+  await untilKept(fence, server);
+  server.cut();
+  assert.deepEqual(await fence.isOff('routine'), { kind: 'done' });
+});
+
+test('routine checks find a key that no longer works, and go on failing', async (context) => {
+  const server = await startServer(context, { answer: hypervisor(0) });
+  let login = server.login();
+  const fence = new SshFence({
+    login: { ...login, read: () => login.read() },
+    command: ['pct', 'stop', '100'],
+    confirm: { command: ['pct', 'status', '100'], stdout: 'status: stopped' },
+    limitMs: 60_000,
+    keepMs: 3_000,
+  });
+  context.after(() => fence.close());
+  await untilKept(fence, server);
+  login = server.login({ privateKey: newKey().private });
+  await until('a check to fail', async () => (await fence.isOff('routine')).kind !== 'done', {
+    everyMs: 200,
+  });
+  assert.match(inspect(await fence.isOff('routine')), /does not take the key/);
+});
+
+test('no connection is kept to a host that allows only one', async (context) => {
+  const server = await startServer(context, { answer: hypervisor(0) });
+  let [open, turnedAway] = [0, 0];
+  const gate = createServer((socket) => {
+    socket.on('error', () => undefined);
+    if (open > 0) {
+      turnedAway += 1;
+      return void socket.destroy();
+    }
+    open += 1;
+    const inner = connect(server.port, '127.0.0.1').on('error', () => undefined);
+    socket.pipe(inner).pipe(socket);
+    socket.on('close', () => {
+      open -= 1;
+      inner.destroy();
+    });
+  }).listen(0, '127.0.0.1');
+  context.after(() => void gate.close());
+  await once(gate, 'listening');
+  const { port } = gate.address() as AddressInfo;
+  const knownHosts = server.knownHosts.replace(String(server.port), String(port));
+  const fence = new SshFence({
+    login: { ...server.login({ knownHosts }), port },
+    command: ['pct', 'stop', '100'],
+    confirm: { command: ['pct', 'status', '100'], stdout: 'status: stopped' },
+    limitMs: 60_000,
+  });
+  context.after(() => fence.close());
+  for (let check = 0; check < 2; check += 1) {
+    assert.deepEqual(await fence.isOff('routine'), { kind: 'done' });
+    await until('the connection to close', async () => open === 0);
+  }
+  assert.deepEqual([await fence.powerOff(), turnedAway], [{ kind: 'done' }, 1]);
 });
