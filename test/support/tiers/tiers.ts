@@ -75,7 +75,7 @@ const slow: readonly string[] = [
   'controller/cli/{findings,hold,hung-program,mistaken-start,node-command,preview,rehearse,removed-primary,rollout,rotate-password,usage}',
   'controller/hosts/agent/real-agents',
   'controller/restore/{follow-restore,killed,private-store,restore-command}',
-  'controller/stores/{kubernetes/rotated-authority,postgres/{preserved-data,two-controllers}}',
+  'controller/stores/{kubernetes/rotated-authority,postgres/{beats,preserved-data,released-peer,two-controllers}}',
   'deploy/{image,node-script/{address,broken-commands,config-file,copy,gates,install,resume,start-hook,unchanged,watch}}',
   'deploy/redis-chart/{exporter,sizes,values}',
   'deploy/pods/*',

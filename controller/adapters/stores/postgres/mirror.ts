@@ -12,6 +12,10 @@ interface MirrorOptions {
 
 /** Polling needs no session, so it works through a pooler. */
 const pollMs = 200;
+/** A term cannot last on commits that take much longer (ms). */
+const slowMs = 1_000;
+/** For how long (ms) a slow or failed write counts. */
+const troubleMs = 15_000;
 
 /** These rows are never deleted, and their revisions only grow. A lower one shows that the database was restored. */
 const isDurable = ({ kind }: RowKey): boolean => kind === 'spec' || kind === 'status';
@@ -28,6 +32,7 @@ export class Mirror {
   #polling: Promise<void> | undefined;
   #hasSchema = false;
   #readAt = Number.NEGATIVE_INFINITY;
+  #troubledAt = Number.NEGATIVE_INFINITY;
 
   constructor(table: Table, options: MirrorOptions = {}) {
     this.table = table;
@@ -38,6 +43,11 @@ export class Mirror {
   /** Since the table was last read (ms). */
   get staleMs(): number {
     return performance.now() - this.#readAt;
+  }
+
+  /** Whether a write or a beat has recently failed, or been slow. */
+  get isTroubled(): boolean {
+    return performance.now() - this.#troubledAt < troubleMs;
   }
 
   /** Loads the copy and begins to poll. `onPoll` gets the fault of each poll, if any. */
@@ -95,11 +105,35 @@ export class Mirror {
   /** Writes a row as `Table.put` does, and keeps the result. */
   async put(key: RowKey, value: unknown, condition: Condition): Promise<Row | undefined> {
     const before = this.get(key);
-    const revision = await this.#lanes.for(key).put(key, value, condition);
-    if (revision === undefined) return undefined;
-    const row = { group: key.group, kind: key.kind, revision, value };
+    const stamp = await this.#timed(this.#lanes.for(key).put(key, value, condition));
+    if (stamp === undefined) return undefined;
+    const row = { group: key.group, kind: key.kind, ...stamp, value };
     this.#takeAnswer(row, before);
     return row;
+  }
+
+  /** Renews a row as `Table.beat` does, and keeps the result. */
+  async beat(before: Row, limitMs?: number): Promise<Row | undefined> {
+    const beat = await this.#timed(this.#lanes.for(before).beat(before, limitMs));
+    if (beat === undefined) return undefined;
+    const row = { ...before, beat };
+    this.#takeAnswer(row, before);
+    return row;
+  }
+
+  /** Lets a controller's row and its group's lease beat, if the role may. */
+  async allowBeats(key: RowKey): Promise<void> {
+    await this.#lanes.for(key).allowBeats(key.group, [key.kind, 'lease']);
+  }
+
+  async #timed<T>(write: Promise<T>): Promise<T> {
+    const sentAt = performance.now();
+    const result = await write.catch((cause: unknown) => {
+      this.#troubledAt = performance.now();
+      throw cause;
+    });
+    if (performance.now() - sentAt > slowMs) this.#troubledAt = performance.now();
+    return result;
   }
 
   /** Only a process that has never seen the table creates it: doing so in the middle of a restore would break that. */
@@ -125,11 +159,13 @@ export class Mirror {
    */
   #takeAnswer(row: Row, before: Row | undefined): void {
     const known = this.get(row);
-    if (row.revision > (known?.revision ?? 0) || (!isDurable(row) && known === before)) this.#take(row);
+    const isNewer = (row.revision - (known?.revision ?? 0) || (row.beat ?? 0) - (known?.beat ?? 0)) > 0;
+    if (isNewer || (!isDurable(row) && known === before)) this.#take(row);
   }
 
   #take(row: Row): void {
-    if (this.get(row)?.revision === row.revision) return;
+    const known = this.get(row);
+    if (known?.revision === row.revision && known.beat === row.beat) return;
     this.#rows.set(idOf(row), row);
     if (isDurable(row)) this.#save();
     for (const listener of this.#listeners) listener(row);

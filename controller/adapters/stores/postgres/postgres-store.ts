@@ -137,7 +137,8 @@ export class PostgresStore implements StorePort {
       return parsed;
     });
     const read = { spec, status, rows, documents };
-    this.#read.set(group, read);
+    // A client may ask for any name.
+    if (spec !== undefined) this.#read.set(group, read);
     return read;
   }
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Peer } from '../../leadership/succession.ts';
 import { asFault, type Mirror } from './mirror.ts';
-import type { Row } from './table.ts';
+import { beatsIn, type Row, type RowKey } from './table.ts';
 
 const prefix = 'controller/';
 
@@ -33,38 +33,100 @@ export const membersIn = (rows: readonly Row[], group: string): Member[] =>
     .filter((row) => row.group === group && row.kind.startsWith(prefix))
     .flatMap(({ value }) => memberSchema.safeParse(value).data ?? []);
 
+/** After this long (ms), a controller that needs rewritten rows, or has shut down, is no longer expected back. */
+const returnMs = 60_000;
+/** A crash of the database advances every sequence once. So a beat after a longer silence (ms) proves nothing. */
+const silenceMs = 15_000;
+/** How often (ms) missing sequences are created. A fault starts that time again: a restore may be about to create them. */
+const reinstallMs = 600_000;
+/** The same (ms) after the table was busy. */
+const lockedMs = 15_000;
+const lockNotAvailable = '55P03';
+
+interface Sighting {
+  readonly revision: number;
+  /** When (ms) the row was first seen, or last seen to change. */
+  readonly changedAt: number;
+  /** When (ms) that last proved its writer alive. */
+  readonly heard?: { readonly identity: string; readonly at: number } | undefined;
+}
+
 /** The controllers of one group. A row that keeps changing shows that its writer is alive; no clock is compared. */
 export class Roster {
   readonly #mirror: Mirror;
   readonly #group: string;
-  /** By identity: when (ms) its row was last seen to change. The first sight proves nothing. */
-  readonly #heardAt = new Map<string, number>();
+  /** By the kind of the row. */
+  readonly #sightings = new Map<string, Sighting>();
+  #ownKind: string | undefined;
+  #installAt = 0;
   readonly stop: () => void;
 
   constructor(mirror: Mirror, group: string) {
     this.#mirror = mirror;
     this.#group = group;
-    const known = new Set(mirror.rows().flatMap((row) => (row.group === group ? row.kind : [])));
-    this.stop = mirror.onChange((key) => {
-      const [member] = membersIn([mirror.get(key) ?? []].flat(), group);
-      if (member === undefined) return;
-      if (known.has(key.kind)) this.#heardAt.set(member.identity, performance.now());
-      known.add(key.kind);
+    for (const row of mirror.rows()) this.#note(row);
+    this.stop = mirror.onChange((key) => this.#note(mirror.get(key)));
+  }
+
+  /** Whether every controller that may be running sees beats. One that has shut down may return as an older release. */
+  get mayBeat(): boolean {
+    return [...this.#sightings].every(([kind, { changedAt }]) => {
+      if (kind === this.#ownKind || performance.now() - changedAt > returnMs) return true;
+      const row = this.#mirror.get({ group: this.#group, kind });
+      return row === undefined || (beatsIn(row.value) !== undefined && this.#memberOf(row)?.hasLeft !== true);
     });
   }
 
   /** A report that fails is followed by another. */
   async report(name: string, member: Member): Promise<void> {
     const key = { group: this.#group, kind: `${prefix}${encodeURIComponent(name)}` };
-    await this.#mirror.put(key, member, { expected: 'any' }).catch(asFault);
+    this.#ownKind = key.kind;
+    try {
+      await this.#write(key, member);
+      await this.#install(key);
+    } catch (cause) {
+      const waitMs = asFault(cause).state === lockNotAvailable ? lockedMs : reinstallMs;
+      if (this.#installAt > 0) this.#installAt = performance.now() + waitMs;
+    }
   }
 
   /** The other controllers that this process has heard from. */
   peers(identity: string): (Member & Peer)[] {
-    return membersIn(this.#mirror.rows(), this.#group).flatMap((member) => {
-      const heardAt = this.#heardAt.get(member.identity);
-      const isPeer = member.identity !== identity && member.hasLeft !== true;
-      return isPeer && heardAt !== undefined ? [{ ...member, heardAt }] : [];
+    return [...this.#sightings].flatMap(([kind, { heard }]) => {
+      const member = this.#memberOf(this.#mirror.get({ group: this.#group, kind }));
+      if (member === undefined || member.identity !== heard?.identity) return [];
+      return member.identity === identity || member.hasLeft === true
+        ? []
+        : [{ ...member, heardAt: heard.at }];
     });
+  }
+
+  async #write(key: RowKey, member: Member): Promise<void> {
+    const row = this.#mirror.get(key);
+    const value = row?.beat === undefined ? member : { ...member, beats: this.mayBeat };
+    const isBeating =
+      row !== undefined && beatsIn(value) === true && JSON.stringify(value) === JSON.stringify(row.value);
+    if (!isBeating || (await this.#mirror.beat(row)) === undefined)
+      await this.#mirror.put(key, value, { expected: 'any' });
+  }
+
+  /** Creates what is missing: at the start, and after a restore of a table that lacks it. */
+  async #install(key: RowKey): Promise<void> {
+    if (performance.now() < this.#installAt) return;
+    this.#installAt = performance.now() + reinstallMs;
+    await this.#mirror.allowBeats(key);
+  }
+
+  #note(row: Row | undefined): void {
+    const member = this.#memberOf(row);
+    if (row === undefined || member === undefined) return;
+    const [{ revision }, at, last] = [row, performance.now(), this.#sightings.get(row.kind)];
+    const isAlive = last !== undefined && (revision !== last.revision || at - last.changedAt < silenceMs);
+    const heard = isAlive ? { identity: member.identity, at } : last?.heard;
+    this.#sightings.set(row.kind, { revision, changedAt: at, heard });
+  }
+
+  #memberOf(row: Row | undefined): Member | undefined {
+    return row && membersIn([row], this.#group)[0];
   }
 }

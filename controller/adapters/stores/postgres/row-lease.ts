@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import type { LeasePort, LeaseRecord, SeenLease } from '../../leadership/lease-port.ts';
+import { Deadline } from '../../redis/transport/deadline.ts';
 import { DatabaseFault } from './database.ts';
 import type { Mirror } from './mirror.ts';
-import type { Row, RowKey } from './table.ts';
+import { beatsIn, type Condition, type Row, type RowKey } from './table.ts';
 
 const recordSchema = z.object({
   holderIdentity: z.string().default(''),
@@ -22,9 +23,12 @@ export const leaseRecordOf = ({ value }: Row): LeaseRecord =>
 export class RowLease implements LeasePort<DatabaseFault> {
   readonly #mirror: Mirror;
   readonly #key: RowKey;
+  readonly #mayBeat: () => boolean;
   #highest = 0;
 
-  constructor(mirror: Mirror, group: string) {
+  /** `mayBeat`: whether the other controllers would see beats. Safety does not depend on it. */
+  constructor(mirror: Mirror, group: string, mayBeat: () => boolean = () => true) {
+    this.#mayBeat = mayBeat;
     this.#mirror = mirror;
     this.#key = { group, kind: 'lease' };
   }
@@ -39,8 +43,26 @@ export class RowLease implements LeasePort<DatabaseFault> {
     before: SeenLease | undefined,
     limitMs: number,
   ): Promise<SeenLease | 'conflict'> {
-    const condition = { expected: Number(before?.version ?? 0), above: this.#highest, limitMs };
-    return this.#seen(await this.#mirror.put(this.#key, record, condition)) ?? 'conflict';
+    const [expected = 0, lastBeat] = before?.version.split(' ').map(Number) ?? [];
+    const condition = { expected, above: this.#highest, limitMs };
+    const written =
+      record.holderIdentity === before?.record.holderIdentity
+        ? await this.#renew(record, condition)
+        : await this.#mirror.put(this.#key, record, { ...condition, lastBeat });
+    return this.#seen(written) ?? 'conflict';
+  }
+
+  async #renew(record: LeaseRecord, condition: Condition & { limitMs: number }): Promise<Row | undefined> {
+    const row = this.#mirror.get(this.#key);
+    if (row?.beat === undefined) return this.#mirror.put(this.#key, record, condition);
+    // Most beats need no commit, so they would hide that a status could not be saved.
+    const beats = this.#mayBeat() && !this.#mirror.isTroubled;
+    const deadline = new Deadline(condition.limitMs);
+    const isBeating = beats && beatsIn(row.value) === true && row.revision === condition.expected;
+    const renewed = isBeating ? await this.#mirror.beat(row, condition.limitMs) : undefined;
+    return (
+      renewed ?? this.#mirror.put(this.#key, { ...record, beats }, { ...condition, limitMs: deadline.left })
+    );
   }
 
   watch(onChange: (lease: SeenLease | undefined) => void): () => Promise<void> {
@@ -61,6 +83,11 @@ export class RowLease implements LeasePort<DatabaseFault> {
     this.#highest = Math.max(this.#highest, row.revision);
     const record = leaseRecordOf(row);
     const holderIdentity = row.revision < this.#highest ? unknownHolder : record.holderIdentity;
-    return { version: String(row.revision), record: { ...record, holderIdentity } };
+    if (beatsIn(row.value) !== true || row.beat === undefined)
+      return { version: String(row.revision), record: { ...record, holderIdentity } };
+    // The election notices a renewal by a change of the record.
+    const version = `${row.revision} ${row.beat}`;
+    const renewTime = new Date(row.beat).toISOString();
+    return { version, record: { ...record, holderIdentity, renewTime } };
   }
 }

@@ -1,3 +1,13 @@
+import {
+  beatStatement,
+  beatsChecked,
+  installStatement,
+  lastBeat,
+  leadMs,
+  leaseLock,
+  now,
+  sequence,
+} from './beats.ts';
 import { type Database, DatabaseFault } from './database.ts';
 
 /**
@@ -5,21 +15,28 @@ import { type Database, DatabaseFault } from './database.ts';
  * - `schema`, with an empty group: `{version}`. A release refuses a version that it does not know.
  * - `spec` and `status`: see group-rows.ts. A deleted group keeps both rows, empty.
  * - `lease`: the fields of a Kubernetes Lease.
- * - `controller/NAME`: see roster.ts. Each controller rewrites its own every second.
+ * - `controller/NAME`: see roster.ts. Each controller renews its own every second.
+ *
+ * The last two may have the field `beats`: the write has set the row's sequence. If it is true, beats renew the row.
  */
 export interface RowKey {
   readonly group: string;
   readonly kind: string;
 }
 
-export interface Row extends RowKey {
+export interface Stamp {
   /** Grows with every write. It starts from the database's clock (ms), so none is used again after a restore. */
   readonly revision: number;
+  /** The value of the row's sequence, if it has one. See beats.ts. */
+  readonly beat?: number | undefined;
+}
+
+export interface Row extends RowKey, Stamp {
   readonly value: unknown;
 }
 
 export interface ListedRow extends Row {
-  /** Since the last write, by the database's clock. For display only. */
+  /** Since the last write or beat, by the database's clock. For display only. */
   readonly ageMs: number;
 }
 
@@ -32,15 +49,32 @@ export interface Condition {
   readonly exactly?: number;
   /** Writes only while the group's lease names this holder. */
   readonly heldBy?: string | undefined;
+  /** Replaces a beating lease only while this is its last beat. */
+  readonly lastBeat?: number | undefined;
   readonly limitMs?: number;
 }
 
 const schemaVersion = 1;
 const schemaKey: RowKey = { group: '', kind: 'schema' };
 const undefinedTable = '42P01';
-const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
 
 export const idOf = ({ group, kind }: RowKey): string => `${group}/${kind}`;
+
+export const beatsIn = (value: unknown): unknown => (value as { beats?: unknown } | null | undefined)?.beats;
+
+interface StoredStamp {
+  readonly revision: string;
+  readonly beat: string | null;
+}
+
+const stampOf = ({ revision, beat }: StoredStamp): Stamp => ({
+  revision: Number(revision),
+  ...(beat === null ? {} : { beat: Number(beat) }),
+});
+
+/** Unlike a revision, a beat follows a clock that steps back. So one in the future is not recent. */
+const ageOf = ({ value, revision, beat }: Row, at: number): number =>
+  beat === undefined || beatsIn(value) === undefined ? at - revision : Math.abs(at - beat);
 
 /** ASCII only, so that a database in any encoding takes it. */
 const asJson = (value: unknown): string =>
@@ -75,8 +109,9 @@ export class Table {
   async list(known: ReadonlyMap<string, Row> = new Map(), limitMs?: number): Promise<readonly ListedRow[]> {
     const held = [...known].map(([id, { revision }]) => `${id}@${revision}`).join(' ');
     const found = await this.database
-      .run<{ group_name: string; kind: string; revision: string; value: unknown; now: string }>(
+      .run<StoredStamp & { group_name: string; kind: string; value: unknown; now: string }>(
         (quote) => `SELECT group_name, kind, revision, ${now} AS now,
+          CASE WHEN kind NOT IN ('spec', 'status') THEN ${lastBeat} END AS beat,
           CASE WHEN group_name || '/' || kind || '@' || revision <> ALL (string_to_array(${quote(held)}, ' ')) THEN value END AS value
           FROM understudy_state`,
         limitMs,
@@ -84,10 +119,10 @@ export class Table {
       .catch((fault: DatabaseFault) =>
         Promise.reject(fault.state === undefinedTable ? new NoSchema() : fault),
       );
-    const rows = found.map(({ group_name: group, kind, revision, value, now: at }) => ({
-      ...{ group, kind, revision: Number(revision), ageMs: Number(at) - Number(revision) },
-      value: value ?? known.get(idOf({ group, kind }))?.value,
-    }));
+    const rows = found.map(({ group_name: group, kind, value, now: at, ...stamp }) => {
+      const row = { group, kind, ...stampOf(stamp), value: value ?? known.get(idOf({ group, kind }))?.value };
+      return { ...row, ageMs: ageOf(row, Number(at)) };
+    });
     const schema = rows.find((row) => idOf(row) === idOf(schemaKey));
     if (schema === undefined) throw new NoSchema();
     const { version } = schema.value as { version?: unknown };
@@ -120,12 +155,28 @@ export class Table {
     await this.put(schemaKey, { version: schemaVersion }, { expected: 0 });
   }
 
-  /** Compare-and-swap. Resolves with the new revision, or undefined if the condition does not hold. */
-  async put({ group, kind }: RowKey, value: unknown, condition: Condition): Promise<number | undefined> {
-    const { expected, above = 0, exactly, heldBy, limitMs } = condition;
-    const [row] = await this.database.run<{ revision: string }>((quote) => {
+  /** Gives these rows their sequences, if the role may. */
+  async allowBeats(group: string, kinds: readonly string[]): Promise<void> {
+    await this.database.run(installStatement(group, kinds));
+  }
+
+  /** Renews a row without writing it. Resolves with undefined if it has changed, or is due to be written. */
+  async beat(row: Row, limitMs?: number): Promise<number | undefined> {
+    const [found] = await this.database.run<{ beat: string }>(
+      beatStatement(row.group, row.kind, row.revision),
+      limitMs,
+    );
+    return found && Number(found.beat);
+  }
+
+  /** Compare-and-swap. Resolves with the new stamp, or undefined if the condition does not hold. */
+  async put({ group, kind }: RowKey, value: unknown, condition: Condition): Promise<Stamp | undefined> {
+    const { expected, above = 0, exactly, heldBy, lastBeat: seenBeat, limitMs } = condition;
+    const lead = kind === 'lease' && beatsIn(value) === true ? leadMs : 0;
+    const stamp = `revision, ${beatsIn(value) === undefined ? lastBeat : `setval(${sequence}, ${now})`} AS beat`;
+    const [row] = await this.database.run<StoredStamp>((quote) => {
       const next = (before: string): string =>
-        String(exactly ?? `greatest(${before} + 1, ${above + 1}, ${now})`);
+        String(exactly ?? `greatest(${before} + 1, ${above + 1}, ${now} + ${lead})`);
       // A change of holder waits for this lock, so a successor reads this status or has prevented it. A renewal does not.
       const isHeld =
         heldBy === undefined
@@ -137,16 +188,21 @@ export class Table {
           ? `SELECT FROM understudy_state WHERE group_name = ${quote(group)} AND kind = 'lease'
             AND value->>'holderIdentity' IS DISTINCT FROM ${json}->>'holderIdentity' FOR UPDATE;`
           : '';
+      const [beatLock, hasNoNewBeat] =
+        seenBeat === undefined
+          ? ['', 'true']
+          : [leaseLock(quote(group)) + beatsChecked, `${lastBeat} = ${seenBeat}`];
       if (typeof expected === 'number' && expected > 0)
-        return `${lock} UPDATE understudy_state SET value = ${json}, revision = ${next('revision')}
-          WHERE group_name = ${quote(group)} AND kind = ${quote(kind)} AND revision = ${expected} AND ${isHeld} RETURNING revision`;
+        return `${lock} ${beatLock} UPDATE understudy_state SET value = ${json}, revision = ${next('revision')}
+          WHERE group_name = ${quote(group)} AND kind = ${quote(kind)} AND revision = ${expected} AND ${isHeld} AND ${hasNoNewBeat}
+          RETURNING ${stamp}`;
       const onConflict =
         expected === 0
           ? 'NOTHING'
           : `UPDATE SET value = excluded.value, revision = ${next('stored.revision')}`;
       return `${lock} INSERT INTO understudy_state AS stored SELECT ${quote(group)}, ${quote(kind)}, ${next('0')}, ${json} WHERE ${isHeld}
-        ON CONFLICT (group_name, kind) DO ${onConflict} RETURNING revision`;
+        ON CONFLICT (group_name, kind) DO ${onConflict} RETURNING ${stamp}`;
     }, limitMs);
-    return row && Number(row.revision);
+    return row && stampOf(row);
   }
 }

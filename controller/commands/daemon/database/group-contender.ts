@@ -95,7 +95,7 @@ export class GroupContender {
     const name = this.#options.identity ?? (await this.#ownNode()) ?? hostname();
     const identity = `${name}_${randomBytes(8).toString('hex')}`;
     this.#member = { identity, reach: nowhere };
-    const election = new Election(new RowLease(mirror, this.#key), {
+    const election = new Election(new RowLease(mirror, this.#key, () => this.#roster.mayBeat), {
       identity,
       times: nodeElectionTimes,
       tell: (event) => {

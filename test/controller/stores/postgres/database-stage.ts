@@ -1,8 +1,10 @@
+import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before } from 'node:test';
+import { promisify } from 'node:util';
 import pg from 'pg';
 import { stringify } from 'yaml';
 import { Database } from '../../../../controller/adapters/stores/postgres/database.ts';
@@ -16,6 +18,7 @@ import { ControllerProcess, compileCache } from '../../../support/controller/con
 import { startPgBouncer } from '../../../support/postgres/pgbouncer.ts';
 import { PostgresServer } from '../../../support/postgres/postgres-server.ts';
 import { groupManifest } from '../../../support/redis/group-manifest.ts';
+import { repository } from '../../../support/repository.ts';
 import type { Deploy } from '../../access/deployment.ts';
 
 /** A role without privileges of its own, which owns its databases. */
@@ -82,11 +85,35 @@ export class DatabaseStage {
     return (await client.query(text).finally(() => client.end())).rows;
   }
 
+  /** Another client takes a snapshot, and keeps it until the returned function is called. */
+  async openTransaction(): Promise<() => Promise<void>> {
+    const { port } = this.#servers.postgres;
+    const client = new pg.Client({ host: '127.0.0.1', port, user: 'postgres', database: this.#name });
+    await client.on('error', () => undefined).connect();
+    await client.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1');
+    return () => client.end();
+  }
+
+  /** The server's WAL so far, and the size of the table (bytes). */
+  async usage(): Promise<{ wal: number; table: number }> {
+    const [row] = await this.sql(`SELECT (pg_current_wal_insert_lsn() - '0/0')::float8 AS wal,
+      pg_total_relation_size('understudy_state')::float8 AS table`);
+    return { wal: Number(row?.wal), table: Number(row?.table) };
+  }
+
   /** Returns a function that restores the table to what it is now. */
   async backUp(): Promise<() => Promise<unknown>> {
     const copy = `backup_${randomBytes(4).toString('hex')}`;
     await this.sql(`CREATE TABLE ${copy} AS TABLE understudy_state`);
     return () => this.sql(`TRUNCATE understudy_state; INSERT INTO understudy_state TABLE ${copy}`);
+  }
+
+  /** Dumps the database with pg_dump. Returns a function that restores it. */
+  async dump(): Promise<() => Promise<unknown>> {
+    const url = `postgres://postgres@127.0.0.1:${this.#servers.postgres.port}/${this.#name}`;
+    const file = join(this.folder, 'dump');
+    await promisify(execFile)('pg_dump', ['-Fc', '-f', file, url]);
+    return () => promisify(execFile)('pg_restore', ['--clean', '--exit-on-error', '-d', url, file]);
   }
 
   /** It does not poll until it is started. */
@@ -109,9 +136,14 @@ export class DatabaseStage {
     return join(this.folder, `state-${identity}`);
   }
 
-  controller(identity: string, options: Partial<DatabaseRunOptions> = {}): ControllerProcess {
+  /** `root`: the checkout whose code it runs. */
+  controller(
+    identity: string,
+    options: Partial<DatabaseRunOptions> = {},
+    root = repository,
+  ): ControllerProcess {
     const all = { databaseFrom: this.file, stateDir: this.stateDir(identity), identity, ...options };
-    const command = [process.execPath, join(import.meta.dirname, 'controller-main.ts')];
+    const command = [process.execPath, join(root, 'test/controller/stores/postgres/controller-main.ts')];
     const controller = new ControllerProcess([JSON.stringify(all)], { command, env: compileCache });
     this.#stops.push(() => controller.stop());
     return controller;

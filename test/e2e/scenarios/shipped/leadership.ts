@@ -7,10 +7,15 @@ const patience = { timeoutMs: 120_000, everyMs: 100 };
 
 export const stateTable = 'understudy.understudy_state';
 
+/** A row that beats is not rewritten: its sequence has the time of its last renewal. */
+const renewedAt = `CASE WHEN value->>'beats' IS NULL THEN revision
+  ELSE pg_sequence_last_value(to_regclass('understudy.understudy_beat_' || to_hex(hashtext(group_name || '/' || kind)))) END`;
+const now = 'extract(epoch FROM clock_timestamp()) * 1000';
+
 async function freshValue<T>({ database }: Site, kind: string, freshMs: number): Promise<T | undefined> {
   const rows = await database
     .query(`SELECT value FROM ${stateTable}
-    WHERE kind = '${kind}' AND revision > extract(epoch FROM clock_timestamp()) * 1000 - ${freshMs}`)
+    WHERE kind = '${kind}' AND ${renewedAt} > ${now} - ${freshMs}`)
     .catch(() => []);
   return (rows[0] as { value: T } | undefined)?.value;
 }

@@ -1,0 +1,97 @@
+/**
+ * A row that only has to show that its writer is alive is not rewritten. The writer advances a sequence instead: a beat.
+ * A sequence is changed in place, so an open transaction keeps no old versions of it, and only every 32nd step is logged.
+ * It follows the database's clock (ms), so that a command can tell a row's age. Controllers only compare it for equality.
+ */
+import type { Statement } from './database.ts';
+
+/** Less than the time (ms) between two renewals, so that a sequence does not outrun the clock. */
+const stepMs = 250;
+/** A sequence that is further from the clock (ms) is set, not stepped. */
+const driftMs = 2_500;
+
+/** Commands up to 0.4.0 read a lease's age from its revision. That of a beating lease is therefore this far (ms) ahead. */
+export const leadMs = 60_000;
+
+export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
+
+const nameOf = (group: string, kind: string): string =>
+  `'understudy_beat_' || to_hex(hashtext(${group} || '/' || ${kind}))`;
+
+/** The sequence of the row in scope. NULL if it has none that this role may use. */
+export const sequence = `(SELECT found FROM to_regclass(${nameOf('group_name', 'kind')}) AS found WHERE has_sequence_privilege(found, 'USAGE'))`;
+
+export const lastBeat = `pg_sequence_last_value(${sequence})`;
+
+/** A sequence cannot be locked, so a beat of the lease and a change of its holder take this lock. */
+export const leaseLock = (group: string): string =>
+  `SELECT pg_advisory_xact_lock(hashtext('understudy_state'), hashtext(${group}));`;
+
+/** Lets this transaction's change of holder past the trigger. */
+export const beatsChecked = 'SET LOCAL understudy.beats_checked = on;';
+
+const trigger = 'understudy_guard_lease';
+const hasTrigger = `SELECT FROM pg_trigger WHERE tgrelid = 'understudy_state'::regclass AND tgname = '${trigger}'`;
+
+/** Returns the new beat. Returns none if the row has to be written instead. */
+export const beatStatement =
+  (group: string, kind: string, revision: number): Statement =>
+  (quote) => {
+    const isLease = kind === 'lease';
+    const mayBeat = isLease
+      ? `revision > ${now} AND EXISTS (${hasTrigger} AND tgenabled IN ('O', 'A'))`
+      : 'true';
+    // setval is always logged. So a server that has lost its synchronous standby, which may be promoted, renews no lease.
+    const mustLog = isLease ? "current_setting('synchronous_standby_names') <> ''" : 'false';
+    // The table's lock makes a beat fail or wait where a write would. The row is read after the locks were granted.
+    return `SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+      LOCK understudy_state IN ROW EXCLUSIVE MODE; ${isLease ? leaseLock(quote(group)) : ''}
+      WITH own AS MATERIALIZED (
+        SELECT ${sequence} AS sequence, ${lastBeat} AS last, ${now} AS now FROM understudy_state
+        WHERE group_name = ${quote(group)} AND kind = ${quote(kind)} AND revision = ${revision} AND ${mayBeat})
+      SELECT CASE WHEN now - last > ${driftMs} OR ${mustLog} THEN setval(sequence, greatest(now, last + 1))
+        ELSE (SELECT max(step) FROM (
+          SELECT nextval(sequence) AS step FROM generate_series(1, greatest(1, (now - last) / ${stepMs}))) AS steps)
+        END AS beat FROM own WHERE last - now < ${driftMs}`;
+  };
+
+/**
+ * A controller that cannot see beats, such as one of 0.4.0, takes a beating lease for expired. This turns its takeover into
+ * a change of the row that ends the beats, so it waits for one more lease.
+ */
+const guard = `BEGIN
+  EXECUTE format('UPDATE %I.%I SET revision = revision + 1, value = $1 WHERE group_name = $2 AND kind = $3', TG_TABLE_SCHEMA, TG_TABLE_NAME)
+    USING (OLD.value::jsonb - 'beats' || jsonb_build_object('renewTime', clock_timestamp()))::json, OLD.group_name, OLD.kind;
+  RETURN NULL;
+END`;
+
+/** Only a lease's value is parsed: PostgreSQL refuses some escapes that the other rows may hold. */
+const isBlindTakeover = `CASE WHEN OLD.kind = 'lease' THEN OLD.value->>'beats' = 'true'
+  AND OLD.value->>'holderIdentity' IS DISTINCT FROM NEW.value->>'holderIdentity'
+  AND current_setting('understudy.beats_checked', true) IS DISTINCT FROM 'on' END`;
+
+/** Creates what these rows need to beat. Does nothing unless the role owns the table and may create objects beside it. */
+export const installStatement =
+  (group: string, kinds: readonly string[]): Statement =>
+  (quote) => {
+    const names = kinds.map((kind) => nameOf(quote(group), quote(kind)));
+    const body = `DECLARE place text; owner text; name text; BEGIN
+      SELECT relnamespace::regnamespace, relowner::regrole INTO place, owner FROM pg_class
+        WHERE oid = 'understudy_state'::regclass AND pg_has_role(relowner, 'USAGE') AND has_schema_privilege(relowner, relnamespace, 'CREATE');
+      IF NOT FOUND THEN RETURN; END IF;
+      FOREACH name IN ARRAY ARRAY[${names.join(', ')}] LOOP
+        name := place || '.' || name;
+        CONTINUE WHEN to_regclass(name) IS NOT NULL;
+        EXECUTE format('CREATE SEQUENCE %1$s INCREMENT ${stepMs}; ALTER SEQUENCE %1$s OWNER TO %2$s;
+          ALTER SEQUENCE %1$s OWNED BY understudy_state.revision', name, owner);
+        PERFORM setval(name::regclass, ${now});
+      END LOOP;
+      IF EXISTS (${hasTrigger}) THEN RETURN; END IF;
+      EXECUTE format('CREATE OR REPLACE FUNCTION %1$s.${trigger}() RETURNS trigger LANGUAGE plpgsql AS %3$L;
+        ALTER FUNCTION %1$s.${trigger}() OWNER TO %2$s;
+        CREATE TRIGGER ${trigger} BEFORE UPDATE ON understudy_state FOR EACH ROW WHEN (%4$s) EXECUTE FUNCTION %1$s.${trigger}()',
+        place, owner, ${quote(guard)}, ${quote(isBlindTakeover)});
+    END`;
+    // Renewals queue behind a CREATE TRIGGER that waits for its lock.
+    return `SELECT pg_advisory_xact_lock(hashtext('understudy_state')); SET LOCAL lock_timeout = 200; DO ${quote(body)}`;
+  };
