@@ -175,6 +175,7 @@ for need in "$@"; do
     alertmanager) unpacked usr/bin/prometheus-alertmanager prometheus-alertmanager ;;
     git-clients) program git && program ssh openssh-client && program gpg && program gpg-agent ;;
     sftp) program scp openssh-client && unpacked usr/lib/openssh/sftp-server openssh-sftp-server ;;
+    sshd) unpacked usr/sbin/sshd openssh-server libwrap0 libnss-wrapper ;;
     kubectl) kubernetes_client ;;
     postgresql) postgresql ;;
     seaweedfs) command -v weed >/dev/null 2>&1 || conda_forge seaweedfs weed 'put weed on PATH' seaweedfs ;;

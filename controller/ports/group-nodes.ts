@@ -1,5 +1,5 @@
 import type { PreservedSnapshot, Status } from '../../crd/status.ts';
-import type { ServerView } from '../../reconcilers/facts/observation.ts';
+import type { FailedLogins, ServerView } from '../../reconcilers/facts/observation.ts';
 import type { ContentResult, SnapshotContent } from '../../reconcilers/lineage/content.ts';
 import type { LoadedConfig } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { ClientPort } from './client.ts';
@@ -10,6 +10,20 @@ import type { HostPort, PulledSnapshotsPort, StartRecord } from './host.ts';
 import type { PresencePort } from './presence.ts';
 import type { RdbStream, StreamRange } from './rdb-stream.ts';
 import type { Endpoint, RedisNodePort, Reply, UserAccessPort } from './redis-node.ts';
+
+/** A trial of the login, over a connection of its own that changes nothing and is closed afterwards. */
+export interface NewLogin<Fault> {
+  /** Resolves with what a probe would find without its connection, or undefined if the login works. Never rejects. */
+  attempt(): Promise<Fault | undefined>;
+  /** Equal for logins of the same user with the same keys, in any group. One attempt answers for them all. */
+  readonly id?: string;
+  /** The server, if it bans an address for failed logins. */
+  readonly server?: string;
+}
+
+export type NewLogins = {
+  readonly [Part in keyof FailedLogins]?: NewLogin<NonNullable<FailedLogins[Part]>>;
+};
 
 export interface ComparisonOrder {
   /** The replica has become a primary, whose keys keep changing. None is read, and the result is `different`. */
@@ -65,6 +79,8 @@ export interface GroupNode {
   readonly loadedConfig?: () => Promise<Reply<LoadedConfig>>;
   /** How Redis must start to be as it is in this probe. */
   readonly startRecord?: (view: ServerView) => StartRecord;
+  /** Absent: this kind of node holds no connection that could outlive its login. */
+  readonly newLogins?: NewLogins;
   readonly presence?: PresencePort;
   readonly access?: UserAccessPort;
   readonly host?: HostPort;

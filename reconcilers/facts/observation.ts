@@ -31,6 +31,8 @@ export const acknowledging = ({ replicas }: PrimaryView, seconds: number): numbe
 export interface Validity {
   readonly from: number;
   readonly to: number;
+  /** Its subject, if it is that of an authority in a chain. */
+  readonly authority?: string;
 }
 
 /** The data of a Redis that answers. Offsets compare only within one replication id. */
@@ -78,6 +80,7 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly oomErrors?: number;
   /** Client connections, without replicas. */
   readonly clients?: number;
+  /** The one in its chain that needs renewal first. */
   readonly certificate?: Validity;
   /** Size of the append-only file, when one is kept. */
   readonly aofBytes?: number;
@@ -475,6 +478,14 @@ export type PodView =
   /** It has no address: it is pending, or does not exist. */
   | { readonly state: 'absent' };
 
+/** What a probe of a node would find without the connections that are open. */
+export interface FailedLogins {
+  readonly redis?: Exclude<RedisView, ServerView>;
+  readonly host?:
+    | Extract<HostView, { state: 'unusable' }>
+    | { readonly state: 'silent'; readonly detail?: string };
+}
+
 export interface Observation {
   /** When the look began (ms): what it found was so already then, or soon after. */
   readonly begunAt?: number;
@@ -502,6 +513,8 @@ export interface Observation {
   readonly rehearsals?: Readonly<Record<string, RehearsalView>>;
   /** By node; only in the one look after the answer. */
   readonly fences?: Readonly<Record<string, FenceAnswer>>;
+  /** By node, for those that answer but accept no new login. */
+  readonly failedLogins?: Readonly<Record<string, FailedLogins>>;
   readonly drillDue?: LastDue;
   readonly drillProbe?: DrillProbe;
   readonly restoreJob?: RestoreJob;

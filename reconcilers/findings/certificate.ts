@@ -5,8 +5,16 @@ import { type Finding, Reason } from '../reasons.ts';
 const noticeMs = 14 * 86_400_000;
 
 /** Short-lived certificates are usually renewed with a third of their lifetime left, which must not warn. */
-export const isExpiring = ({ from, to }: Validity, now: number): boolean =>
-  to - now < Math.min(noticeMs, (to - from) / 5);
+const warnsAt = ({ from, to }: Validity): number => to - Math.min(noticeMs, (to - from) / 5);
+
+/** In this file, `now` is the wall clock. */
+export const isExpiring = (validity: Validity, now: number): boolean => now > warnsAt(validity);
+
+/** The certificate of a chain that needs renewal first: of those that are expiring, the one that ends first. */
+export function mostUrgent(chain: readonly Validity[], now: number): Validity | undefined {
+  const [expiring] = chain.filter((one) => isExpiring(one, now)).sort((one, other) => one.to - other.to);
+  return expiring ?? chain.toSorted((one, other) => warnsAt(one) - warnsAt(other))[0];
+}
 
 /** `owner` completes "The TLS certificate of". */
 export function certificateFinding(
@@ -16,11 +24,26 @@ export function certificateFinding(
   now: number,
 ): Finding | undefined {
   if (!isExpiring(validity, now)) return undefined;
-  const hasExpired = validity.to <= now;
+  const { to, authority } = validity;
+  const hasExpired = to <= now;
+  const which =
+    authority === undefined
+      ? `The TLS certificate of ${owner}`
+      : `The certificate of the authority "${authority}", on which the TLS certificate of ${owner} depends,`;
   return {
     reason: Reason.CertificateExpiring,
     severity: hasExpired ? 'critical' : 'warning',
     subject,
-    message: `The TLS certificate of ${owner} ${hasExpired ? 'expired' : 'expires'} at ${wholeSecond(validity.to)}; from then on, new connections fail. Renew and reload it.`,
+    message: `${which} ${hasExpired ? 'expired' : 'expires'} at ${wholeSecond(to)}; from then on, new connections fail. Renew and reload it.`,
   };
+}
+
+export function chainFindings(
+  subject: string,
+  owner: string,
+  chain: readonly Validity[],
+  now: number,
+): Finding[] {
+  const validity = mostUrgent(chain, now);
+  return [(validity && certificateFinding(subject, owner, validity, now)) ?? []].flat();
 }

@@ -3,6 +3,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
+import { onWall } from '../facts/time/wall-clock.ts';
 import { lastingBlock, stuckAfterSeconds, whyPauseStays } from '../primary/blocked-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { certificateFinding } from './certificate.ts';
@@ -110,7 +111,8 @@ export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined)
     found.push(
       nearMaxClients(group, node),
       rejectedConnections(group, node),
-      validity && certificateFinding(node.name, `Redis on ${node.name}`, validity, group.now),
+      validity &&
+        certificateFinding(node.name, `Redis on ${node.name}`, validity, onWall(group.wall, group.now)),
       noPersistence(group, node),
       unknownReplicas(group, node),
     );

@@ -101,6 +101,7 @@ export const catalogue = {
   "RedisRestartsItself": {},
   "RedisOutsideUnit": {"advice":"judgement"},
   "HostUnusable": {"advice":"safe"},
+  "NewLoginFails": {"title":"A new login would fail","advice":"judgement"},
   "LoginWrong": {},
   "CommandDenied": {"advice":"safe","configFault":true},
   "ConfigFileNotWritten": {"advice":"judgement"},

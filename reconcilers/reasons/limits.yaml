@@ -53,7 +53,7 @@ reasons:
     repaired: { ground: reach }
   CertificateExpiring:
     title: A TLS certificate needs renewal
-    meaning: A TLS certificate has less than 14 days, and less than a fifth of its lifetime, left.
+    meaning: A TLS certificate, or that of an authority in its chain, has less than 14 days, and less than a fifth of its lifetime, left.
     remedy: Renew and reload it. The finding clears after about a minute.
     repaired: { ground: reach }
   NoPersistence:

@@ -59,6 +59,12 @@ reasons:
     remedy: Follow the message; usually run `understudy setup` (without the service, `understudy node install --node NODE`).
     advice: safe
     repaired: { ground: reach }
+  NewLoginFails:
+    title: A new login would fail
+    meaning: The controller's open connection to a Redis, a host or its database works, but a new login fails. The next restart on either side would cut the controller off.
+    remedy: Fix what the message names; for SSH, also check `AllowUsers` and the account's expiry. The finding clears within a minute, or within four if the key was refused.
+    advice: judgement
+    repaired: { ground: reach }
   LoginWrong:
     meaning: A node rejects the group's password, or has a wrong `masterauth` or `masteruser`.
     remedy: Make the node agree with `spec.redis.auth`, and allow the controller `CONFIG SET`.

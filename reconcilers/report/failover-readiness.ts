@@ -2,6 +2,7 @@ import { type Check, firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';
 import { needsStopProof } from '../facts/condition-of.ts';
+import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
 import { isDependable } from '../facts/power-fence.ts';
@@ -14,6 +15,7 @@ import { hostTrouble } from '../facts/why-silent.ts';
 import { pendingPowerOff } from '../fencing/fence-orders.ts';
 import { isWatched } from '../fencing/lease.ts';
 import { withoutEchoes } from '../findings/causes.ts';
+import { isSameFinding } from '../findings/reported.ts';
 import { whyNotWritten } from '../findings/settings.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { tooSmallFor, whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
@@ -21,6 +23,7 @@ import { passingGuards, policyGuards } from '../primary/guards.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { doesNotListen, isSetUpOtherwise, isTaken } from './address-findings.ts';
 import { besideStandby, lostStandby, type Place, unfenced } from './fencing-readiness.ts';
+import { afterReconnect, loginFindings } from './login-findings.ts';
 import { whyNotRehearsed } from './rehearsal-findings.ts';
 import { whyNotWarm } from './warm-findings.ts';
 
@@ -231,6 +234,19 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
   return { reason: Reason.RedisOutsideUnit, ...advice };
 };
 
+/** A login that fails is an obstacle if there would be a further one without the connection that hides it. */
+const hiddenByConnections: Checks<Rehearsal> = ({ group, from }) => {
+  const { failedLogins, ...reports } = group.reports;
+  if (failedLogins === undefined) return undefined;
+  // A primary that cannot be used is never judged dead (primary/analysis.ts).
+  if (from !== undefined && failedLogins[from.name]?.redis?.state === 'unusable') return loginFindings(group);
+  const known = everyObstacle({ ...group, reports }, from);
+  const reconnected = afterReconnect(group);
+  const later = everyObstacle(reconnected, from && nodeOf(reconnected, from.name));
+  const isWorse = later.some((one) => !known.some((other) => isSameFinding(one, other)));
+  return isWorse ? loginFindings(group) : undefined;
+};
+
 /** In order of importance. */
 const checks: readonly Checks<Rehearsal>[] = [
   isPaused,
@@ -261,6 +277,7 @@ const checks: readonly Checks<Rehearsal>[] = [
   anyNode(outsideUnit),
   thePrimary(restartsItself),
   anyStandby(lostStandby),
+  hiddenByConnections,
   // Last, since such a group may live with it for good, and it must not hide a new obstacle.
   thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : unfenced(place))),
 ];

@@ -36,6 +36,7 @@ import { isSetUpOtherwise, whyNotReached } from './address-findings.ts';
 import { everyObstacle } from './failover-readiness.ts';
 import { guardFindings } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
+import { loginFindings } from './login-findings.ts';
 import { aboutNode, changeInProgress, pausedChange, whyNotAsRequested } from './primary-as-requested.ts';
 import { misreadTimes, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
 import { settingsDifferences } from './settings-alike.ts';
@@ -69,6 +70,7 @@ const checks: readonly Check[] = [
   { keeps: 'Ready', find: (pass) => aboutNode(pass, pass.plan.blocked) },
   { keeps: 'Ready', find: ({ group, primary }) => blockedWrites(group, primary) },
   { find: ({ group, primary }) => redisFindings(group, primary) },
+  { find: ({ group }) => loginFindings(group) },
   { find: ({ group }) => persistenceFindings(group) },
   { find: ({ group }) => setbackFindings(group) },
   { find: ({ group, primary }) => splitBrain(group, primary) },

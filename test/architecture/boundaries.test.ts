@@ -66,6 +66,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'log',
     'time',
     'files',
+    'tls',
     'redis',
     'hosts',
     'secrets',

@@ -27,6 +27,7 @@ import { RedisReason } from './refusals.ts';
 import { dropLink, forceResync, killReplica } from './replication-link.ts';
 import { LastLook, pauseCommands } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
+import type { NoAnswer } from './transport/classify-fault.ts';
 import { type Connection, foreignView, garbledView } from './transport/connection.ts';
 import type { Deadline } from './transport/deadline.ts';
 import { HeldConnection } from './transport/held-connection.ts';
@@ -137,7 +138,7 @@ export class RedisNode implements Required<RedisNodePort> {
         const view = this.#look.view(answers, this.#login, {
           passwordAsked: this.password?.question !== undefined,
           password: this.password?.standing(answers, connection.isFormer),
-          certificate: connection.certificate,
+          certificate: this.#held.certificate,
           changes,
         });
         return this.#unlessTaken(connection, view);
@@ -168,6 +169,11 @@ export class RedisNode implements Required<RedisNodePort> {
     if (opened.kind === 'none') throw new Error(`it ${redisTrouble(opened.view)}`);
     const secure = tls && { tls: { serverName: host, ...tls } };
     return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
+  }
+
+  /** Why a new connection would fail, if it would. The lasting one stays as it is. */
+  tryLogin(): Promise<NoAnswer | undefined> {
+    return this.#held.tryLogin();
   }
 
   claim(epoch: number): Promise<Outcome> {

@@ -1,11 +1,13 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { watchFile } from 'node:fs';
+import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import type { Validity } from '../../../reconcilers/facts/observation.ts';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
-import { certificateFinding } from '../../../reconcilers/findings/certificate.ts';
+import { chainFindings } from '../../../reconcilers/findings/certificate.ts';
 import type { Log } from '../../adapters/log/log.ts';
 import { textIn } from '../../adapters/secrets/resolve-secret.ts';
 import { readablePath } from '../../adapters/secrets/secret-path.ts';
+import { certificatesIn, chainOf } from '../../adapters/tls/certificate-chain.ts';
 import type { Certificate } from '../../ports/certificate.ts';
 import { attempt } from '../../ports/error-code.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
@@ -39,9 +41,9 @@ function problemOf(file: string, pem: string): string | undefined {
 }
 
 function expired(file: string, pem: string): string | undefined {
-  const { validTo } = new X509Certificate(pem);
-  if (Date.parse(validTo) > Date.now()) return undefined;
-  return `The certificate in ${file} has expired (${validTo}): clients refuse it. Renew it; a new file is read within a minute.`;
+  const to = Math.min(...chainOf(certificatesIn(pem)).map((one) => one.to));
+  if (to > Date.now()) return undefined;
+  return `A certificate in ${file} has expired (${wholeSecond(to)}): clients refuse it. Renew it; a new file is read within a minute.`;
 }
 
 /** The certificate and its key in a file. A renewed one is used without a restart. Throws UnderstudyError. */
@@ -92,17 +94,13 @@ export function certificateFindings({
 }
 
 async function sourceFor(file: string, owner: string): Promise<FindingSource> {
-  let validity: Validity | undefined;
+  let chain: readonly Validity[] = [];
   const read = async (): Promise<void> => {
-    try {
-      const { validFrom, validTo } = new X509Certificate(await textIn(file, owner));
-      validity = { from: Date.parse(validFrom), to: Date.parse(validTo) };
-    } catch {
-      // The port logs an unusable file, and keeps the previous certificate.
-    }
+    // The port logs an unusable file, and keeps the previous certificate.
+    const pem = await textIn(file, owner).catch(() => '');
+    if (problemOf(file, pem) === undefined) chain = chainOf(certificatesIn(pem));
   };
   await read();
   setInterval(read, rereadMs).unref();
-  return () =>
-    validity === undefined ? [] : [certificateFinding(file, owner, validity, Date.now()) ?? []].flat();
+  return () => chainFindings(file, owner, chain, Date.now());
 }

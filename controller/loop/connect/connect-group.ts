@@ -143,6 +143,7 @@ async function connectNode(
           redis: { ...common, host, port },
         });
   const fence = agentFenceOf(group, node, options.secrets) ?? bySsh?.fence(node);
+  const hostLogin = local === undefined ? bySsh?.newLogin(node) : undefined;
   const hasController = await isOwnNode(node);
   const peers = spec.nodes.map((peer) => peer.name).filter((peer) => peer !== name);
   const redis = new RedisNode({ ...common, member: { node: name, peers }, host, port });
@@ -166,6 +167,7 @@ async function connectNode(
     noteRecord: (status) => membership?.noteRecord(status),
     isDnsSilent: () => membership?.names.isSilent(host) === true,
     access: redis.access,
+    newLogins: { redis: { attempt: () => redis.tryLogin() }, ...(hostLogin && { host: hostLogin }) },
     presence: presenceAt(redis, { ...common, host, port }),
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
     startRecord: (view) => startRecordOf(spec, { name, redis, membership }, view),

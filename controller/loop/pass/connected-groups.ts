@@ -29,6 +29,7 @@ import { BackupWatch } from './watches/backup-watch.ts';
 import { ContentWatch } from './watches/content-watch.ts';
 import { DrillWatch } from './watches/drill-watch.ts';
 import { FenceWatch } from './watches/fence-watch.ts';
+import { LoginWatch } from './watches/login-watch.ts';
 import { ProgramWatch } from './watches/program-watch.ts';
 import { RestoreWatch, storedBackups } from './watches/restore-watch.ts';
 import { type SnapshotNews, SnapshotWatch } from './watches/snapshot-watch.ts';
@@ -81,6 +82,7 @@ export interface ConnectedGroup {
   readonly programs: ProgramWatch;
   readonly drills: DrillWatch;
   readonly fences: FenceWatch;
+  readonly logins: LoginWatch;
   readonly backups: BackupWatch;
   readonly restores: RestoreWatch;
   readonly contents: ContentWatch;
@@ -196,6 +198,12 @@ export class ConnectedGroups {
       programs: known?.programs ?? new ProgramWatch(clock, readHeartbeat),
       drills: known?.drills ?? new DrillWatch(clock),
       fences: new FenceWatch(clock),
+      logins: new LoginWatch({
+        clock,
+        probeMs,
+        phase: phaseOf(key),
+        all: () => [...this.#held.values()].map(({ logins }) => logins),
+      }),
       backups: known?.backups ?? new BackupWatch(clock, secrets),
       restores: new RestoreWatch(this.#options.restoreWork ?? storedBackups(secrets), () =>
         this.#options.onNews(key),
@@ -218,13 +226,17 @@ export class ConnectedGroups {
     for (const node of nodes) {
       node.redis.onLost(() => {
         this.#options.onLost(key, node.name);
+        held.logins.noteLost(node, 'redis');
         held.slow.interrupt();
         // A brief probe that finds a link down would be repeated in full.
         held.observer.forget();
         for (const { redis } of nodes) redis.expectRoleChange?.();
         this.#options.onNews(key);
       });
-      node.host?.onChange(() => this.#options.onNews(key));
+      node.host?.onChange(() => {
+        held.logins.noteLost(node, 'host');
+        this.#options.onNews(key);
+      });
     }
     this.#held.set(key, held);
     return held;

@@ -246,6 +246,7 @@ export class Controller {
         ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides, wall }, seen),
       }),
       fences: (seen: Observation) => held.fences.take(nodes, seen),
+      logins: (seen: Observation) => held.logins.take(nodes, seen, stored.status.transition !== undefined),
       programs: () => ({
         ...contributions(this.#options, stored),
         ...programs.take(group, nodes, stored.status),

@@ -29,6 +29,8 @@ export interface PassDependencies extends ActionDependencies {
   ) => Pick<Observation, 'comparisons' | 'snapshotReports'>;
   /** What the fences have answered to their monitor. Absent: they are not monitored. */
   readonly fences?: (seen: Observation) => Pick<Observation, 'fences'>;
+  /** Which logins fail behind connections that work. Absent: none is tried. */
+  readonly logins?: (seen: Observation) => Pick<Observation, 'failedLogins'>;
   /** What is known of the programs beside what systemd says. */
   readonly programs?: () => ProgramLook;
   /** Why the newest document is not in force. */
@@ -89,6 +91,7 @@ export async function reconcilePass(
     ...seen,
     ...dependencies.comparisons?.(seen, overrides),
     ...dependencies.fences?.(seen),
+    ...dependencies.logins?.(seen),
     ...dependencies.programs?.(),
     ...(isPlacingUnits === true ? { isPlacingUnits } : {}),
   };

@@ -1,30 +1,26 @@
 import assert from 'node:assert/strict';
-import { X509Certificate } from 'node:crypto';
-import { copyFileSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import { type Certificate, TlsAuthority } from '../../support/redis/tls-authority.ts';
+import { DatedCertificates, dayMs } from '../../support/redis/dated-certificates.ts';
 import { startTlsRedis } from '../../support/redis/tls-redis.ts';
-import { until } from '../../support/redis/until.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const endOf = ({ certificateFile }: Certificate): number =>
-  Date.parse(new X509Certificate(readFileSync(certificateFile)).validTo);
-
-test('a probe reports when the certificate expires, and notices a renewal on a lasting connection', async (t) => {
-  const authority = await TlsAuthority.create();
-  t.after(() => authority.remove());
-  const certificate = await authority.issue('IP:127.0.0.1');
-  const { server, tlsPort } = await startTlsRedis({ authority, certificate });
+test('a new login notices a renewed certificate or a disabled user, and the lasting connection stays', async (t) => {
+  const certificates = new DatedCertificates(temporaryFolder(t));
+  const issuer = certificates.authority('root', { leftMs: 365 * dayMs });
+  const leafWith = (days: number) => certificates.leaf({ leftMs: days * dayMs, issuer });
+  const [certificate, renewed] = [leafWith(1), leafWith(90)];
+  const { server, tlsPort } = await startTlsRedis({ authority: issuer, certificate });
   const { host, port, password } = server;
   const admin = new Redis({ host, port, password });
   const node = new RedisNode({
     host,
     port: tlsPort,
     password: new Secret(password),
-    tls: { ca: await authority.pem() },
-    connectionName: 'test',
+    tls: { ca: issuer.pem },
+    connectionName: 'understudy:test',
     managedSettings: [],
     commandTimeoutMs: 20_000,
     connectTimeoutMs: 20_000,
@@ -38,22 +34,25 @@ test('a probe reports when the certificate expires, and notices a renewal on a l
     const view = await node.observe();
     return view.state === 'answers' ? view.certificate?.to : undefined;
   };
-  const end = endOf(certificate);
-  assert.equal(await seen(), end);
+  const ours = async () => String(await admin.client('LIST')).match(/^id=\d+(?= .* name=understudy)/gm);
+  assert.equal(await seen(), certificate.to);
+  const before = await ours();
 
-  const renewed = await until(
-    'a later certificate',
-    async () => {
-      const next = await authority.issue('IP:127.0.0.1');
-      return endOf(next) > end && next;
-    },
-    { everyMs: 500 },
+  await admin.call(
+    'CONFIG',
+    'SET',
+    'tls-cert-file',
+    renewed.certificateFile,
+    'tls-key-file',
+    renewed.keyFile,
   );
-  copyFileSync(renewed.keyFile, certificate.keyFile);
-  await admin.config('SET', 'tls-cert-file', renewed.certificateFile);
-  assert.equal(await seen(), end);
-  const realNow = Date.now;
-  const ahead = end - 3_600_000 - realNow();
-  t.mock.method(Date, 'now', () => realNow() + ahead);
-  await until('the renewal', async () => (await seen()) === endOf(renewed));
+  assert.equal(await seen(), certificate.to);
+  assert.equal(await node.tryLogin(), undefined);
+  assert.equal(await seen(), renewed.to);
+
+  await admin.call('ACL', 'SETUSER', 'default', 'off');
+  assert.equal((await node.tryLogin())?.state, 'unauthorised');
+  assert.equal(await seen(), renewed.to);
+  assert.equal(before?.length, 1);
+  assert.deepEqual(await ours(), before);
 });

@@ -9,7 +9,7 @@ export interface TlsRedis {
 }
 
 interface TlsRedisOptions {
-  readonly authority: TlsAuthority;
+  readonly authority: Pick<TlsAuthority, 'certificateFile'>;
   readonly certificate: Certificate;
   readonly primary?: TlsRedis;
   readonly settings?: Readonly<Record<string, string>>;

@@ -84,6 +84,23 @@ export class NodeCommands {
     return { ran, reply: scriptReply(ran) };
   }
 
+  /** Logs in and runs the script once, without a group. Gives each step its whole time. Never rejects. */
+  async whyUnusable(): Promise<Unreached | undefined> {
+    const deadline = this.deadline(3 * loginMs);
+    const session = await this.#connection.session(deadline);
+    if (!(session instanceof SshSession)) return session;
+    const end = await this.#endOf(session, deadline);
+    if ('state' in end) return end;
+    // The greeting has run an installed script. A piped one has yet to pass sudo.
+    if (end.mode === 'forced') return undefined;
+    const asked = await this.ask({ verb: 'hello', words: [], limitSeconds: loginMs / 1000 }, deadline);
+    if ('state' in asked) return asked;
+    const { ran, reply } = asked;
+    if (reply.kind === 'done') return undefined;
+    const detail = `${this.#connection.name}: ${reply.message}`;
+    return { state: ran.kind === 'lost' ? 'silent' : 'unusable', detail };
+  }
+
   /** What a verb prints beyond its greeting, as it comes. Throws UnderstudyError. */
   async stream(call: ScriptCall, deadline: Deadline): Promise<AsyncIterable<Buffer> & { destroy(): void }> {
     const session = await this.#connection.session(deadline);

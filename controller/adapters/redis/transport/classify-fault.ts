@@ -1,4 +1,5 @@
-import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
+import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
+import type { RedisView, Validity } from '../../../../reconcilers/facts/observation.ts';
 import { firstError } from '../../../ports/error-code.ts';
 import { RedisReason } from '../refusals.ts';
 
@@ -15,14 +16,14 @@ function codeOf(cause: unknown): string | undefined {
 const unanswered = new Set(['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'EHOSTDOWN', 'ENETDOWN']);
 
 /** Why a TCP or TLS connection failed. The codes are those of errno(3) and of Node's `dns` and `tls`. */
-export function viewOfConnectError(error: unknown): NoAnswer {
+export function viewOfConnectError(error: unknown, chain: () => readonly Validity[] = () => []): NoAnswer {
   const code = codeOf(error);
   if (code === 'ECONNREFUSED') return { state: 'refused' };
   if (code !== undefined && unanswered.has(code)) return { state: 'silent' };
   // With Docker's DNS and mDNS, a machine's name disappears when the machine stops. So this counts as silence.
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
     return { state: 'silent', detail: `its host name does not resolve (${code})` };
-  const remedy = tlsFault(code, error);
+  const remedy = (code === 'CERT_HAS_EXPIRED' ? expiryIn(chain()) : undefined) ?? tlsFault(code, error);
   return { state: 'unusable', detail: remedy ?? `no connection: ${code ?? 'unknown error'}` };
 }
 
@@ -56,6 +57,16 @@ function tlsFault(code: string | undefined, error: unknown): string | undefined 
   if (/CERTIFICATE_REQUIRED|ALERT_HANDSHAKE_FAILURE/.test(code))
     return `it asks its clients for certificates (${code}): set tls-auth-clients no there`;
   return undefined;
+}
+
+function expiryIn(chain: readonly Validity[]): string | undefined {
+  const [first] = chain.toSorted((one, other) => one.to - other.to);
+  if (first === undefined || first.to > Date.now()) return undefined;
+  const which =
+    first.authority === undefined
+      ? 'its certificate'
+      : `the certificate of its authority "${first.authority}"`;
+  return `${which} expired at ${wholeSecond(first.to)}: renew it`;
 }
 
 function namesIn(error: unknown): string {

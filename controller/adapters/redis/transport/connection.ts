@@ -1,6 +1,6 @@
 import type { ConnectionOptions } from 'node:tls';
 import { Redis, Command as RedisCommand } from 'ioredis';
-import type { Validity } from '../../../../reconcilers/facts/observation.ts';
+import { serverChain } from '../../tls/certificate-chain.ts';
 import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
 import { markIn } from '../membership/group-mark.ts';
 import type { Credentials, Standing } from '../membership/membership.ts';
@@ -10,7 +10,6 @@ import { Deadline } from './deadline.ts';
 import { answersPlainly } from './port-checks.ts';
 import { type RoundTrip, supportedRoundTripMs } from './round-trip.ts';
 import { connectorOver, TcpSocket } from './tcp-socket.ts';
-import { ServerCertificate } from './tls-terms.ts';
 
 /** A connection as its server knows it. Ids start again when a server restarts, so the address is needed too. */
 export interface ClientIdentity {
@@ -59,7 +58,6 @@ export class Connection implements Wire {
   isBehindProxy = false;
   /** Sent once, right behind the next commands. Nobody waits for their answers. */
   trailing: readonly Command[] | undefined;
-  #certificate: ServerCertificate | undefined;
   #error: unknown;
   #onLost: (() => void) | undefined;
 
@@ -123,12 +121,9 @@ export class Connection implements Wire {
     return remoteAddress === this.#options.host ? undefined : remoteAddress;
   }
 
-  /** The validity of the server's certificate; undefined without TLS. */
-  get certificate(): Validity | undefined {
-    const { host, port, secure } = this.#options;
-    if (secure === undefined) return undefined;
-    this.#certificate ??= new ServerCertificate(this.#redis.stream, { ...secure, host, port });
-    return this.#certificate.validity(Date.now());
+  /** The certificates that the server has sent; none without TLS. */
+  get presented(): readonly Buffer[] {
+    return this.#tcp.presented;
   }
 
   get isOpen(): boolean {
@@ -292,7 +287,8 @@ export class Connection implements Wire {
 
   #whyFailed(): Opened {
     if (this.#error === undefined || isClosedByPeer(this.#error)) return { kind: 'closed' };
-    return { kind: 'none', view: viewOfConnectError(this.#error) };
+    const chain = () => serverChain(this.presented, this.#options.tls?.ca);
+    return { kind: 'none', view: viewOfConnectError(this.#error, chain) };
   }
 }
 

@@ -1,7 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Validity } from '../../../../reconcilers/facts/observation.ts';
+import { mostUrgent } from '../../../../reconcilers/findings/certificate.ts';
+import { serverChain } from '../../tls/certificate-chain.ts';
 import { type Answers, type Command, list } from '../answers.ts';
 import { withoutMark } from '../membership/group-mark.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
+import type { NoAnswer } from './classify-fault.ts';
 import { type ClientIdentity, Connection, type ConnectionTerms, type Opened } from './connection.ts';
 import type { Deadline } from './deadline.ts';
 import { RoundTrip } from './round-trip.ts';
@@ -11,6 +15,8 @@ import { tlsTerms } from './tls-terms.ts';
 const maxAttempts = 3;
 /** The pauses (s) between new lookups of a name that may have been outdated. Together they outlast a usual DNS cache. */
 const recheckSeconds = [5, 10, 20, 40, 240];
+/** Nobody waits for the trial of a login, so it gets this long (ms). */
+const trialMs = 5_000;
 
 /** The one lasting connection to a node. It is opened when needed, with one attempt at a time. */
 export class HeldConnection {
@@ -21,6 +27,8 @@ export class HeldConnection {
   #opening: Promise<Opened> | undefined;
   #predecessor: ClientIdentity | undefined;
   #closed = false;
+  /** From the latest login. The chain is built when it is first needed. */
+  #certificates: { readonly presented: readonly Buffer[]; chain?: readonly Validity[] } = { presented: [] };
   #foreign: Extract<Opened, { kind: 'none' }> | undefined;
 
   constructor(options: RedisNodeOptions) {
@@ -46,6 +54,34 @@ export class HeldConnection {
     return Connection.once({ ...this.#terms, ...(commandTimeoutMs && { commandTimeoutMs }) }, commands);
   }
 
+  /** Logs in over a separate connection, which is closed again. undefined: that works. */
+  async tryLogin(): Promise<NoAnswer | undefined> {
+    const opened = await Connection.open({
+      ...this.#terms,
+      // Controllers know each other by the part before the colon.
+      connectionName: this.#terms.connectionName.replace(':', '-login:'),
+      connectTimeoutMs: trialMs,
+      // A slow trial must not lengthen the timeouts of the probes.
+      roundTrip: new RoundTrip(),
+    });
+    if (opened.kind === 'closed') return noConnection(closing(this.#terms.secure !== undefined)).view;
+    // The probes report a server that is loading or busy.
+    if (opened.kind === 'none')
+      return ['loading', 'busy'].includes(opened.view.state) ? undefined : opened.view;
+    this.#noteCertificates(opened.connection);
+    await opened.connection.run([['quit']], trialMs);
+    opened.connection.close();
+    return undefined;
+  }
+
+  /** The certificate in the server's chain that needs renewal first; undefined without TLS. */
+  get certificate(): Validity | undefined {
+    const known = this.#certificates;
+    if (known.presented.length === 0) return undefined;
+    known.chain ??= serverChain(known.presented, this.#terms.tls?.ca);
+    return mostUrgent(known.chain, Date.now());
+  }
+
   /** Without a connection, they are dropped. */
   sendBehindNext(commands: readonly Command[]): void {
     if (this.#current !== undefined) this.#current.trailing = commands;
@@ -58,6 +94,11 @@ export class HeldConnection {
   close(): void {
     this.#closed = true;
     this.#current?.close();
+  }
+
+  #noteCertificates({ presented }: Connection): void {
+    if (!Buffer.concat(presented).equals(Buffer.concat(this.#certificates.presented)))
+      this.#certificates = { presented };
   }
 
   /** Silence, or a name that has vanished, does not give the node its address back. */
@@ -77,6 +118,7 @@ export class HeldConnection {
       return noConnection('this controller has closed its connection');
     }
     this.#current = connection;
+    this.#noteCertificates(connection);
     this.#foreign = undefined;
     this.#predecessor = connection.identity;
     connection.onLost = () => {

@@ -1,6 +1,7 @@
 import { Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { AbstractConnector } from 'ioredis';
+import { presentedOn } from '../../tls/certificate-chain.ts';
 import type { RedisNodeOptions } from '../options.ts';
 
 interface Target extends Pick<RedisNodeOptions, 'host' | 'port' | 'membership'> {
@@ -10,6 +11,9 @@ interface Target extends Pick<RedisNodeOptions, 'host' | 'port' | 'membership'> 
 
 /** A TCP connection that can be reset, also when TLS runs over it: Node's TLS sockets cannot be reset. */
 export class TcpSocket extends Socket {
+  /** The certificates that the server has sent in the TLS handshake, even if they were refused. */
+  presented: readonly Buffer[] = [];
+
   /**
    * Ends the connection now. A reset makes the kernel drop unsent data. After an ordinary close the kernel would go on
    * sending for minutes: an order from before a network failure would still arrive after it.
@@ -34,7 +38,12 @@ export function connectorOver(tcp: TcpSocket, { host, port, secure, membership }
     }
 
     override connect(): Promise<Socket> {
-      this.stream = secure === undefined ? tcp : connectTls({ ...secure, socket: tcp });
+      const secured = secure && connectTls({ ...secure, socket: tcp });
+      // Node's own listener closes the socket if it refuses a certificate.
+      secured?.prependOnceListener('secure', () => {
+        tcp.presented = presentedOn(secured);
+      });
+      this.stream = secured ?? tcp;
       // ioredis listens only for the first error. After a refused certificate there is a second one: a failed write.
       this.stream.on('error', () => undefined);
       tcp.connect({ host, port, lookup: membership?.names.lookup });

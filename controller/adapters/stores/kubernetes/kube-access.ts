@@ -1,3 +1,4 @@
+import type { Cluster, User } from '@kubernetes/client-node';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Stopwatch } from '../../leadership/leadership.ts';
 import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } from './api-fault.ts';
@@ -123,6 +124,11 @@ export class KubeAccess {
       );
     if (context !== undefined) config.setCurrentContext(context);
     return new KubeAccess(config, options);
+  }
+
+  /** The cluster and the user of the present context. */
+  get peers(): { readonly cluster: Cluster | null; readonly user: User | null } {
+    return { cluster: this.#config.getCurrentCluster(), user: this.#config.getCurrentUser() };
   }
 
   /** The answer's JSON. Rejects with ApiFault only. */

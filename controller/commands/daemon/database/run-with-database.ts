@@ -25,6 +25,8 @@ import { keepProbingRoutes } from '../route-probes.ts';
 import type { RunOptions } from '../run-with-files.ts';
 import { settingFindings } from '../setting-findings.ts';
 import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
+import { storeLoginFindings } from '../store-logins.ts';
+import { tryDatabaseLogin } from './database-login.ts';
 import { DatabaseWatch } from './database-watch.ts';
 import { type ContenderOptions, GroupContender } from './group-contender.ts';
 import { withoutLocalHosts } from './leader-nodes.ts';
@@ -103,7 +105,18 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   };
   const shared: ContenderOptions = {
     ...{ mirror, store, find, log, probeMs, identity, over, note },
-    findingSources: [settingFindings(log, slips), ...(await certificateFindings(options))],
+    findingSources: [
+      settingFindings(log, slips),
+      ...(await certificateFindings(options)),
+      storeLoginFindings({
+        subject: 'database',
+        name: 'the database',
+        connect: async () => tryDatabaseLogin(await database.readConnectionString()),
+        isServing: () => mirror.staleMs < nodeElectionTimes.renewDeadlineMs,
+        probeMs,
+        signal: ending.signal,
+      }),
+    ],
     portFindings: ports.findings,
     specSource: follower,
     hasDatabase: () => watch.isHere,

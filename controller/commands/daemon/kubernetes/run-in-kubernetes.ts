@@ -27,6 +27,8 @@ import type { SentinelOptions, SentinelSide } from '../sentinel-side.ts';
 import { allowForManyGroups } from '../small-heap.ts';
 import { StandbyPage } from '../standby-page.ts';
 import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
+import { storeLoginFindings } from '../store-logins.ts';
+import { apiCertificates } from './api-certificates.ts';
 import { isMirrorFresh, Replica, type ReplicaTerms, whyNotReady } from './replica.ts';
 
 export interface ClusterRunOptions
@@ -69,7 +71,15 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   const ownNamespace =
     options.leaseNamespace ?? process.env.POD_NAMESPACE ?? access.namespace ?? 'understudy-system';
   const replica = new Replica(access, {
-    findingSources: await certificateFindings(options),
+    findingSources: [
+      ...(await certificateFindings(options)),
+      storeLoginFindings({
+        subject: 'kubernetes',
+        name: 'the Kubernetes API',
+        connect: () => apiCertificates(access.peers.cluster, access.peers.user),
+        probeMs,
+      }),
+    ],
     performTask: (task, context) => performTask(task, context, { over: over ?? withoutLocalHosts }),
     namespace,
     shard: selector === undefined ? undefined : shardOf(selector, ownNamespace),

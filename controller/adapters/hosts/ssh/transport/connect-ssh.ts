@@ -1,15 +1,18 @@
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../../crd/failover-group.ts';
 import { fenceLimitMs } from '../../../../../crd/spec/fence-spec.ts';
 import { killAfterSecondsOf } from '../../../../../reconcilers/fencing/watchdog-times.ts';
+import type { NewLogins } from '../../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import type { HostNames } from '../../../redis/transport/host-names.ts';
 import type { LeaseOptions, RedisAccess } from '../lease-order.ts';
+import { NodeCommands } from '../node-commands.ts';
 import { NodeScript } from '../node-script.ts';
 import { SshFence } from '../ssh-fence.ts';
 import { SshHost } from '../ssh-host.ts';
 import { publicKeyOf } from './private-key.ts';
-import type { SshLogin, SshTarget } from './ssh-login.ts';
+import { SshConnection } from './ssh-connection.ts';
+import type { SshLogin, SshTarget, Unreached } from './ssh-login.ts';
 
 /** How the controller itself logs in to Redis: the watch on a node does it in the same way. */
 type RedisLogin = Omit<RedisAccess, 'redisPort'>;
@@ -18,6 +21,7 @@ type RedisLogin = Omit<RedisAccess, 'redisPort'>;
 export interface SshReach {
   host(node: NodeSpec): SshHost | undefined;
   fence(node: NodeSpec): SshFence | undefined;
+  newLogin(node: NodeSpec): NewLogins['host'];
 }
 
 /** Where the credentials of a group come from. Throws UnderstudyError when the spec names none. */
@@ -77,6 +81,12 @@ export async function reachBySsh(
         ...(lease === undefined ? {} : { lease }),
       });
     },
+    newLogin: ({ ssh }) =>
+      ssh && {
+        attempt: () => tryLogin(login(ssh), script),
+        id: JSON.stringify([ssh, spec.ssh, metadata.namespace]),
+        server: `${ssh.host}:${ssh.port}`,
+      },
     fence: ({ fence }) =>
       fence?.ssh &&
       fence.command &&
@@ -89,6 +99,15 @@ export async function reachBySsh(
         ...(fence.powerOn === undefined ? {} : { powerOn: fence.powerOn }),
       }),
   };
+}
+
+async function tryLogin(login: SshLogin, script: NodeScript): Promise<Unreached | undefined> {
+  const connection = new SshConnection(login);
+  try {
+    return await new NodeCommands(connection, script, login.user).whyUnusable();
+  } finally {
+    connection.close();
+  }
 }
 
 function leaseOf({ spec }: FailoverGroup, node: NodeSpec, login: RedisLogin): LeaseOptions | undefined {

@@ -1,0 +1,29 @@
+import { TLSSocket } from 'node:tls';
+import { connectPostgres } from '../../../adapters/postgres/connect.ts';
+import {
+  certificatesIn,
+  chainOf,
+  presentedOn,
+  serverChain,
+} from '../../../adapters/tls/certificate-chain.ts';
+import type { Chains } from '../store-logins.ts';
+
+const limitMs = 10_000;
+
+/** Logs in as the store does, and out again. Rejects if that fails. */
+export async function tryDatabaseLogin(connectionString: string): Promise<Chains> {
+  const { client, config } = await connectPostgres(connectionString, limitMs, { mustWrite: true });
+  const { stream } = client.connection;
+  try {
+    if (!(stream instanceof TLSSocket) || typeof config.ssl !== 'object') return { server: [], client: [] };
+    const { ca, cert, rejectUnauthorized } = config.ssl;
+    return {
+      server: rejectUnauthorized === false ? [] : serverChain(presentedOn(stream), ca?.toString()),
+      client: chainOf(certificatesIn(cert?.toString() ?? ''), certificatesIn(ca?.toString() ?? '')),
+    };
+  } finally {
+    // A lost server never answers the goodbye.
+    void client.end().catch(() => undefined);
+    setImmediate(() => stream.destroy());
+  }
+}

@@ -1,0 +1,57 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Validity } from '../../../reconcilers/facts/observation.ts';
+import { chainFindings } from '../../../reconcilers/findings/certificate.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
+import { confirmingFailures, loginPauseMs, loginPauses } from '../../loop/pass/watches/login-watch.ts';
+import { firstError, wordsOf } from '../../ports/error-code.ts';
+
+/** The certificates that a connection depends on. A chain is empty if nobody verifies it. */
+export interface Chains {
+  readonly server: readonly Validity[];
+  readonly client: readonly Validity[];
+}
+
+interface StoreLogin {
+  readonly subject: string;
+  /** For messages, such as "the database". */
+  readonly name: string;
+  /** Opens a new connection, and closes it. */
+  readonly connect: () => Promise<Chains>;
+  /** Whether the open connection works. Absent: `connect` is no whole login, so its failure proves nothing. */
+  readonly isServing?: () => boolean;
+  readonly probeMs: number;
+  readonly signal?: AbortSignal;
+}
+
+/** Connects afresh to the store of the groups now and then. Reports its certificates, and a login that no longer works. */
+export function storeLoginFindings(login: StoreLogin): () => readonly Finding[] {
+  const { subject, name, connect, isServing = () => false, probeMs, signal } = login;
+  let chains: Chains = { server: [], client: [] };
+  let [failures, why] = [0, ''];
+  const expiring = (): Finding[] => [
+    ...chainFindings(subject, name, chains.server, Date.now()),
+    ...chainFindings(`${subject}/client`, `the controller for ${name}`, chains.client, Date.now()),
+  ];
+  const watch = async (): Promise<void> => {
+    while (signal?.aborted !== true) {
+      try {
+        chains = await connect();
+        failures = 0;
+      } catch (cause) {
+        failures = isServing() ? failures + 1 : 0;
+        why = wordsOf(firstError(cause)).replace(/\.$/, '');
+      }
+      const whileWell = expiring().length > 0 ? loginPauses.expiring : loginPauses.healthy;
+      await delay(loginPauseMs(failures > 0 ? loginPauses.failing : whileWell, probeMs), undefined, {
+        ref: false,
+      });
+    }
+  };
+  void watch();
+  return () => {
+    if (failures < confirmingFailures) return expiring();
+    const message = `The open connection to ${name} works, but a new one would not: ${why}. Fix that before ${name} or the controller restarts.`;
+    const finding = { reason: Reason.NewLoginFails, subject, message, condition: 'FailoverReady' };
+    return [finding, ...expiring()];
+  };
+}

@@ -1,0 +1,159 @@
+import type { FailedLogins, Observation, Validity } from '../../../../reconcilers/facts/observation.ts';
+import { isExpiring } from '../../../../reconcilers/findings/certificate.ts';
+import { type Clock, wallNow } from '../../../ports/clock.ts';
+import type { GroupNode, NewLogin } from '../../../ports/group-nodes.ts';
+
+/** The pause before the next attempt, in probe intervals of at most a second. */
+export const loginPauses = {
+  healthy: 300,
+  /** A renewed certificate shows only in a new handshake. */
+  expiring: 60,
+  /** Shorter than `ConnectionsRejected` lasts, so that our own attempts do not make it come and go. */
+  failing: 20,
+  /** Each attempt leaves lines in the host's log. */
+  failingSsh: 60,
+  /** By default, fail2ban bans an address for five refusals in ten minutes, which also cuts its open connections. */
+  refusedKey: 200,
+} as const;
+
+export const loginPauseMs = (probes: number, probeMs: number): number => probes * Math.min(probeMs, 1_000);
+
+/** A login is reported once it has failed this often in a row. */
+export const confirmingFailures = 2;
+
+/** OpenSSH 9.8 and later add up 5 s of penalty for each refused login. It has run out after this time (ms). */
+const penaltyMs = 10_000;
+
+type Part = keyof FailedLogins;
+type Fault = NonNullable<FailedLogins[Part]>;
+
+/** The attempts of one login. The groups that use it share them. */
+interface Attempts {
+  readonly id: string | undefined;
+  readonly server: { readonly name: string | undefined; freeAt: number };
+  /** When (ms) the last finished attempt began. */
+  triedAt: number;
+  failures: number;
+  fault?: Fault | undefined;
+  /** The certificate had expired at the last attempt. */
+  wasExpired?: boolean;
+}
+
+interface Terms {
+  readonly clock: Pick<Clock, 'now' | 'wallAheadMs'>;
+  readonly probeMs: number;
+  /** From 0 to 1. It spreads the attempts of groups that were connected together. */
+  readonly phase: number;
+  /** The watches of all groups. */
+  readonly all: () => Iterable<LoginWatch>;
+}
+
+/**
+ * Logs in afresh to each Redis and host whose connection works, so that a broken login is known before it is needed. No
+ * probe waits for an attempt.
+ */
+export class LoginWatch {
+  readonly #terms: Terms;
+  readonly #attempts = new Map<NewLogin<Fault>, Attempts>();
+  /** When (ms) each connection was last lost. */
+  readonly #lostAt = new Map<NewLogin<Fault>, number>();
+  readonly #createdAt: number;
+
+  constructor(terms: Terms) {
+    this.#terms = terms;
+    this.#createdAt = terms.clock.now();
+  }
+
+  noteLost({ newLogins }: GroupNode, part: Part): void {
+    const login = newLogins?.[part];
+    if (login !== undefined) this.#lostAt.set(login, this.#terms.clock.now());
+  }
+
+  /** The logins that fail. Begins the attempts that are due, unless the primary is changing. */
+  take(
+    nodes: ReadonlyMap<string, GroupNode>,
+    seen: Observation,
+    isChanging: boolean,
+  ): Pick<Observation, 'failedLogins'> {
+    let failedLogins: Record<string, FailedLogins> | undefined;
+    for (const node of seen.nodes)
+      for (const part of parts) {
+        const [login, view] = [nodes.get(node.name)?.newLogins?.[part], node[part]];
+        if (login === undefined || view.state !== 'answers') continue;
+        const attempts = this.#attemptsOf(login, seen);
+        const certificate = 'certificate' in view ? view.certificate : undefined;
+        const isExpired = certificate !== undefined && certificate.to <= wallNow(this.#terms.clock);
+        if (!isChanging && this.#isDue(attempts, certificate, isExpired))
+          void this.#attempt(login, attempts, isExpired);
+        // An expired certificate is no passing fault.
+        const fault = attempts.failures >= confirmingFailures || isExpired ? attempts.fault : undefined;
+        if (fault !== undefined)
+          failedLogins = { ...failedLogins, [node.name]: { ...failedLogins?.[node.name], [part]: fault } };
+      }
+    return failedLogins === undefined ? {} : { failedLogins };
+  }
+
+  /** The connection that has answered this probe is a login that worked, if it is newer than the last attempt. */
+  #attemptsOf(login: NewLogin<Fault>, { begunAt = never }: Observation): Attempts {
+    const attempts = this.#attempts.get(login) ?? this.#join(login);
+    const connectedAt = this.#lostAt.get(login) ?? this.#createdAt;
+    if (attempts.triedAt < connectedAt && connectedAt <= begunAt)
+      Object.assign(attempts, { triedAt: connectedAt, fault: undefined, failures: 0 });
+    return attempts;
+  }
+
+  #isDue(attempts: Attempts, certificate: Validity | undefined, isExpired: boolean): boolean {
+    const { clock, probeMs, phase } = this.#terms;
+    const now = clock.now();
+    if (now < attempts.server.freeAt) return false;
+    if (isExpired && attempts.wasExpired !== true) return true;
+    const pause =
+      attempts.fault === undefined
+        ? pauseWhileWell(certificate, wallNow(clock), phase)
+        : pauseAfterFailure(attempts);
+    return now - attempts.triedAt >= loginPauseMs(pause, probeMs);
+  }
+
+  #join(login: NewLogin<Fault>): Attempts {
+    const { id, server: name } = login;
+    const known =
+      name === undefined ? [] : [...this.#terms.all()].flatMap((watch) => [...watch.#attempts.values()]);
+    const attempts = known.find((one) => id !== undefined && one.id === id) ?? {
+      id,
+      server: known.find(({ server }) => server.name === name)?.server ?? { name, freeAt: never },
+      triedAt: this.#createdAt,
+      failures: 0,
+    };
+    this.#attempts.set(login, attempts);
+    return attempts;
+  }
+
+  /** A server gets one attempt at a time. */
+  async #attempt(login: NewLogin<Fault>, attempts: Attempts, wasExpired: boolean): Promise<void> {
+    const { clock } = this.#terms;
+    const { server } = attempts;
+    const triedAt = clock.now();
+    server.freeAt = Number.POSITIVE_INFINITY;
+    const fault = await login.attempt();
+    server.freeAt = fault === undefined || server.name === undefined ? never : clock.now() + penaltyMs;
+    Object.assign(attempts, {
+      triedAt,
+      fault,
+      wasExpired,
+      failures: fault === undefined ? 0 : attempts.failures + 1,
+    });
+  }
+}
+
+const parts: readonly Part[] = ['redis', 'host'];
+const never = Number.NEGATIVE_INFINITY;
+
+function pauseWhileWell(certificate: Validity | undefined, now: number, phase: number): number {
+  if (certificate !== undefined && isExpiring(certificate, now)) return loginPauses.expiring;
+  return loginPauses.healthy * (1 - phase / 10);
+}
+
+function pauseAfterFailure({ failures, server, fault }: Attempts): number {
+  if (failures < confirmingFailures || server.name === undefined) return loginPauses.failing;
+  return fault !== undefined && 'refusesKey' in fault ? loginPauses.refusedKey : loginPauses.failingSsh;
+}

@@ -1,0 +1,46 @@
+/** Logins that no longer work, behind connections that still do. Only the report reads them, never a decision. */
+import { say } from '../facts/advice.ts';
+import { derive, nodeOf } from '../facts/derive.ts';
+import type { GroupFacts } from '../facts/group-facts.ts';
+import { installNode } from '../facts/operator-command.ts';
+import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
+import { type Finding, Reason } from '../reasons.ts';
+
+const reason = Reason.NewLoginFails;
+
+export function loginFindings(group: GroupFacts): Finding[] {
+  return Object.entries(group.reports.failedLogins ?? {}).flatMap(([name, { redis, host }]) => {
+    const found: Finding[] = [];
+    if (redis !== undefined) {
+      const trouble = redis.state === 'refused' ? 'refuses connections to its port' : redisTrouble(redis);
+      const message = `The open connection to Redis on ${name} works, but a new one would not: ${name} ${trouble}. Fix that before Redis or the controller restarts.`;
+      found.push({ reason, subject: `${name}/redis`, message });
+    }
+    if (host !== undefined) {
+      const command =
+        host.state === 'unusable' && (host.refusesKey === true || host.isOutdated === true)
+          ? say` If sshd and the account allow that user, set the login up again: ${installNode(group, name)}`
+          : '';
+      const why = host.detail ?? hostTrouble(name, host);
+      const advice = say`The open SSH connection to ${name} works, but a new one would not: ${why.replace(/\.$/, '')}. Fix that before ${name} or the controller restarts.${command}`;
+      found.push({ reason, subject: `${name}/ssh`, ...advice });
+    }
+    return found;
+  });
+}
+
+/** The facts as they would be if every connection had to be made again. */
+export function afterReconnect(group: GroupFacts): GroupFacts {
+  const { failedLogins = {}, ...reports } = group.reports;
+  const probes = group.nodes.map(({ name, redis, host, hasController }) => ({
+    ...{ name, redis, host, hasController },
+    ...failedLogins[name],
+  }));
+  const { spec, generation, overrides, status, memory, now, wall } = group;
+  const observation = { ...reports, nodes: probes };
+  const derived = derive({ spec, generation, overrides, status, memory, now, wall, observation });
+  const nodes = group.nodes.map((node) =>
+    Object.hasOwn(failedLogins, node.name) ? nodeOf(derived, node.name) : node,
+  );
+  return { ...group, nodes, reports };
+}
