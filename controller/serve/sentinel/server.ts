@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:tls';
@@ -103,7 +102,7 @@ export class SentinelServer {
         // Requests that have arrived already would follow without a pause, and keep the controller from its own work.
         await nextTurn();
         // It may also leave without having read everything.
-        if (socket.writableNeedDrain) await Promise.race([once(socket, 'drain'), once(socket, 'close')]);
+        if (socket.writableNeedDrain) await drainedOrClosed(socket);
       }
     } catch (cause) {
       // Somebody's own mistake, or the connection has gone: nothing of it may reach the controller's work.
@@ -159,6 +158,16 @@ export class SentinelServer {
     if (socket.writableLength > 1_048_576) socket.destroy();
     else socket.write(encodeReply(reply, protocol));
   }
+}
+
+function drainedOrClosed(socket: Socket): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      socket.off('drain', end).off('close', end);
+      resolve();
+    };
+    socket.on('drain', end).on('close', end);
+  });
 }
 
 /** More than all programs of a group have; each costs memory that the controller needs. */
