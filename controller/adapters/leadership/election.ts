@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Log } from '../log/log.ts';
+import { firstSettled } from '../time/first-settled.ts';
 import { type Leadership, Stopwatch } from './leadership.ts';
 import type { LeasePort, LeaseRecord, SeenLease } from './lease-port.ts';
 
@@ -104,7 +105,7 @@ export class Election<Fault> {
     const pause = delay(ms, undefined, { signal: AbortSignal.any([signal, over.signal]) }).catch(
       () => undefined,
     );
-    await (failed ? pause : Promise.race([pause, changed]));
+    await (failed ? pause : firstSettled([pause, changed]));
     over.abort();
   }
 
