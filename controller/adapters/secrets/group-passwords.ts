@@ -64,6 +64,11 @@ export class GroupPasswords {
     return passwords.slice(1);
   }
 
+  /** Forgets the groups that are not among these, each named NAMESPACE/NAME. */
+  keepOnly(names: ReadonlySet<string>): void {
+    for (const name of this.#entries.keys()) if (!names.has(name)) this.#entries.delete(name);
+  }
+
   #keptBySource(sourceFile: string): readonly string[] {
     const path = this.#path('password', sourceFile);
     const kept = parseFile(path, bySourceSchema);

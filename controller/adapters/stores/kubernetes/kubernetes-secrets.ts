@@ -94,6 +94,20 @@ export class KubernetesSecrets implements SecretsPort {
     this.#listener = listener;
   }
 
+  /** Forgets all groups but those with these keys, and ends the watch of each namespace that has none of them. */
+  keepOnly(keys: readonly string[]): void {
+    const namespaceOf = (key: string): string => key.slice(0, key.indexOf('/'));
+    const needed = new Set(keys.map(namespaceOf));
+    this.#seen.keepOnly(new Set(keys));
+    for (const place of this.#watched.keys())
+      if (!needed.has(namespaceOf(place))) this.#watched.delete(place);
+    for (const [namespace, { reflector }] of this.#namespaces) {
+      if (needed.has(namespace)) continue;
+      this.#namespaces.delete(namespace);
+      void reflector.stop();
+    }
+  }
+
   close(): void {
     this.#listener = () => undefined;
     for (const { reflector } of this.#namespaces.values()) void reflector.stop();

@@ -137,6 +137,7 @@ export class PasswordStore {
       const passwords = newestPasswords(this.#seen.get(uid) ?? [], stored.get(uid) ?? []);
       if (passwords.length > 0) entries.set(uid, { groups: [uid], passwords });
     }
+    for (const uid of this.#seen.keys()) if (!entries.has(uid)) this.#seen.delete(uid);
     return entries;
   }
 }

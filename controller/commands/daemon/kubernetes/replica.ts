@@ -46,6 +46,8 @@ export interface ReplicaTerms {
 
 /** How long (ms) to wait at the end for unsent Events. */
 const flushMs = 1_000;
+/** How often (ms) the Secrets of deleted groups are let go. */
+const sweepMs = 60_000;
 
 /**
  * One replica of the controller in a cluster. Its mirrors last as long as the process, so that a standby is warm.
@@ -62,6 +64,7 @@ export class Replica {
   readonly #pods: PodPlaces;
   /** The API server's answer to a selector that it cannot parse. */
   readonly #rejection = Promise.withResolvers<ApiFault>();
+  readonly #sweep: NodeJS.Timeout;
   #events: GroupEvents;
   /** Of the current or last term. */
   #shardStore: ShardStore | undefined;
@@ -81,6 +84,7 @@ export class Replica {
     this.store = new KubernetesStore(access, namespace, onFault, selector);
     metrics.mirror('failovergroups', this.store);
     this.secrets = new KubernetesSecrets(access, note('secrets'), terms.log.masker);
+    this.#sweep = setInterval(() => this.secrets.keepOnly(this.store.keys()), sweepMs).unref();
     this.#recorder = new EventRecorder(access, {
       component: 'understudy',
       instance: terms.identity,
@@ -170,6 +174,7 @@ export class Replica {
     await this.#recorder.flush(flushMs);
     await this.#publisher.stop();
     await this.#pods.stop();
+    clearInterval(this.#sweep);
     this.secrets.close();
     await this.store.close();
   }

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ApiFault } from '../../../../controller/adapters/stores/kubernetes/api-fault.ts';
 import type { ApiCall, KubeAccess } from '../../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { KubernetesSecrets } from '../../../../controller/adapters/stores/kubernetes/kubernetes-secrets.ts';
+import { until } from '../../../support/redis/until.ts';
 
 const source = { secret: { name: 'redis', key: 'password' } };
 
@@ -10,6 +11,7 @@ const source = { secret: { name: 'redis', key: 'password' } };
 class Vault {
   password = 'old';
   readonly shut = new Set<string>();
+  readonly watches = new Map<string, AbortSignal>();
 
   get access(): KubeAccess {
     const call = async ({ path }: ApiCall): Promise<unknown> => {
@@ -19,8 +21,10 @@ class Vault {
       const metadata = { name: 'redis', namespace, resourceVersion: this.password };
       return { metadata: { resourceVersion: this.password }, items: [{ metadata, data }] };
     };
-    const watch = (_path: string, _query: object, { signal }: { signal: AbortSignal }): Promise<void> =>
-      new Promise((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
+    const watch = (path: string, _query: object, { signal }: { signal: AbortSignal }): Promise<void> => {
+      this.watches.set(path.split('/')[4] ?? '', signal);
+      return new Promise((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
+    };
     return { call, watch } as unknown as KubeAccess;
   }
 }
@@ -60,4 +64,19 @@ test('what cannot be a password is refused in a Secret as in a file', async () =
   } finally {
     secrets.close();
   }
+});
+
+test('a namespace is watched only while it has a group, and read afresh when it gets one again', async (t) => {
+  const vault = new Vault();
+  const secrets = new KubernetesSecrets(vault.access);
+  t.after(() => secrets.close());
+  for (const namespace of ['kept', 'left']) await secrets.read(source, at(namespace));
+  await until('both are watched', async () => vault.watches.size === 2);
+  secrets.keepOnly(['kept/redis']);
+  assert.deepEqual(
+    [...vault.watches].flatMap(([namespace, { aborted }]) => (aborted ? [] : namespace)),
+    ['kept'],
+  );
+  vault.password = 'new';
+  assert.equal((await secrets.read(source, at('left'))).current.reveal(), 'new');
 });
