@@ -113,6 +113,8 @@ export class PostgresPools {
     pool.on('error', onLost);
     // Nor is one that ends in the middle of a question: that is answered, and an event that nobody hears would end the process.
     pool.on('connect', (client) => void client.on('error', () => undefined));
+    // Its last connection ends when nobody asks through it any more, as after a change of password.
+    pool.on('remove', () => pool.totalCount === 0 && onLost());
     return pool;
   }
 }
