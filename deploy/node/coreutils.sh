@@ -8,3 +8,6 @@ limiter="${gnu}timeout -k 1"
 
 # Without -d, uutils flushes every disk of the machine. That remains the last resort.
 durable() { sync -d "$1" 2>/dev/null || sync; } # FILE_OR_FOLDER
+
+# After a write to FILE.$$ has failed: on a full disk, each retry would leave another such file. Always fails.
+discard_draft() { rm -f "$1.$$"; return 1; } # FILE

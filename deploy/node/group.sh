@@ -41,4 +41,4 @@ allow_more() { # KIND NAME
 }
 
 # In one step: the watch may read at any moment.
-replace() { printf '%s\n' "$2" >"$1.$$" && mv "$1.$$" "$1"; } # FILE TEXT
+replace() { { printf '%s\n' "$2" >"$1.$$" && mv "$1.$$" "$1"; } || discard_draft "$1"; } # FILE TEXT

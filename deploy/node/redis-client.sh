@@ -8,9 +8,9 @@ read_login() { # from stdin: user, password and, with TLS, a certificate; one em
   local user password line run="${login_folder:-$run}"
   IFS= read -r user || :
   IFS= read -r password || :
-  printf '%s\n' "$user" "$password" >"$run/login.$$" && commit_login "$run/login" || return 1
+  printf '%s\n' "$user" "$password" >"$run/login.$$" && commit_login "$run/login" || discard_draft "$run/login" || return 1
   if IFS= read -r line; then
-    { [ -z "$line" ] || printf '%s\n' "$line"; cat; } >"$run/ca.$$" && commit_login "$run/ca"
+    { { [ -z "$line" ] || printf '%s\n' "$line"; cat; } >"$run/ca.$$" && commit_login "$run/ca"; } || discard_draft "$run/ca"
   else
     rm -f "$run/ca"
   fi

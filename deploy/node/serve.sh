@@ -52,6 +52,7 @@ serve() {
   local own_file statfs channel_mark="$root/run/understudy/.probed-$$"
   cd / || exit 1
   find_own_file
+  remove_stale_marks
   if can_measure; then
     # A background job would read /dev/null.
     ({ measure_each_line <&3 & } 3<&0) | serve_until_end
@@ -61,6 +62,17 @@ serve() {
   fi
   rm -f "$channel_mark" "$channel_mark.now"
   exit 0
+}
+# A channel that was killed has left its own.
+remove_stale_marks() {
+  local file pid
+  set +f
+  set -- "${channel_mark%-*}"-*
+  set -f
+  for file; do
+    pid=${file##*-}
+    [ ! -e "$file" ] || [ -e "/proc/${pid%.now}" ] || rm -f "$file"
+  done
 }
 # A probe that is refused ends its subshell with status 0.
 serve_until_end() { while (serve_lines); do :; done; }

@@ -49,7 +49,7 @@ with_record_lock() { { flock -w 2 8 && "$@"; } 8<"$lib/start"; } # COMMAND...
 store() { # NAME TEXT
   local file="$lib/start/$1"
   [ ! -e "$file" ] || [ "$(cat "$file")" != "$2" ] || return 0
-  printf %s "${2:+$2$newline}" >"$file.$$" && durable "$file.$$" && mv "$file.$$" "$file"
+  { printf %s "${2:+$2$newline}" >"$file.$$" && durable "$file.$$" && mv "$file.$$" "$file"; } || discard_draft "$file"
 }
 mark_of() { sed -n "s/^# mark $1 //p" "$lib/start/directives" 2>/dev/null; } # GUARD_USER
 hashes_in() { grep '^user ' | grep -v "^user $guard_prefix" | grep -oE '#[0-9a-f]{64}'; }
