@@ -7,7 +7,7 @@ const benches = {
   // One checkpoint.
   database: { run: benchDatabase, seconds: 300 },
   // Two renewals of the kept connections.
-  fence: { run: benchFence, seconds: 720 },
+  fence: { run: benchFence, seconds: 780 },
 };
 
 await new Command('guest')

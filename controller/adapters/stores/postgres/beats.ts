@@ -19,7 +19,7 @@ const nameOf = (group: string, kind: string): string =>
   `'understudy_beat_' || to_hex(hashtext(${group} || '/' || ${kind}))`;
 
 /** The sequence of the row in scope. NULL if it has none that this role may use. */
-export const sequence = `(SELECT found FROM to_regclass(${nameOf('group_name', 'kind')}) AS found WHERE has_sequence_privilege(found, 'USAGE'))`;
+export const sequence = `(SELECT named FROM to_regclass(${nameOf('group_name', 'kind')}) AS named WHERE has_sequence_privilege(named, 'USAGE'))`;
 
 export const lastBeat = `pg_sequence_last_value(${sequence})`;
 
@@ -94,4 +94,16 @@ export const installStatement =
     END`;
     // Renewals queue behind a CREATE TRIGGER that waits for its lock.
     return `SELECT pg_advisory_xact_lock(hashtext('understudy_state')); SET LOCAL lock_timeout = 200; DO ${quote(body)}`;
+  };
+
+/** Deletes a row that still has this revision, and its sequence. */
+export const removeStatement =
+  (group: string, kind: string, revision: number): Statement =>
+  (quote) => {
+    const body = `DECLARE own regclass; BEGIN
+      DELETE FROM understudy_state WHERE group_name = ${quote(group)} AND kind = ${quote(kind)} AND revision = ${revision}
+        RETURNING ${sequence} INTO own;
+      IF own IS NOT NULL THEN EXECUTE format('DROP SEQUENCE %s', own); END IF;
+    END`;
+    return `SET LOCAL lock_timeout = 200; DO ${quote(body)}`;
   };

@@ -126,6 +126,10 @@ export class Mirror {
     await this.#lanes.for(key).allowBeats(key.group, [key.kind, 'lease']);
   }
 
+  async remove(row: Row): Promise<void> {
+    await this.#lanes.for(row).remove(row);
+  }
+
   async #timed<T>(write: Promise<T>): Promise<T> {
     const sentAt = performance.now();
     const result = await write.catch((cause: unknown) => {

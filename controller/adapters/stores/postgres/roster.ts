@@ -55,13 +55,16 @@ interface Sighting {
 export class Roster {
   readonly #mirror: Mirror;
   readonly #group: string;
+  readonly #forgetMs: number;
   /** By the kind of the row. */
   readonly #sightings = new Map<string, Sighting>();
   #ownKind: string | undefined;
   #installAt = 0;
   readonly stop: () => void;
 
-  constructor(mirror: Mirror, group: string) {
+  /** `forgetMs`: a controller that has been silent for this long loses its row, unless it ran on a node. */
+  constructor(mirror: Mirror, group: string, forgetMs = 3_600_000) {
+    this.#forgetMs = forgetMs;
     this.#mirror = mirror;
     this.#group = group;
     for (const row of mirror.rows()) this.#note(row);
@@ -84,6 +87,7 @@ export class Roster {
     try {
       await this.#write(key, member);
       await this.#install(key);
+      await this.#forget();
     } catch (cause) {
       const waitMs = asFault(cause).state === lockNotAvailable ? lockedMs : reinstallMs;
       if (this.#installAt > 0) this.#installAt = performance.now() + waitMs;
@@ -115,6 +119,19 @@ export class Roster {
     if (performance.now() < this.#installAt) return;
     this.#installAt = performance.now() + reinstallMs;
     await this.#mirror.allowBeats(key);
+  }
+
+  /** A container may have another host name at each start. Commands need the rows of nodes, whose number is bounded. */
+  async #forget(): Promise<void> {
+    for (const [kind, { changedAt }] of this.#sightings) {
+      const row = this.#mirror.get({ group: this.#group, kind });
+      if (row === undefined) this.#sightings.delete(kind);
+      const isSilent = kind !== this.#ownKind && performance.now() - changedAt > this.#forgetMs;
+      if (row === undefined || !isSilent || this.#memberOf(row)?.node !== undefined) continue;
+      // One attempt for each process: the role may lack the right.
+      this.#sightings.delete(kind);
+      await this.#mirror.remove(row);
+    }
   }
 
   #note(row: Row | undefined): void {

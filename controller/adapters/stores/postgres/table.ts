@@ -6,6 +6,7 @@ import {
   leadMs,
   leaseLock,
   now,
+  removeStatement,
   sequence,
 } from './beats.ts';
 import { type Database, DatabaseFault } from './database.ts';
@@ -158,6 +159,11 @@ export class Table {
   /** Gives these rows their sequences, if the role may. */
   async allowBeats(group: string, kinds: readonly string[]): Promise<void> {
     await this.database.run(installStatement(group, kinds));
+  }
+
+  /** Deletes a row, unless it has been written since. */
+  async remove({ group, kind, revision }: Row): Promise<void> {
+    await this.database.run(removeStatement(group, kind, revision));
   }
 
   /** Renews a row without writing it. Resolves with undefined if it has changed, or is due to be written. */

@@ -192,4 +192,20 @@ describe('beats', () => {
     await mirror.refresh();
     assert.deepEqual([own.mayBeat, own.peers('first')], [false, []]);
   });
+
+  test('a silent controller loses its row and its sequence, unless it ran on a node', async (t) => {
+    const { stage, mirror } = await beatingLease(t, servers());
+    await new Roster(stage.mirror(), 'one').report('a', { ...member('a'), node: 'a' });
+    const own = new Roster(mirror, 'one', 0);
+    for (const name of ['container-1', 'container-2']) {
+      await new Roster(stage.mirror(), 'one').report(name, member(name));
+      await mirror.refresh();
+      await own.report('first', member('first'));
+    }
+    const kinds = await stage.sql(
+      "SELECT kind FROM understudy_state WHERE kind LIKE 'controller/%' ORDER BY kind",
+    );
+    assert.deepEqual(kinds, [{ kind: 'controller/a' }, { kind: 'controller/first' }]);
+    assert.equal((await stage.sql('SELECT FROM pg_sequences')).length, 3);
+  });
 });
