@@ -1,6 +1,7 @@
 import type { Incident, Notice } from '../../crd/notice-status.ts';
-import type { Status, TransitionRecord } from '../../crd/status.ts';
+import type { TransitionRecord } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
+import { instantOf, restamp } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 import { causeText, describeChange, lossTexts, sentences } from '../report/change-lines.ts';
 import { formatSeconds, formatTime } from '../report/quantities.ts';
@@ -9,14 +10,13 @@ import { isAftermath, isAlarming } from './troubles.ts';
 
 /** The last notification of an incident: what happened, the downtime, the loss, and what is left to do. */
 export function summaryOf(incident: Incident, context: Context): Pick<Notice, 'title' | 'text' | 'severity'> {
-  const { status } = context;
+  const { status, wall } = context;
   const { findings = [], history = [], preserved = [] } = status;
-  const changes = history.filter(({ completionTime }) => completionTime >= incident.since).reverse();
+  const isDuring = (time: string): boolean => instantOf(wall, time) >= instantOf(wall, incident.since);
+  const changes = history.filter(({ completionTime }) => isDuring(completionTime)).reverse();
   const isLost = changes.some(({ lostBytes = 0 }) => lostBytes > 0);
   const hasNewSnapshot = (name: string): boolean =>
-    preserved.some(
-      ({ node, comparison }) => node === name && (comparison?.time ?? incident.since) >= incident.since,
-    );
+    preserved.some(({ node, comparison }) => node === name && isDuring(comparison?.time ?? incident.since));
   const left = findings
     .filter((one) => one.acknowledged !== true || (isLost && isAftermath(one)))
     .filter((one) =>
@@ -41,7 +41,7 @@ export function summaryOf(incident: Incident, context: Context): Pick<Notice, 't
       : '';
   const isProtectedAgain =
     isTrue(status, 'FailoverReady') && incident.sinks.some(({ kind }) => kind !== 'ProgramTrouble');
-  const lines = [storyOf(incident, status, changes), downtimeOf(incident, changes), lossOf(changes)];
+  const lines = [storyOf(incident, context, changes), downtimeOf(incident, changes), lossOf(changes)];
   return {
     title: `${isProtectedAgain ? 'Protected again' : 'The incident is over'}${caveat}`,
     text: [...lines, ...(steps.length === 0 ? [nothingToDo] : steps)].join('\n'),
@@ -51,15 +51,15 @@ export function summaryOf(incident: Incident, context: Context): Pick<Notice, 't
 
 function storyOf(
   { since, wellSince = since, happened }: Incident,
-  { outage }: Status,
+  { status: { outage }, wall }: Context,
   changes: readonly TransitionRecord[],
 ): string {
-  const length = formatSeconds(Math.max(0, Date.parse(wellSince) - Date.parse(since)) / 1000);
+  const length = formatSeconds(Math.max(0, instantOf(wall, wellSince) - instantOf(wall, since)) / 1000);
   // The title of a change names its cause.
   const isNamed = happened.length > 0 && changes.some(({ cause }) => cause === outage?.cause);
   const why =
     outage?.startTime === since && !isNamed ? `, because ${causeText(outage.cause, outage.node)}` : '';
-  return `${[`The incident lasted ${length}`, `It began at ${formatTime(since)}${why}`, ...happened].join('. ')}.`;
+  return `${[`The incident lasted ${length}`, `It began at ${formatTime(restamp(wall, since))}${why}`, ...happened].join('. ')}.`;
 }
 
 /** A switchover in a group without programs is no outage, and has its own figure. */

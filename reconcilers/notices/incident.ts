@@ -1,13 +1,14 @@
 /** A failure is one story: its beginning, what people must know meanwhile, and a summary (docs/design/status.md#incidents). */
+
 import type { Incident } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { isPending } from '../facts/replication/snapshot-comparisons.ts';
+import { type Clocks, instantOf, stamp } from '../facts/time/wall-clock.ts';
 import { outageDowntime, sentences } from '../report/change-lines.ts';
 import type { News } from '../report/occurrences.ts';
 import { type Alerts, forPeople, joined, webhookAlerts } from './audiences.ts';
 import { summaryOf } from './incident-summary.ts';
-import { type Context, calmMs, type Draft, troublesAfter } from './trouble-record.ts';
+import { type Context, calmMs, type Draft, orderOf, troublesAfter } from './trouble-record.ts';
 import { isAftermath, isDisruption, troublesIn } from './troubles.ts';
 
 interface Notified extends Alerts {
@@ -18,7 +19,7 @@ const mostListed = 5;
 
 /** The notifications of one pass, and the records that they leave. */
 export function notificationsOf(news: readonly News[], context: Context): Notified {
-  const { status, recipients, now } = context;
+  const { status, recipients } = context;
   let incident = status.notices?.incident;
   const drafts: Draft[] = [];
   const people = forPeople(context);
@@ -36,9 +37,9 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
     }
     const { wellSince: _disturbed, ...open } =
       incident ?? begun(context, part === 'recovery' ? status.outage?.startTime : undefined);
-    const to = wanting.filter((name) => !isPerson(name) || isSent({ ...one, part }, name, open, status));
+    const to = wanting.filter((name) => !isPerson(name) || isSent({ ...one, part }, name, open, context));
     const isEvent = part === 'change' || part === 'fault' || part === 'consequence';
-    incident = noted(open, draft, to.filter(isPerson), isEvent ? one.title : undefined, now);
+    incident = noted(open, draft, to.filter(isPerson), isEvent ? one.title : undefined, context);
     drafts.push({ ...draft, to });
   }
   incident &&= followed(incident, context);
@@ -55,7 +56,13 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
     // An outage names its own cause.
     const isStory = incident === undefined && !hasOutage(status);
     const event = isStory ? `The alert was "${alert.title}" (${cause.reason}, ${cause.subject})` : undefined;
-    incident = noted(incident ?? begun(context, trouble.since), alert, alert.to.filter(isPerson), event, now);
+    incident = noted(
+      incident ?? begun(context, trouble.since),
+      alert,
+      alert.to.filter(isPerson),
+      event,
+      context,
+    );
   }
   return { incident, troubles, drafts: [...drafts, ...alerts] };
 }
@@ -72,9 +79,9 @@ const isUnderWay = (status: Status, { outages }: Pick<Incident, 'outages'>): boo
   );
 
 /** Its alerts get a while to end too, as when the standby is back but its programs still load. */
-function isOver({ wellSince }: Incident, { status, now }: Context): boolean {
+function isOver({ wellSince }: Incident, { status, now, wall }: Context): boolean {
   const hasBeenWell = (since: string | undefined, ms: number): boolean =>
-    since !== undefined && now - Date.parse(since) >= ms;
+    since !== undefined && now - instantOf(wall, since) >= ms;
   const alerts = (status.notices?.troubles ?? []).filter(({ ofIncident }) => ofIncident);
   return hasBeenWell(
     wellSince,
@@ -83,24 +90,36 @@ function isOver({ wellSince }: Incident, { status, now }: Context): boolean {
 }
 
 /** It began with the outage or the change that has led to its first notification. */
-function begun({ status: { outage, lastTransition: last }, now }: Context, since = isoTime(now)): Incident {
+function begun(
+  { status: { outage, lastTransition: last }, now, wall }: Context,
+  since = stamp(wall, now),
+): Incident {
   const starts = [
     since,
     ...(outage !== undefined && outage.endTime === undefined ? [outage.startTime] : []),
-    ...(last?.completionTime === isoTime(now) ? [last.outage?.startTime ?? last.startTime] : []),
+    ...(last?.completionTime === stamp(wall, now) ? [last.outage?.startTime ?? last.startTime] : []),
   ];
-  return { since: starts.sort()[0] ?? since, lastTime: since, happened: [], outages: [], sinks: [] };
+  return {
+    since: starts.sort((one, other) => orderOf(wall, one) - orderOf(wall, other))[0] ?? since,
+    lastTime: since,
+    happened: [],
+    outages: [],
+    sinks: [],
+  };
 }
 
 /** What is not sent is left to the summary. */
-function isSent({ part, title }: News, name: string, incident: Incident, status: Status): boolean {
+function isSent({ part, title }: News, name: string, incident: Incident, { status, wall }: Context): boolean {
   const sent = incident.sinks.find((sink) => sink.name === name)?.sent ?? 0;
   if (part === 'change') return true;
   if (part === 'fault') return sent === 0 || !incident.happened.includes(title);
   if (part === 'loss') return sent < 2;
   if (part !== 'recovery') return sent === 0;
   // A node may stay away for days, and an outage meanwhile must not wait for its return.
-  return isUnderWay(status, incident) && (sent === 0 || (status.outage?.startTime ?? '') > incident.lastTime);
+  return (
+    isUnderWay(status, incident) &&
+    (sent === 0 || orderOf(wall, status.outage?.startTime) > orderOf(wall, incident.lastTime))
+  );
 }
 
 /** Every recipient of the draft gets the summary. `sentTo`: the people who get the draft too. */
@@ -109,7 +128,7 @@ function noted(
   { kind, to }: Draft,
   sentTo: readonly string[],
   event: string | undefined,
-  now: number,
+  { now, wall }: Clocks,
 ): Incident {
   const added = to.filter((name) => !incident.sinks.some((sink) => sink.name === name));
   const sinks = [...incident.sinks, ...added.map((name) => ({ name, kind, sent: 0 }))].map((sink) => ({
@@ -117,19 +136,22 @@ function noted(
     sent: sink.sent + Number(sentTo.includes(sink.name)),
   }));
   const happened = [...new Set([...incident.happened, event ?? []].flat())].slice(0, mostListed);
-  return { ...incident, sinks, happened, ...(sentTo.length === 0 ? {} : { lastTime: isoTime(now) }) };
+  return { ...incident, sinks, happened, ...(sentTo.length === 0 ? {} : { lastTime: stamp(wall, now) }) };
 }
 
 /** Status keeps only the last outage, so the incident notes each one's downtime. */
-function followed({ wellSince, ...incident }: Incident, { status, now }: Context): Incident {
-  const { startTime = '', endTime = '' } = status.outage ?? {};
+function followed({ wellSince, ...incident }: Incident, { status, now, wall }: Context): Incident {
+  const { startTime = '', endTime } = status.outage ?? {};
   const earlier = incident.outages.filter((one) => one.startTime !== startTime);
-  const ended = endTime >= incident.since ? [{ startTime, downtime: sentences(outageDowntime(status)) }] : [];
+  const ended =
+    orderOf(wall, endTime) >= orderOf(wall, incident.since)
+      ? [{ startTime, downtime: sentences(outageDowntime(status)) }]
+      : [];
   const outages = [...earlier, ...ended].slice(-mostListed);
   return {
     ...incident,
     outages,
-    ...(isUnderWay(status, { outages }) ? {} : { wellSince: wellSince ?? isoTime(now) }),
+    ...(isUnderWay(status, { outages }) ? {} : { wellSince: wellSince ?? stamp(wall, now) }),
   };
 }
 

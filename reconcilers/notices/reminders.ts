@@ -1,10 +1,11 @@
 /** Reminds people of the problems that stand, with one message for each sink (docs/design/status.md#reminders). */
+
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Trouble } from '../../crd/notice-status.ts';
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { Reminders } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
-import { isoTime } from '../facts/iso-time.ts';
+import { type Clocks, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
 import { withFields } from '../fields.ts';
 import { findingId, underCauses } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
@@ -38,7 +39,7 @@ interface Reminded {
 
 /** `troubles`: the record after this pass. */
 export function remindersOf(troubles: readonly Trouble[], context: Context): Reminded {
-  const { status, now } = context;
+  const { status, now, wall } = context;
   const recipients = context.recipients.filter(({ wantsReminders }) => wantsReminders);
   if (recipients.length === 0) return { reminders: undefined, drafts: [] };
   const { sinks: before = [], findings: noted = [] } = status.internal?.reminders ?? {};
@@ -52,10 +53,10 @@ export function remindersOf(troubles: readonly Trouble[], context: Context): Rem
     );
     if (known.length === 0 && findings.length === 0) return [];
     // Without a record the period begins now, so a store that drops the record causes no flood.
-    const time = notAfter(before.find((sink) => sink.name === name)?.time, now);
+    const time = before.find((sink) => sink.name === name)?.time ?? stamp(wall, now);
     const problems = [...alertedProblems(known, status), ...quiet].filter(({ kind }) => kinds.includes(kind));
-    return problems.some((problem) => isDue(problem, time, now))
-      ? [{ sink: { name, time: isoTime(now) }, drafts: draftsFor(recipient, problems, context) }]
+    return problems.some((problem) => isDue(problem, time, context))
+      ? [{ sink: { name, time: stamp(wall, now) }, drafts: draftsFor(recipient, problems, context) }]
       : [{ sink: { name, time }, drafts: [] }];
   });
   const sinks = steps.map(({ sink }) => sink);
@@ -65,16 +66,12 @@ export function remindersOf(troubles: readonly Trouble[], context: Context): Rem
   };
 }
 
-const notAfter = (time: string | undefined, now: number): string =>
-  time !== undefined && Date.parse(time) <= now ? time : isoTime(now);
-
 const onRecord = ({ findings: [finding], since }: Problem) => ({ id: findingId(finding), since });
 
 /** An update of the alert counts as a reminder of it. A time in the future postpones nothing. */
-function isDue({ severity, since, trouble }: Problem, remindedTime: string, now: number): boolean {
-  const notifiedAt = Date.parse(trouble?.as?.alert?.time ?? since);
-  const last = Math.max(Date.parse(remindedTime), notifiedAt > now ? 0 : notifiedAt);
-  return now - last >= reminderPeriodMs[severity];
+function isDue({ severity, since, trouble }: Problem, remindedTime: string, clocks: Clocks): boolean {
+  const times = [remindedTime, trouble?.as?.alert?.time ?? since];
+  return times.every((time) => clocks.now - pastInstantOf(clocks, time) >= reminderPeriodMs[severity]);
 }
 
 /** A trouble that stays open only because its node cannot be checked has nothing to say. */
@@ -91,14 +88,14 @@ function alertedProblems(troubles: readonly Trouble[], { findings = [] }: Status
 }
 
 /** What raises no alert, but must not be forgotten: a hold or drain without an end, and a warning that was only news. */
-function quietProblems({ status, now }: Context): Problem[] {
+function quietProblems({ status, now, wall }: Context): Problem[] {
   const { findings = [], internal } = status;
   return findings.flatMap((finding): Problem[] => {
     const topic =
       finding.acknowledged === true || isAlarming(finding) ? undefined : quietTopic(finding, status);
     if (topic === undefined) return [];
     const noted = internal?.reminders?.findings?.find(({ id }) => id === findingId(finding));
-    return [{ ...topic, severity: 'warning', findings: [finding], since: notAfter(noted?.since, now) }];
+    return [{ ...topic, severity: 'warning', findings: [finding], since: noted?.since ?? stamp(wall, now) }];
   });
 }
 
@@ -122,7 +119,7 @@ function draftsFor(
   const alerts = problems.flatMap((problem): Draft[] => {
     const { as: sent, subject = '' } = problem.trouble ?? {};
     if (!keepsAlerts || sent === undefined) return [];
-    return [{ ...sent, state: 'firing', subject, text: described(problem, context.now), to: [name] }];
+    return [{ ...sent, state: 'firing', subject, text: described(problem, context), to: [name] }];
   });
   const [first, ...others] = problems
     .filter(({ trouble }) => !alerts.some(({ subject }) => subject === trouble?.subject))
@@ -130,26 +127,22 @@ function draftsFor(
   return first === undefined ? alerts : [...alerts, { ...digest(first, others, context), to: [name] }];
 }
 
-function digest(
-  first: Problem,
-  others: readonly Problem[],
-  { now, statusCommand }: Context,
-): Omit<Draft, 'to'> {
+function digest(first: Problem, others: readonly Problem[], context: Context): Omit<Draft, 'to'> {
   const { kind, severity } = first;
-  const lines = [described(first, now)];
-  for (const line of others.map((problem) => described(problem, now)))
+  const lines = [described(first, context)];
+  for (const line of others.map((problem) => described(problem, context)))
     if ([...lines, line].join('\n').length <= longestList) lines.push(line);
   const unlisted = others.length + 1 - lines.length;
-  if (unlisted > 0) lines.push(`And ${unlisted} more. To list them, run: ${statusCommand}`);
+  if (unlisted > 0) lines.push(`And ${unlisted} more. To list them, run: ${context.statusCommand}`);
   if ([first, ...others].some((problem) => problem.severity !== 'critical'))
     lines.push('If a warning, pause, hold or drain is meant to stay, add its reason to spec.acknowledge.');
   const title = `Reminder: ${first.title}${others.length === 0 ? '' : `, and ${others.length} more`}`;
   return { kind, state: 'news', subject: 'reminder', severity, title, text: lines.join('\n') };
 }
 
-function described({ findings, since }: Problem, now: number): string {
+function described({ findings, since }: Problem, clocks: Clocks): string {
   const [{ reason, subject }] = findings;
   const messages = new Set(underCauses(findings).map(({ message }) => message));
-  const age = formatSeconds(Math.max(0, now - Date.parse(since)) / 1000);
+  const age = formatSeconds(secondsSince(clocks, since));
   return `For ${age} (${reason}, ${subject}): ${[...messages].join('\n')}`;
 }

@@ -1,8 +1,8 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import { isAnswer } from '../facts/operator-command.ts';
+import { type Clocks, instantOf, stamp, type Wall } from '../facts/time/wall-clock.ts';
 import { findingId, isLatent, underCauses, wholeGroup } from '../findings/reported.ts';
 import { hasMoved, Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
@@ -31,15 +31,18 @@ const criticalGraceMs = 30_000;
 /** An incident holds a notification back for at most this long (ms). What lasts longer needs a person. */
 const heldMs = 180_000;
 
-export interface Context {
+export interface Context extends Clocks {
   readonly status: Status;
   readonly recipients: readonly Recipient[];
-  readonly now: number;
   /** The command that lists the group's findings. */
   readonly statusCommand: string;
   /** The incident that is not over yet. */
   readonly incident?: Incident | undefined;
 }
+
+/** For comparing recorded times, of which an absent one comes first. */
+export const orderOf = (wall: Wall, time: string | undefined): number =>
+  time === undefined ? Number.NEGATIVE_INFINITY : instantOf(wall, time);
 
 interface Step {
   readonly trouble?: Trouble;
@@ -58,9 +61,9 @@ export function troublesAfter(
     const known = before.find((trouble) => trouble.subject === subject);
     const [cause, ...others] = standing.get(subject) ?? [];
     if (cause !== undefined)
-      return lasting(resumed(known, subject, cause, context.now), [cause, ...others], context);
-    if (known?.as === undefined) return unnotified(known, context.now);
-    return ending({ ...differing(known, context.now), reason: '' }, known.as, standing, context);
+      return lasting(resumed(known, subject, cause, context), [cause, ...others], context);
+    if (known?.as === undefined) return unnotified(known, context);
+    return ending({ ...differing(known, context), reason: '' }, known.as, standing, context);
   });
   return {
     troubles: steps.flatMap(({ trouble }) => trouble ?? []),
@@ -69,11 +72,11 @@ export function troublesAfter(
 }
 
 /** Gone before any sink was notified. One that comes and goes for hours must be notified at some point. */
-function unnotified(known: Trouble | undefined, now: number): Step {
+function unnotified(known: Trouble | undefined, { now, wall }: Clocks): Step {
   if (known === undefined) return {};
-  const wellSince = known.wellSince ?? isoTime(now);
-  const lasted = Date.parse(wellSince) - Date.parse(known.since);
-  return lasted < shortestMs || now - Date.parse(wellSince) >= rememberedMs
+  const wellSince = known.wellSince ?? stamp(wall, now);
+  const lasted = instantOf(wall, wellSince) - instantOf(wall, known.since);
+  return lasted < shortestMs || now - instantOf(wall, wellSince) >= rememberedMs
     ? {}
     : { trouble: { ...known, wellSince } };
 }
@@ -83,21 +86,21 @@ function resumed(
   known: Trouble | undefined,
   subject: string,
   { reason }: ReportedFinding,
-  now: number,
+  { now, wall }: Clocks,
 ): Trouble {
-  if (known === undefined) return { subject, reason, since: isoTime(now), reasonSince: isoTime(now) };
+  if (known === undefined) return { subject, reason, since: stamp(wall, now), reasonSince: stamp(wall, now) };
   const { wellSince, ...trouble } = known;
   if (known.as !== undefined)
     return { ...trouble, reason, reasonSince: known.reason === '' ? known.since : known.reasonSince };
-  const gap = wellSince === undefined ? 0 : now - Date.parse(wellSince);
-  const later = (time: string): string => isoTime(Date.parse(time) + gap);
+  const gap = wellSince === undefined ? 0 : now - instantOf(wall, wellSince);
+  const later = (time: string): string => stamp(wall, instantOf(wall, time) + gap);
   const since = gap < calmMs ? known.since : later(known.since);
   return { ...trouble, reason, since, reasonSince: later(known.reasonSince) };
 }
 
 /** Notes when a notified trouble began to differ from its notification. Until then, reasonSince equals since. */
-const differing = (trouble: Trouble, now: number): Trouble =>
-  trouble.reasonSince === trouble.since ? { ...trouble, reasonSince: isoTime(now) } : trouble;
+const differing = (trouble: Trouble, { now, wall }: Clocks): Trouble =>
+  trouble.reasonSince === trouble.since ? { ...trouble, reasonSince: stamp(wall, now) } : trouble;
 
 /** Earlier releases recorded only the reason. */
 const wasNotified = ({ toldReason }: Trouble, finding: ReportedFinding): boolean =>
@@ -113,7 +116,7 @@ function lasting(
   findings: readonly [ReportedFinding, ...ReportedFinding[]],
   context: Context,
 ): Step {
-  const { recipients, now } = context;
+  const { recipients, now, wall } = context;
   const [cause, ...others] = findings;
   const { subject, told = [], as: sent } = known;
   const { kind, graceMs } = topicOf(cause);
@@ -123,14 +126,14 @@ function lasting(
     notifiedCause(known)[0] !== cause.reason ||
     findings.some((one) => !wasNotified(known, one));
   const unchanged = { ...known, reasonSince: known.since };
-  const trouble = sent === undefined ? known : isChanged ? differing(known, now) : unchanged;
+  const trouble = sent === undefined ? known : isChanged ? differing(known, context) : unchanged;
   const due = recipients.filter(({ name, kinds, afterMs }) => {
     const isTold = told.includes(name);
     const since = isTold || sent === undefined ? trouble.reasonSince : trouble.since;
     const usualMs = graceMs ?? (severity === 'critical' ? criticalGraceMs : afterMs);
     const waitMs = Math.max(usualMs, isHeld(known, findings, name, context) ? heldMs : 0);
     const isWanted = isTold ? isChanged : kinds.includes(kind) && !known.summarised?.includes(name);
-    return isWanted && now - Date.parse(since) >= waitMs;
+    return isWanted && now - instantOf(wall, since) >= waitMs;
   });
   if (due.length === 0) return { trouble };
   const all = recipients.filter((one) => due.includes(one) || told.includes(one.name));
@@ -146,7 +149,7 @@ function lasting(
   if (ended !== undefined && subject === 'protection') lines.push(`The outage is over. ${ended.downtime}`);
   const text = lines.join('\n');
   const revision = sent === undefined ? 0 : (sent.alert?.revision ?? 0) + 1;
-  const alert = isChanged ? { time: isoTime(now), revision } : sent?.alert;
+  const alert = isChanged ? { time: stamp(wall, now), revision } : sent?.alert;
   const as = { kind, severity, title: titleOf(cause, others), text, ...(alert && { alert }) } as const;
   const { title: _title, text: _text, ...replaces } = sent ?? as;
   const to = (isChanged ? all : due).map(({ name }) => name);
@@ -177,7 +180,7 @@ function isHeld(
   name: string,
   context: Context,
 ): boolean {
-  const { incident, status } = context;
+  const { incident, status, wall } = context;
   const sink = incident?.sinks.find((one) => one.name === name);
   if (sink === undefined) return false;
   if (findings.every(isAftermath)) return true;
@@ -194,7 +197,9 @@ function isHeld(
   );
   if (!isOutage) return alerts.length > 0 || sink.sent >= 2;
   const { severity, alert } = known.told?.includes(name) ? (known.as ?? {}) : {};
-  return severity === 'critical' && (alert?.time ?? '') >= (status.outage?.writesStopTime ?? '');
+  return (
+    severity === 'critical' && orderOf(wall, alert?.time) >= orderOf(wall, status.outage?.writesStopTime)
+  );
 }
 
 export function titleOf(cause: ReportedFinding, others: readonly ReportedFinding[]): string {
@@ -222,7 +227,7 @@ function continues(
   finding: ReportedFinding,
   trouble: Trouble,
   standing: Standing,
-  { notices }: Status,
+  { status: { notices }, wall }: Context,
 ): boolean {
   const { reason, severity, condition, acknowledged } = finding;
   // After a failover or a restore, no request is waiting.
@@ -242,7 +247,7 @@ function continues(
   if (hidesOthers.includes(reason)) return isRelated || about.includes(wholeGroup);
   const [subject] = [...standing].find(([, findings]) => findings.includes(finding)) ?? [];
   const since = notices?.troubles?.find((other) => other.subject === subject)?.since;
-  const isNew = since === undefined || Date.parse(since) > Date.parse(trouble.reasonSince) - calmMs;
+  const isNew = since === undefined || instantOf(wall, since) > instantOf(wall, trouble.reasonSince) - calmMs;
   return isRelated && subject !== undefined && isNew;
 }
 
@@ -253,23 +258,23 @@ function ending(
   standing: Standing,
   context: Context,
 ): Step {
-  const { status, recipients, now, incident } = context;
+  const { status, recipients, now, wall, incident } = context;
   const { findings = [] } = status;
-  const { wellSince = isoTime(now), ...trouble } = known;
+  const { wellSince = stamp(wall, now), ...trouble } = known;
   const { subject, told = [], since } = trouble;
   const [topic] = topicsWith(subject);
   // A change of primary suspends the checks that have no condition.
   const isSuspended = status.transition !== undefined && topicsWith(subject).every((own) => !own.condition);
-  if (isSuspended || findings.some((one) => continues(one, trouble, standing, status))) return { trouble };
+  if (isSuspended || findings.some((one) => continues(one, trouble, standing, context))) return { trouble };
   const waitMs = incident !== undefined && known.ofIncident === true ? heldMs : calmMs;
-  if (now - Date.parse(wellSince) < waitMs) return { trouble: { ...trouble, wellSince } };
+  if (now - instantOf(wall, wellSince) < waitMs) return { trouble: { ...trouble, wellSince } };
   const accepted = findings.filter(({ acknowledged }) => acknowledged === true);
   const isPartly = accepted.some((one) => topicOf(one).subject === subject);
   const title = accepted.some((one) => wasNotified(trouble, one))
     ? 'A warning was acknowledged'
     : ((isPartly ? undefined : topic?.resolved) ?? `Resolved: ${sent.title}`);
   const next = otherProblems(findings, context) ?? nothingToDo;
-  const text = `The trouble lasted ${formatSeconds((Date.parse(wellSince) - Date.parse(since)) / 1000)}. ${next}`;
+  const text = `The trouble lasted ${formatSeconds((instantOf(wall, wellSince) - instantOf(wall, since)) / 1000)}. ${next}`;
   const to = told.filter((name) => recipients.some((one) => one.name === name));
   return { draft: { ...sent, state: 'resolved', subject, title, text, to } };
 }

@@ -3,10 +3,10 @@ import type { FailingSink, Notice } from '../../crd/notice-status.ts';
 import { kindOf, type SinkSpec, sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { withInternal } from '../facts/internal.ts';
-import { isoTime } from '../facts/iso-time.ts';
 import type { SinkReport } from '../facts/observation.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
 import type { Situation } from '../facts/situation.ts';
+import { instantOf, stamp } from '../facts/time/wall-clock.ts';
 import { withFields } from '../fields.ts';
 import { type News, type Occurrence, occurrencesOf, type Target } from '../report/occurrences.ts';
 import { notificationsOf } from './incident.ts';
@@ -15,7 +15,7 @@ import { remindersOf } from './reminders.ts';
 import type { Draft } from './trouble-record.ts';
 
 /** More than this many messages do not wait: the oldest go first. They are in status, which has to stay small. */
-const longestOutbox = 100;
+export const longestOutbox = 100;
 /** Longer texts are cut. */
 const longestText = 2_000;
 
@@ -23,8 +23,11 @@ const longestText = 2_000;
  * Status with the messages that people should get because of it. They are written in the same record as what they report:
  * none is lost when the controller ends, and the next one sends them. `before`: what is on record.
  */
-export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'>, after: Status): Status {
-  const { spec, status: before, now } = situation;
+export function withNotices(
+  situation: Target & Pick<Situation, 'status' | 'now' | 'wall'>,
+  after: Status,
+): Status {
+  const { spec, status: before, now, wall } = situation;
   const { notices: known = { last: 0 }, ...rest } = after;
   const { notify = [] } = spec;
   if (notify.length === 0)
@@ -32,11 +35,11 @@ export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'
   const recipients = recipientsOf(notify);
   const news = changeNotices(before, after, situation);
   const statusCommand = operatorCommand(situation, 'status');
-  const context = { status: after, recipients, now, statusCommand };
+  const context = { status: after, recipients, now, wall, statusCommand };
   const { incident, troubles, drafts } = notificationsOf(news, context);
   const { reminders, drafts: repeated } = remindersOf(troubles, context);
   const fresh = [...drafts, ...repeated].filter(({ to }) => to.length > 0);
-  const waiting = [...(known.outbox ?? []), ...numbered(fresh, known.last, now, after)];
+  const waiting = [...(known.outbox ?? []), ...numbered(fresh, known.last, stamp(wall, now), after)];
   const notices = withFields(known, {
     last: known.last + fresh.length,
     outbox: waiting.slice(-longestOutbox),
@@ -48,8 +51,12 @@ export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'
 }
 
 /** What happened between two records of status, as messages to people. */
-export const changeNotices = (before: Status, after: Status, target: Target): readonly News[] =>
-  Object.values<readonly Occurrence[]>(occurrencesOf(before, after))
+export const changeNotices = (
+  before: Status,
+  after: Status,
+  target: Target & Pick<Situation, 'wall'>,
+): readonly News[] =>
+  Object.values<readonly Occurrence[]>(occurrencesOf(before, after, target.wall))
     .flatMap((list) => list.flatMap(({ notice }) => notice ?? []))
     .map(({ advice, ...news }) => (advice ? { ...news, text: `${news.text} ${advice(target)}` } : news));
 
@@ -60,14 +67,14 @@ const withDropped = (failing: readonly FailingSink[], dropped: readonly Notice[]
     return count === 0 ? sink : { ...sink, dropped: (sink.dropped ?? 0) + count };
   });
 
-function numbered(drafts: readonly Draft[], last: number, now: number, { source }: Status): Notice[] {
+function numbered(drafts: readonly Draft[], last: number, time: string, { source }: Status): Notice[] {
   const footer = source?.commit === undefined ? '' : `\nCommit in force: ${commitText(source)}`;
   const room = longestText - footer.length;
   return drafts.map((draft, at) => ({
     ...draft,
     id: last + at + 1,
     text: (draft.text.length > room ? `${draft.text.slice(0, room - 1)}…` : draft.text) + footer,
-    time: isoTime(now),
+    time,
   }));
 }
 
@@ -76,7 +83,7 @@ export const longestTryMs = 86_400_000;
 
 /** Takes into the record which messages have arrived, and which sinks take none. */
 export function afterDeliveries(
-  { spec, status, now }: Pick<Situation, 'spec' | 'status' | 'now'>,
+  { spec, status, now, wall }: Pick<Situation, 'spec' | 'status' | 'now' | 'wall'>,
   sinks: Readonly<Record<string, SinkReport>> = {},
 ): Status {
   const { notify = [] } = spec;
@@ -85,7 +92,7 @@ export function afterDeliveries(
   const names = sinkNames(notify);
   // Only a sink that was tried is given up: after a long outage of the controller, all messages are old.
   const isGivenUp = (name: string, { time }: Notice): boolean =>
-    sinks[name]?.failing !== undefined && now - Date.parse(time) > longestTryMs;
+    sinks[name]?.failing !== undefined && now - instantOf(wall, time) > longestTryMs;
   const { outbox: sent = [], failing: failed = [] } = record;
   const due = sent.map((notice) => ({ ...notice, to: presentNames(notice.to, notify) }));
   const outbox = due.flatMap((notice) => {
@@ -104,7 +111,7 @@ export function afterDeliveries(
     if (report === undefined) return known === undefined ? [] : [{ ...known, ...given }];
     if (report.failing === undefined) return [];
     const { since, problem } = report.failing;
-    return [{ name, since: known?.since ?? isoTime(since), problem, ...given }];
+    return [{ name, since: known?.since ?? stamp(wall, since), problem, ...given }];
   });
   return { ...status, notices: withFields(record, { outbox, failing }) };
 }

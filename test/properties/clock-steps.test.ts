@@ -26,6 +26,10 @@ async function settled({ names, leaseSeconds, hasFences }: SetUp): Promise<SimGr
   group.world.hasHypervisor = hasFences;
   const fence = (name: string) => ({ ...fenceOf(name), powerOn: ['pct', 'start', name] });
   group.edit({
+    notify: [
+      { afterSeconds: 3, slack: { urlFrom: { env: 'URL' } } },
+      { afterSeconds: 3, webhook: { urlFrom: { env: 'URL' } } },
+    ],
     failback: { policy: 'Automatic', stableSeconds: 12 },
     nodes: group.spec.nodes.map((node) => (hasFences ? { ...node, fence: fence(node.name) } : node)),
   });

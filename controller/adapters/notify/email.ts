@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { hostname as ownName } from 'node:os';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
+import { longestOutbox } from '../../../reconcilers/notices/with-notices.ts';
 import { loginOf, redactReply } from '../../ports/secret.ts';
 import { connectOptions, trustedAuthorities } from './connection.ts';
 import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
@@ -56,6 +57,8 @@ export class Mailer {
         return { kind: 'delivered', detail: withoutLogin(response, url) };
       }
       this.#reached.set(message.id, [...reached, ...accepted.map(String)]);
+      // No older mail is in the outbox any more.
+      for (const id of [...this.#reached.keys()].slice(0, -longestOutbox)) this.#reached.delete(id);
       return partly(rejectedErrors as readonly Refusal[]);
     } catch (cause) {
       return judged(cause, url);

@@ -115,7 +115,8 @@ test('times that lie in the future postpone no reminder', () => {
   const timeline = new Timeline(chat);
   timeline.hours(2, [critical]);
   timeline.now -= 365 * dayMs;
-  assert.deepEqual(outline(timeline.hours(25, [critical])), ['chat news reminder']);
+  assert.deepEqual(outline(timeline.hours(1, [critical])), ['chat news reminder']);
+  assert.deepEqual(timeline.hours(23, [critical]), []);
 });
 
 test('an open problem without a record of reminders, as 0.4.0 or its CRD leaves it, gets them after one period', () => {
@@ -211,4 +212,23 @@ test('a group whose passes are skipped is reminded on time', async () => {
     [rest, situation] = [decided.rest, { ...situation, memory }];
   }
   assert.ok(skipped > 0, 'no pass was skipped');
+});
+
+test('steps of the wall clock neither bring a reminder forward nor postpone it, and it has the present time', async () => {
+  const group = await settledGroup(['a', 'b']);
+  group.edit({ notify: [chat], paused: true });
+  await runLoop(group, 70);
+  const reminders = () =>
+    (group.status.notices?.outbox ?? []).filter(({ subject }) => subject === 'reminder');
+  for (const days of [365, -365, 30, -30, 8, 0, -8]) {
+    assert.deepEqual(reminders(), []);
+    group.clockErrorMs = days * dayMs;
+    await runLoop(group, 2);
+    group.world.advance(dayMs);
+    await runLoop(group, 2);
+  }
+  const [{ text = '', time = '' } = {}, ...more] = reminders();
+  assert.match(text, /^For 7 d /);
+  assert.deepEqual(more, []);
+  assert.equal(Math.round((Date.parse(time) - group.world.now) / dayMs), -8);
 });
