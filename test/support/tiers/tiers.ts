@@ -70,7 +70,7 @@ const slow: readonly string[] = [
   'properties/{clock-steps,drain,failover-ready,lease,notices,ordinary-days,release,reworded-report,skipped-passes,steady-state,switchover,views}',
   'checkers/{advice/on-redis,crash-points/crash-points}',
   'controller/{access/postgres-commands,git/{follower,run-git},serve/page/page,tasks/other-user,traffic/traffic}',
-  'controller/{backup/{join-parts,keys},conformance/postgres,daemon/{file-faults,held-ports,setting-findings}}',
+  'controller/{backup/{join-parts,keys},conformance/postgres,daemon/{file-faults,held-ports,setting-findings,store-logins}}',
   'controller/cli/{absent-controller,backup,clients-follow,disconnected-clients,dismiss,doctor-backups,drain}',
   'controller/cli/{findings,hold,hung-program,mistaken-start,node-command,preview,rehearse,removed-primary,rollout,rotate-password,usage}',
   'controller/hosts/agent/real-agents',
