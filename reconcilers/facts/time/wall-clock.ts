@@ -4,7 +4,7 @@ import { isoTime, wholeSecond } from '../iso-time.ts';
  * Relates the wall clock to `now`, which never steps. An instant (ms) is on the clock of `now`, and so is every duration. A
  * time (RFC 3339) is what the wall clock showed when it was written. undefined: the two clocks have always agreed.
  */
-export interface WallClock {
+interface WallClock {
   /** How far (ms) the wall clock is ahead of `now`. */
   readonly aheadMs: number;
   /** The recorded times that `aheadMs` does not explain: they were written before a step, or found in the future. */
