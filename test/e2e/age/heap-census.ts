@@ -54,10 +54,12 @@ export function censusOf(text: string, lastId = Number.POSITIVE_INFINITY): Count
   const edgeTypeOf = reader(edges, edgeFields, 'type');
   const targetOf = reader(edges, edgeFields, 'to_node');
   const edgeNameOf = reader(edges, edgeFields, 'name_or_index');
-  const holds = (edge: number): boolean => {
-    const type = edge_types[0][edgeTypeOf(edge)];
-    return type !== 'weak' && !(type === 'property' && strings[edgeNameOf(edge)] === timeline);
-  };
+  const isOfType = (edge: number, type: string): boolean => edge_types[0][edgeTypeOf(edge)] === type;
+
+  // By node, since V8's own storage of the properties also leads there.
+  const timelines = new Set<number>();
+  for (let edge = 0; edge < edges.length; edge += edgeFields.length)
+    if (isOfType(edge, 'property') && strings[edgeNameOf(edge)] === timeline) timelines.add(targetOf(edge));
 
   const firstEdges = new Uint32Array(nodes.length);
   for (let node = 0, edge = 0; node < nodes.length; node += fields.length) {
@@ -75,7 +77,7 @@ export function censusOf(text: string, lastId = Number.POSITIVE_INFINITY): Count
     if (label !== undefined && idOf(node) <= lastId) counts.set(label, (counts.get(label) ?? 0) + 1);
     for (let index = 0; index < edgeCountOf(node); index += 1) {
       const edge = (firstEdges[node] ?? 0) + index * edgeFields.length;
-      if (holds(edge)) reached.add(targetOf(edge));
+      if (!isOfType(edge, 'weak') && !timelines.has(targetOf(edge))) reached.add(targetOf(edge));
     }
   }
   return counts;
