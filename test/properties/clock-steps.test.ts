@@ -5,7 +5,7 @@ import { drillAnnotation } from '../../crd/annotations.ts';
 import { mapStrings } from '../../crd/mask.ts';
 import { formatDrillRequest } from '../../crd/requests/drill-request.ts';
 import { fenceOf } from '../reconcilers/group-of.ts';
-import { withShiftedTimes, yearMs } from '../support/shifted-times.ts';
+import { withShiftedTimes, yearMs } from '../support/wall-clock.ts';
 import { anything, happen, healEverything } from '../support/world/events.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
 import { settleWithOperator } from '../support/world/sim-steps.ts';

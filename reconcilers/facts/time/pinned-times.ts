@@ -39,19 +39,20 @@ export function wallAfter(
 }
 
 /**
- * Events in the future move back together, so that the latest is now and their order stays. A deadline moves with them if
- * it may come from the same wrong clock.
+ * Events in the future move back together, so that the latest is now and their order stays. A deadline after such an event
+ * may come from the same wrong clock, so it counts as if that event had just set it.
  */
 function pulledBack(times: readonly Recorded[], { now, wall }: Clocks): Record<string, Pin> {
   const events = times.filter(({ isDeadline }) => !isDeadline).map(({ time }) => instantOf(wall, time));
   const future = events.filter((instant) => instant > now + roundingMs);
   if (future.length === 0) return {};
-  const [first, excessMs] = [Math.min(...future), Math.max(...future) - Math.floor(now)];
   const lastPlausible = Math.max(...events.filter((instant) => instant <= now));
   const moved = times.flatMap(({ time }): [string, Pin][] => {
     const instant = instantOf(wall, time);
-    if (instant < first) return [];
-    return [[time, { instant: Math.max(lastPlausible, instant - excessMs), isAssumed: true }]];
+    const earlier = future.filter((event) => event <= instant);
+    if (earlier.length === 0) return [];
+    const asNow = Math.max(...(future.includes(instant) ? future : earlier));
+    return [[time, { instant: Math.max(lastPlausible, Math.floor(now) + instant - asNow), isAssumed: true }]];
   });
   return Object.fromEntries(moved);
 }

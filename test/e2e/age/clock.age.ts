@@ -8,7 +8,7 @@ import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts'
 import { ControllerProcess, runCommand } from '../../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
-import { withShiftedTimes, yearMs } from '../../support/shifted-times.ts';
+import { withShiftedTimes, yearMs } from '../../support/wall-clock.ts';
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000];
 const patience = { timeoutMs: 90_000, everyMs: 100 };

@@ -11,7 +11,7 @@ import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
 import { timeFields, wallAfter } from '../../../../reconcilers/facts/time/pinned-times.ts';
 import { instantOf } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { endProcess, startProcess } from '../../../support/node/server.ts';
-import { withShiftedTimes, yearMs } from '../../../support/shifted-times.ts';
+import { withShiftedTimes, yearMs } from '../../../support/wall-clock.ts';
 import { SimGroup } from '../../../support/world/sim-group.ts';
 import { simClock } from '../../../support/world/sim-ports.ts';
 import { runPasses } from '../../../support/world/sim-steps.ts';
@@ -142,6 +142,16 @@ test('events in the future keep their order, and take only their own deadlines w
     Object.values(record).map((time) => instantOf(wall, time) / 1_000),
     [990, 1_000, 1_030, 1_600],
   );
+});
+
+test('an old event from a wrong year does not end a deadline of a clock that is slightly ahead', () => {
+  const record = {
+    lastTransitionTime: at(1_000 + yearMs / 1_000),
+    startTime: at(1_005),
+    formerUntil: at(1_605),
+  };
+  const wall = wallAfter(undefined, { now: 1_000_000, aheadMs: 0 }, [record]);
+  assert.equal(instantOf(wall, record.formerUntil), 1_600_000);
 });
 
 test('a time that has left the records is forgotten', () => {
