@@ -74,6 +74,8 @@ async function play(t: TestContext, stage: Stage, controller: MeasuredController
 
   await t.test('at rest', async (t) => {
     await controller.untilCondition('FailoverReady');
+    // A snapshot may end the connections. What they have kept until now would then offset the growth of the first stretch.
+    for (const node of nodeNames) await endSshSessions(stage, node);
     await assertLevel(t, passes);
   });
 
