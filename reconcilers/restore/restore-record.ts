@@ -5,7 +5,7 @@ import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
 import { isCommitted } from '../facts/replication/restoring.ts';
-import { restamp, stamp } from '../facts/time/wall-clock.ts';
+import { stamp } from '../facts/time/wall-clock.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 import { withRecord } from '../transition/history.ts';
@@ -26,7 +26,7 @@ export function commitRestore(group: GroupFacts, restore: Restore): Status {
     to,
     epoch,
     cause: Reason.Restored,
-    startTime: restamp(wall, startTime),
+    startTime,
     completionTime: stamp(wall, now),
   };
   const place = directory === undefined ? {} : { directory };

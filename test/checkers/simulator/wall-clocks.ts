@@ -35,6 +35,11 @@ export class WallClocks {
       if (chance?.happens(0.2)) machine.stepsAt ??= this.#time.now + chance.scaled(1, withinMs);
   }
 
+  /** Sets every clock to this error (ms) now. */
+  set(errorMs: number): void {
+    for (const machine of this.#machines.values()) machine.errorMs = errorMs;
+  }
+
   errorMs(name: string): number {
     const machine = this.#machines.get(name) ?? { errorMs: 0 };
     this.#machines.set(name, machine);
