@@ -2,7 +2,7 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, NodeStatus, Status } from '../../crd/status.ts';
 import { isSame } from '../facts/is-same.ts';
 import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
-import { traitsOf } from '../reasons.ts';
+import { Reason, traitsOf } from '../reasons.ts';
 import { inOrder, isSameFinding } from './reported.ts';
 
 /** The expiry of a past event is not worth a status write, so readers of the record filter. */
@@ -35,11 +35,14 @@ const isWell = ({ type, status }: Condition): boolean => (status === 'True') !==
 function isBehind(recorded: Status, probed: Status): boolean {
   const requests = ({ heldUnits = [], drainedNodes = [] }: Status): string[] =>
     [...heldUnits, ...drainedNodes].map(({ name }) => name);
+  // The controller's open connections then show more than a new one can.
+  const isLockedOut = recorded.findings?.some(({ reason }) => reason === Reason.NewLoginFails) === true;
   return (
     (probed.observedGeneration ?? 0) > (recorded.observedGeneration ?? 0) ||
     !isSame(requests(recorded), requests(probed)) ||
-    (probed.nodes ?? []).some((node) => hasChanged(recorded, node)) ||
-    (probed.findings ?? []).some((finding) => isNewConfigFault(recorded, finding))
+    (!isLockedOut &&
+      ((probed.nodes ?? []).some((node) => hasChanged(recorded, node)) ||
+        (probed.findings ?? []).some((finding) => isNewConfigFault(recorded, finding))))
   );
 }
 

@@ -45,3 +45,21 @@ test('a denied command makes FailoverReady False until both the probe and the re
   assert.ok(!isTrue(currentStatus(healthy, denied, now), 'FailoverReady'));
   assert.ok(!isTrue(currentStatus(denied, healthy, now), 'FailoverReady'));
 });
+
+test('a command whose own login fails shows the record, if the controller knows why', () => {
+  const node = { name: 'ct101', reachable: true } as const;
+  const finding = {
+    reason: 'NewLoginFails',
+    subject: 'ct101/redis',
+    severity: 'warning',
+    message: '',
+  } as const;
+  const healthy = { ...statusOf({}), nodes: [{ ...node, role: 'replica' as const }] };
+  const probed = {
+    ...statusOf({ ct101: { redis: { state: 'unauthorised', detail: 'WRONGPASS' } } }),
+    nodes: [{ ...node, role: 'unknown' as const }],
+  };
+  assert.ok(!isTrue(currentStatus(healthy, probed, now), 'ReplicaInSync'));
+  const recorded = { ...healthy, findings: [finding] };
+  assert.deepEqual(currentStatus(recorded, probed, now), recorded);
+});
