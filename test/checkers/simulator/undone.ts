@@ -44,8 +44,7 @@ export const undone: readonly Undone[] = [
     scenario: 'confirmed writes survive an append-only file that lost its tail a minute ago',
     mutation: {
       'compare-content': 'undefined',
-      'aof-tail':
-        '$isPings($bytes, $seconds($before, $replica, $now)) -> $bytes <= 14 * $seconds($before, {}, $now)',
+      'aof-tail': '$isPings($bytes, $seconds($replica, $age)) -> $bytes <= 14 * $seconds({}, $age)',
     },
   },
   {
