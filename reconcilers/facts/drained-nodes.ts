@@ -1,3 +1,4 @@
+import { drainAnnotation } from '../../crd/annotations.ts';
 import type { Advice } from '../reasons.ts';
 import { say } from './advice.ts';
 import type { GroupFacts } from './group-facts.ts';
@@ -10,14 +11,21 @@ import type { Situation } from './situation.ts';
 export const drainedNodes = ({
   spec,
   overrides: { drains = [] },
+  status,
   now,
   wall,
-}: Pick<Situation, 'spec' | 'overrides' | 'now' | 'wall'>): InForce[] =>
+}: Pick<Situation, 'spec' | 'overrides' | 'status' | 'now' | 'wall'>): InForce[] =>
   spec.nodes.flatMap((member) => {
     const { name, drain } = member;
     if (isRemoved(member)) return [{ name, bySpec: false }];
     const commands = drains.filter(({ node }) => node === name);
-    return inForce({ name, bySpec: drain === true }, commands, { now, wall });
+    const subject = {
+      name,
+      bySpec: drain === true,
+      annotation: drainAnnotation,
+      recorded: status.drainedNodes,
+    };
+    return inForce(subject, commands, { status, now, wall });
   });
 
 export const isDrained = (

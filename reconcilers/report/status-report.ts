@@ -24,7 +24,6 @@ import { addressesOnRecord } from '../facts/replication/node-addresses.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts';
 import type { Overrides } from '../facts/situation.ts';
-import { stampSecond, type Wall } from '../facts/time/wall-clock.ts';
 import { fencesOnRecord } from '../fencing/fence-orders.ts';
 import { currentFences } from '../fencing/proofs.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
@@ -37,7 +36,7 @@ import { settingsOnRecord } from '../plan/settings/removed-settings.ts';
 import { withPruningMarks } from '../plan/snapshot-retention.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { whyUnverified } from '../primary/stale-primary.ts';
-import { expiredOverrides } from '../requests/expired-overrides.ts';
+import { endedCommands, expiredOverrides } from '../requests/expired-overrides.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
 import { withWatchStops } from '../transition/history.ts';
 import { conditionsOf } from './conditions.ts';
@@ -77,8 +76,8 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
       replicaLagBytes: reportedLag(Math.max(0, ...lags), group.spec.failover.maxLagBytes),
       conditions,
       findings,
-      heldUnits: group.held.map((one) => onRecord(one, group.wall)),
-      drainedNodes: group.drained.map((one) => onRecord(one, group.wall)),
+      heldUnits: group.held.map(onRecord),
+      drainedNodes: group.drained.map(onRecord),
       ...repairsOnRecord(group, plan.repairs),
       unitExits: unitExits(group, primary),
       loadedCode: loadedCodeOnRecord(group),
@@ -90,14 +89,17 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
       stoppedRedis: stoppedRedis(group, plan.actions),
       configNotSaved: unsavedNodes(group, plan.actions),
       preserved: withPruningMarks(comparedSnapshots(group), plan.actions),
-      expiredOverrides: expiredOverrides(asked, group.nodes, judged, { asksForData, isAtWork }),
+      expiredOverrides: [
+        ...expiredOverrides(asked, group.nodes, judged, { asksForData, isAtWork }),
+        ...endedCommands(group),
+      ],
     },
   );
 }
 
-const onRecord = ({ name, until, bySpec }: InForce, wall: Wall) => ({
+const onRecord = ({ name, untilTime: until, bySpec }: InForce) => ({
   name,
-  ...(until === undefined ? {} : { until: stampSecond(wall, until) }),
+  ...(until === undefined ? {} : { until }),
   ...(bySpec ? { bySpec } : {}),
 });
 

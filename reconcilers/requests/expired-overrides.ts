@@ -1,8 +1,15 @@
 import type { NodeAtEpoch } from '../../crd/annotations.ts';
-import { acceptDataOfAnnotation, confirmFencedAnnotation, formatNodeAtEpoch } from '../../crd/annotations.ts';
+import {
+  acceptDataOfAnnotation,
+  confirmFencedAnnotation,
+  drainAnnotation,
+  formatNodeAtEpoch,
+  holdAnnotation,
+} from '../../crd/annotations.ts';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
-import type { NodeFacts } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { endedCommand, type InForce } from '../facts/in-force.ts';
 import type { Overrides, Situation } from '../facts/situation.ts';
 import { withFields } from '../fields.ts';
 import { Reason } from '../reasons.ts';
@@ -66,6 +73,27 @@ export function expiredOverrides(
     if (before.includes(word) || isOn) expired.push(word);
   }
   return expired;
+}
+
+/** The holds and drains that have ended. Their annotations may stay for years, and a clock may be set back meanwhile. */
+export function endedCommands({
+  overrides: { holds = [], drains = [] },
+  spec,
+  held,
+  drained,
+}: GroupFacts): string[] {
+  const ended = (annotation: string, current: readonly InForce[], name: string, until?: number): string[] =>
+    until === undefined || current.some((one) => one.name === name)
+      ? []
+      : [endedCommand(annotation, name, until)];
+  return [
+    ...holds
+      .filter(({ unit }) => spec.units.some(({ name }) => name === unit))
+      .flatMap(({ unit, until }) => ended(holdAnnotation, held, unit, until)),
+    ...drains
+      .filter(({ node }) => spec.nodes.some(({ name }) => name === node))
+      .flatMap(({ node, until }) => ended(drainAnnotation, drained, node, until)),
+  ];
 }
 
 const accepts = (answer: NodeAtEpoch): string => `${acceptDataOfAnnotation}=${formatNodeAtEpoch(answer)}`;

@@ -4,6 +4,7 @@ import { sourcesOf } from './source-files.ts';
 
 /** These read or write calendar dates, or compare two readings of one clock. */
 const onCalendar = [
+  'facts/in-force.ts',
   'facts/iso-time.ts',
   'facts/replication/kept-copies.ts',
   'facts/schedule-in-force.ts',

@@ -1,3 +1,4 @@
+import { holdAnnotation } from '../../../crd/annotations.ts';
 import { type InForce, inForce } from '../in-force.ts';
 import type { Situation } from '../situation.ts';
 
@@ -5,12 +6,14 @@ import type { Situation } from '../situation.ts';
 export const heldUnits = ({
   spec,
   overrides: { holds = [] },
+  status,
   now,
   wall,
-}: Pick<Situation, 'spec' | 'overrides' | 'now' | 'wall'>): InForce[] =>
+}: Pick<Situation, 'spec' | 'overrides' | 'status' | 'now' | 'wall'>): InForce[] =>
   spec.units.flatMap(({ name, hold }) => {
     const commands = holds.filter(({ unit }) => unit === name);
-    return inForce({ name, bySpec: hold === true }, commands, { now, wall });
+    const subject = { name, bySpec: hold === true, annotation: holdAnnotation, recorded: status.heldUnits };
+    return inForce(subject, commands, { status, now, wall });
   });
 
 interface Held {

@@ -5,6 +5,8 @@ export const timeFields = /(?:time|since|until|^lastStep)$/i;
 const deadlineFields = /(?:until|^retryTime)$/i;
 /** A time may be rounded up to a whole second. */
 const roundingMs = 1_000;
+/** A longer gap (ms) between two events in the future may be a step of the clock. */
+const longestGapMs = 3_600_000;
 
 interface Recorded {
   readonly time: string;
@@ -39,20 +41,25 @@ export function wallAfter(
 }
 
 /**
- * Events in the future move back together, so that the latest is now and their order stays. A deadline after such an event
- * may come from the same wrong clock, so it counts as if that event had just set it.
+ * Events in the future move back, so that the latest is now and their order stays. A deadline after such an event may come
+ * from the same wrong clock, so it counts as if that event had just set it.
  */
 function pulledBack(times: readonly Recorded[], { now, wall }: Clocks): Record<string, Pin> {
   const events = times.filter(({ isDeadline }) => !isDeadline).map(({ time }) => instantOf(wall, time));
-  const future = events.filter((instant) => instant > now + roundingMs);
+  const future = events.filter((instant) => instant > now + roundingMs).sort((one, other) => other - one);
   if (future.length === 0) return {};
   const lastPlausible = Math.max(...events.filter((instant) => instant <= now));
-  const moved = times.flatMap(({ time }): [string, Pin][] => {
+  const ages = new Map<number, number>();
+  for (const [at, event] of future.entries()) {
+    const later = future[at - 1] ?? event;
+    ages.set(event, (ages.get(later) ?? 0) + Math.min(longestGapMs, later - event));
+  }
+  const moved = times.flatMap(({ time, isDeadline }): [string, Pin][] => {
     const instant = instantOf(wall, time);
-    const earlier = future.filter((event) => event <= instant);
-    if (earlier.length === 0) return [];
-    const asNow = Math.max(...(future.includes(instant) ? future : earlier));
-    return [[time, { instant: Math.max(lastPlausible, Math.floor(now) + instant - asNow), isAssumed: true }]];
+    const event = future.find((one) => one <= instant);
+    if (event === undefined) return [];
+    const aheadMs = isDeadline && instant > event ? instant - event : -(ages.get(event) ?? 0);
+    return [[time, { instant: Math.max(lastPlausible, Math.floor(now) + aheadMs), isAssumed: true }]];
   });
   return Object.fromEntries(moved);
 }

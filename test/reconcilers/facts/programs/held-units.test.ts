@@ -11,6 +11,7 @@ test('a unit is held by the spec, or by an operator until the time is over or it
     heldUnits({
       spec: { ...spec, units: [{ name: first, hold }, { name: second }] },
       overrides: { holds: [{ unit: second, until: 1_000 }, { unit: 'taken-out.service' }] },
+      status: {},
       now,
     });
   assert.deepEqual(held(999), [{ name: second, until: 1_000, bySpec: false }]);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { z } from 'zod';
 import { Calendar } from '../../../../controller/loop/pass/calendar.ts';
-import { drillAnnotation, holdAnnotation } from '../../../../crd/annotations.ts';
+import { drainAnnotation, drillAnnotation, holdAnnotation } from '../../../../crd/annotations.ts';
 import { utcTime } from '../../../../crd/field-formats.ts';
 import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
 import { formatHolds } from '../../../../crd/requests/timed-names.ts';
@@ -118,6 +118,46 @@ for (const [way, errorMs] of [
   });
 }
 
+/** Holds a program and drains the standby for so many seconds of the wall clock. */
+function holdAndDrain(group: SimGroup, seconds: number): void {
+  const until = wholeSecond(wallNow(group) + seconds * 1_000);
+  group.annotations = {
+    [holdAnnotation]: `bot-a.service until ${until}`,
+    [drainAnnotation]: `b until ${until}`,
+  };
+}
+
+const inForce = ({ status: { heldUnits = [], drainedNodes = [] } }: SimGroup): string[] =>
+  [...heldUnits, ...drainedNodes].map(({ name }) => name);
+
+test('a hold or drain that has ended does not come back with the clock, but a new one counts', async () => {
+  const group = await startedAt('2027-03-01T12:00:00Z');
+  holdAndDrain(group, 5);
+  await runPasses(group, 10);
+  for (const errorMs of [-hourMs, -yearMs]) {
+    group.clockErrorMs = errorMs;
+    await runPasses(group, 2);
+    assert.deepEqual(inForce(group), []);
+    group.restart();
+  }
+  holdAndDrain(group, 5);
+  await runPasses(group, 2);
+  assert.deepEqual([inForce(group), group.status.expiredOverrides], [['bot-a.service', 'b'], undefined]);
+});
+
+for (const isRestarted of [false, true])
+  test(`a hold or drain under a future date keeps its length${isRestarted ? ' across a restart' : ''}`, async () => {
+    const group = await startedAt('2028-03-01T12:00:00Z');
+    holdAndDrain(group, 30);
+    await runPasses(group, 3);
+    group.clockErrorMs = -yearMs;
+    if (isRestarted) group.restart();
+    await runPasses(group, 20);
+    assert.deepEqual(inForce(group), ['bot-a.service', 'b']);
+    await runPasses(group, 15);
+    assert.deepEqual(inForce(group), []);
+  });
+
 test('a failover that is recorded in the future causes no cooldown, and its record stays as it is', async () => {
   const group = await startedAt('2027-03-01T12:00:00Z');
   endProcess(group.world.get('a'), 'crashed', group.world.now);
@@ -152,6 +192,12 @@ test('an old event from a wrong year does not end a deadline of a clock that is 
   };
   const wall = wallAfter(undefined, { now: 1_000_000, aheadMs: 0 }, [record]);
   assert.equal(instantOf(wall, record.formerUntil), 1_600_000);
+});
+
+test('events from two wrong years both count as recent', () => {
+  const record = { lastPassTime: at(1_000 + yearMs / 1_000), startTime: at(1_000 + yearMs / 500) };
+  const wall = wallAfter(undefined, { now: 1_000_000, aheadMs: 0 }, [record]);
+  assert.equal(instantOf(wall, record.lastPassTime), 1_000_000 - hourMs);
 });
 
 test('a time that has left the records is forgotten', () => {
