@@ -14,7 +14,9 @@ test('a unit is held by the spec, or by an operator until the time is over or it
       status: {},
       now,
     });
-  assert.deepEqual(held(999), [{ name: second, until: 1_000, bySpec: false }]);
+  assert.deepEqual(held(999), [
+    { name: second, until: 1_000, untilTime: '1970-01-01T00:00:01Z', bySpec: false },
+  ]);
   assert.deepEqual(held(1_000), []);
   assert.deepEqual(held(1_000, true), [{ name: first, bySpec: true }]);
 });
