@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { formatMark } from '../../controller/adapters/redis/membership/group-mark.ts';
+import { overridesOf } from '../../controller/loop/pass/overrides.ts';
+import { keysRestoredAnnotation } from '../../crd/annotations.ts';
+import { lastRestoreAt } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import type { StageOptions } from '../controller/cli/group-stage.ts';
 import type { Deployment } from './deployment.ts';
 import { readSampleData, sampleData, writeSampleData } from './sample-data.ts';
@@ -40,6 +44,8 @@ async function passwordHashes(group: Deployment, node: 'a' | 'b'): Promise<strin
   const users = (await (await group.servers[node].admin()).acl('LIST')) as string[];
   return users.find((line) => line.startsWith('user default '))?.match(/(?<=#)\w+/g) ?? [];
 }
+
+const groupId = '0123456789abcdef';
 
 const freezePrimary: Step = ({ servers }) => servers.a.kill('SIGSTOP');
 
@@ -99,6 +105,49 @@ export const requestCases: Readonly<Record<string, RequestCase>> = {
     check: async (group) => {
       await group.until('b to be primary', ({ currentPrimary }) => currentPrimary === 'b');
       assert.equal(await (await group.servers.b.admin()).get('writer'), 'b');
+    },
+  },
+  'accept-mark': {
+    sentence: 'accept-mark takes the ID that the servers carry',
+    stage: { unit: false },
+    arrange: async ({ servers }) => {
+      for (const server of Object.values(servers)) {
+        const redis = await server.admin();
+        const [, password] = (await redis.config('GET', 'masterauth')) as string[];
+        await redis.config(
+          'SET',
+          'masterauth',
+          `${formatMark({ groupId, addressTag: '0'.repeat(8) })}${password}`,
+        );
+      }
+    },
+    reach: (group) => group.until('the offer', (status) => JSON.stringify(status).includes('accept-mark')),
+    commands: [`accept-mark ${groupId}`],
+    check: (group) => group.until('the mark to be taken', (status) => status.groupId === groupId),
+  },
+  'keys-restored': {
+    sentence: 'restored keys outdate the comparison of a preserved snapshot',
+    arrange: addBackupStore,
+    reach: async (group) => {
+      await writeSampleData(await group.servers.a.admin());
+      await group.untilPrimary('a');
+      await succeed(group, 'backup');
+      const standby = await group.servers.b.admin();
+      await standby
+        .pipeline()
+        .replicaof('NO', 'ONE')
+        .config('SET', 'min-replicas-to-write', '0')
+        .set('only-here', '1')
+        .exec();
+      await (await group.servers.a.admin()).set('later', '1');
+      await group.until('a comparison', ({ preserved }) => preserved?.[0]?.comparison !== undefined);
+    },
+    commands: ['restore latest --keys * --replace --yes'],
+    check: async (group) => {
+      const { requests } = JSON.parse(await readFile(group.path(requestFile), 'utf8'));
+      const overrides = overridesOf({ [keysRestoredAnnotation]: requests[keysRestoredAnnotation].added[0] });
+      const status = await group.until('a primary', ({ currentPrimary }) => currentPrimary === 'a');
+      assert.ok(lastRestoreAt({ status, overrides, now: Date.now() }) > 0);
     },
   },
   drill: {
