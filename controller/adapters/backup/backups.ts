@@ -90,8 +90,9 @@ export async function removeParts(store: BackupStore, id: string): Promise<void>
 export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
   for (const backup of expired(backups, keep)) await removeBackup(store, backup);
   // This clock may be ahead, so files that were begun after the previous backup get the benefit of the doubt.
-  const previousAt = Date.parse(backups[1]?.time ?? '') || Number.POSITIVE_INFINITY;
-  const cutoff = stampOf(Math.min(Date.now() - abandonedMs, previousAt));
+  const abandoned = stampOf(Date.now() - abandonedMs);
+  const previous = backups[1]?.id.slice(0, abandoned.length) ?? abandoned;
+  const [cutoff = abandoned] = [previous, abandoned].sort();
   for (const backup of await unfinishedIn(store)) if (backup.id < cutoff) await removeBackup(store, backup);
   for (const name of await store.names())
     if (/^\d{8}T\d{6}Z-.+\.part$/.test(name) && name < cutoff) await store.remove(name);
