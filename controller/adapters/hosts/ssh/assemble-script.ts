@@ -20,11 +20,18 @@ async function inline(text: string, folder: string): Promise<string> {
     const part = name === undefined ? undefined : await readFile(join(folder, name), 'utf8');
     if (part === undefined) lines.push(line);
     else if (command === '.') lines.push(await inline(withoutLayout(part), folder));
-    else lines.push(`${indent}cat <<'END_OF_PART'\n${part}END_OF_PART`);
+    else {
+      // An awk program is only run, while the other parts become files that people read.
+      const content = name?.endsWith('.awk') ? withoutLayout(part) : part;
+      lines.push(`${indent}cat <<'END_OF_PART'\n${content}END_OF_PART`);
+    }
   }
   return lines.join('\n');
 }
 
 /** A piped script is one argument, which Linux limits to 128 KiB. Here-documents stay as they are. */
 const withoutLayout = (code: string): string =>
-  code.replace(/(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n|(?<=^\w+\(\) [{(]) #.*|^ +|^\n/gm, '$1');
+  code.replace(
+    /(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n|(?<=^\w+\(\) [{(](?: .*; \})?) #.*|^ +|^\n/gm,
+    '$1',
+  );
