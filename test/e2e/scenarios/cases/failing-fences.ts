@@ -36,6 +36,10 @@ export const refusedKey: Scenario<'deb'> = {
   async run(site, start) {
     const { lab } = site;
     await site.on('hypervisor', "sed -i '/understudy-fence/s/^/#/' .ssh/authorized_keys");
+    // The routine checks would log in again by themselves only after six minutes.
+    await lab.disconnect('hypervisor');
+    const sessions = "ss -Htnp state established sport = :22 | grep -o 'pid=[0-9]*' | cut -d= -f2";
+    await lab.console('hypervisor', ['sh', '-c', `kill -KILL $(${sessions})`]);
     await checkWarning(site, Reason.FenceFailing);
     const told = expectMessage(
       site,
