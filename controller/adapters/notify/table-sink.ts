@@ -10,7 +10,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { redactReply } from '../../ports/secret.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { connectPostgres } from '../postgres/connect.ts';
-import { sqlStateOf } from '../postgres/sql-state.ts';
+import { lockNotAvailable, sqlStateOf } from '../postgres/sql-state.ts';
 import { Attempts } from './attempts.ts';
 import { attempted, type Delivery, failed, whyNoAnswer } from './delivery.ts';
 import type { OnRecord, Sink, SinkContext } from './sink.ts';
@@ -78,7 +78,6 @@ const limitMs = 10_000;
  * deadlock_timeout (1 s by default), after which the server might abort a program's transaction instead.
  */
 const lockWaitMs = 100;
-const lockNotAvailable = '55P03';
 
 /** The content that a table is to show. */
 interface TableContent {

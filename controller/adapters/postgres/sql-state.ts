@@ -6,3 +6,6 @@ export function sqlStateOf(cause: unknown): string | undefined {
 
 /** Errors that may end the session or the server after a commit: connection, resources, shutdown, I/O and internal ones. */
 export const mayHaveCommitted = (state: string): boolean => /^(08|53|57P|58|XX|25P0[34]|40003)/.test(state);
+
+/** A statement gave up waiting for a lock (lock_timeout). */
+export const lockNotAvailable = '55P03';

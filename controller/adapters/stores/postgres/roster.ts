@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Peer } from '../../leadership/succession.ts';
+import { lockNotAvailable } from '../../postgres/sql-state.ts';
 import { asFault, type Mirror } from './mirror.ts';
 import { beatsIn, type Row, type RowKey } from './table.ts';
 
@@ -41,7 +42,6 @@ const silenceMs = 15_000;
 const reinstallMs = 600_000;
 /** The same (ms) after the table was busy. */
 const lockedMs = 15_000;
-const lockNotAvailable = '55P03';
 
 interface Sighting {
   readonly revision: number;
