@@ -6,6 +6,7 @@ const rows = [
   'model simulated 1 echo model >>$RAN # npm run model',
   '  imported',
   'mutants simulated 1 echo mutants >>$RAN # npm run model',
+  '  only-if-changed',
   'lab real 1 echo lab >>$RAN; [ ! -e .cache/broken ]',
   '  reconcilers/{plan,fencing}',
   '  docs',
@@ -80,13 +81,36 @@ test('commits count from --since, from the upstream branch, or else from origin'
   assert.deepEqual(ran(), ['lab']);
 });
 
-test('--all runs every stage, and takes an earlier result only from the same source', (t) => {
+test('--all takes an earlier result only from the same product', (t) => {
   const { append, ran } = committedCheckout(t);
-  assert.deepEqual(ran('--all'), ['lab', 'model', 'mutants']);
-  append('README.md', 'More.\n');
+  assert.deepEqual(ran('--all'), ['lab', 'model']);
+  for (const file of ['README.md', 'test/of-ci.test.ts', '.ci/run']) append(file, '\n');
   assert.deepEqual(ran('--all'), []);
   append('controller/unlisted.ts', '\n');
-  assert.deepEqual([ran(), ran('--all')], [[], ['lab', 'model', 'mutants']]);
+  assert.deepEqual([ran(), ran('--all')], [[], ['lab', 'model']]);
+});
+
+test('after a change to test code, --all repeats only the stages that run it', (t) => {
+  const { append, commit, ran } = committedCheckout(t);
+  append('test/model/main.ts', 'run(`node /opt/understudy/test/on-host.ts`);\n');
+  commit();
+  ran('--all');
+  for (const file of ['test/model/worker.ts', 'test/on-host.ts']) {
+    append(file, '\n');
+    commit();
+    assert.deepEqual(ran('--all'), ['model'], file);
+  }
+});
+
+test('a stage that is only-if-changed runs by name, and with --all once after a change to its inputs', (t) => {
+  const { append, git, commit, ran } = committedCheckout(t);
+  assert.deepEqual(ran('mutants'), ['mutants']);
+  git('branch', 'released');
+  append('test/model/worker.ts', '\n');
+  commit();
+  assert.deepEqual(ran('--all', '--since', 'released'), ['lab', 'model', 'mutants']);
+  append('controller/unlisted.ts', '\n');
+  assert.deepEqual(ran('--all', '--since', 'released'), ['lab', 'model']);
 });
 
 test('a stage that has failed stays due, although its inputs are unchanged', (t) => {
@@ -105,7 +129,7 @@ test('an input that does not exist, or a wrong --since, runs nothing', (t) => {
     return stderr;
   };
   assert.match(refusal('--since', 'nowhere'), /needs a commit, not 'nowhere'/);
-  assert.match(refusal('--since', 'HEAD', '--all'), /cannot go with --all/);
+  assert.match(refusal('--since', 'HEAD', 'lab'), /cannot go with names/);
   append('.ci/proof.stages', '  reconcilers/{plan,moved}\n');
   assert.match(refusal(), /The stage lab lists reconcilers\/moved, which does not exist/);
 });

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { scratchCheckout } from './scratch-checkout.ts';
 
@@ -51,10 +53,31 @@ test('with --fail-fast the first failure stops the running stages and starts no 
   assert.match(stdout, /not run slow/);
 });
 
-test('a stage does not count if the source changed while it ran', (t) => {
-  const { status, stdout } = scratchCheckout(t, 'proof', ['edits simulated 1 echo >>main.ts']).run();
-  assert.equal(status, 1);
-  assert.match(stdout, /the source changed/);
+for (const [file, counts] of [
+  ['main.ts', false],
+  ['test/own.ts', false],
+  ['test/other.ts', true],
+] as const)
+  test(`a stage ${counts ? 'counts' : 'does not count'} if ${file} changed while it ran`, (t) => {
+    const { append, run } = scratchCheckout(t, 'proof', [`edits simulated 1 echo >>${file} # test/own.ts`]);
+    append('test/own.ts', '\n');
+    const { status, stdout } = run();
+    assert.deepEqual([status, /changed while it ran/.test(stdout)], counts ? [0, false] : [1, true]);
+  });
+
+test('the wall time counts stages that ran side by side once, and leaves out the time between two runs', (t) => {
+  const { root, run } = scratchCheckout(t, 'proof', [...rows, 'rest bench 1 true']);
+  run();
+  const results = join(root, '.cache/proof');
+  for (const [name, secondsAndEnd] of [
+    ['lab', '600 1600'],
+    ['model', '300 1700'],
+    ['rest', '50 9000'],
+  ]) {
+    const [file = ''] = globSync(join(results, `${name}.????????????????`));
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/\d+ \d+\n/, `${secondsAndEnd}\n`));
+  }
+  assert.match(run('--all').stdout, /Ran 0 of 3 stages .* took 750 s of wall time/);
 });
 
 test('stages are chosen by name or kind, and an unknown name runs nothing', (t) => {

@@ -51,5 +51,5 @@ export function scratchCheckout(t: TestContext, script: 'proof' | 'soak', rows: 
       ran: existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : [],
     };
   };
-  return { append, git, commit, run };
+  return { root, append, git, commit, run };
 }

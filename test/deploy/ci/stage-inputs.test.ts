@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { table } from '../../support/gate/fingerprints.ts';
+import { isProduct, table } from '../../support/gate/fingerprints.ts';
 import { StageInputs } from '../../support/gate/stage-inputs.ts';
 import { parseStages } from '../../support/gate/stage-table.ts';
 import { repository } from '../../support/repository.ts';
@@ -21,8 +21,7 @@ function stagesFor(file: string): string[] {
 }
 
 test('no tracked source file is left without a stage', () => {
-  const isNoSource = /^(test|docs|\.ci|\.github)\/|\.md$|^(\.gitignore|(biome|knip|tsconfig)\.json)$/;
-  const source = tracked.filter((file) => !isNoSource.test(file));
+  const source = tracked.filter(isProduct);
   assert.ok(source.length > 1_000, `only ${source.length} files`);
   assert.deepEqual(
     source.filter((file) => stagesFor(file).length === 0),
@@ -33,6 +32,19 @@ test('no tracked source file is left without a stage', () => {
 test('every stage depends on its own test code', () => {
   const testCode = tracked.filter((file) => file.startsWith('test/'));
   for (const { name, dependsOn } of stages) assert.ok(testCode.some(dependsOn), name);
+});
+
+test('a change to one test repeats no second stage', () => {
+  const tests = tracked.filter((file) => /\.(test|age|k8s|lab|proof)\.ts$/.test(file));
+  assert.deepEqual(
+    tests.filter((file) => stagesFor(file).length > 1),
+    [],
+  );
+});
+
+test('the programs that run on lab hosts are test code of their stage', () => {
+  assert.ok(stagesFor('test/e2e/lab/pct.ts').includes('lab'));
+  assert.ok(stagesFor('test/e2e/scenarios/shipped/bot.ts').includes('deb'));
 });
 
 test('a change to the planner is simulated and played on hosts, and hunts no mutants', () => {
@@ -61,6 +73,7 @@ test('a change to a command or a chart runs only the stages that use it', () => 
   ]);
   assert.deepEqual(stagesFor('deploy/helm/understudy/values.yaml'), ['helm', 'manifests', 'package']);
   assert.deepEqual(stagesFor('deploy/helm/understudy-redis/values.yaml'), [
+    'compat',
     'manifests',
     'package',
     'deploy-tests',

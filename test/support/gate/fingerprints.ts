@@ -9,6 +9,10 @@ export type Fingerprints = ReadonlyMap<string, string>;
 /** A stage's command counts as a file of its own, so that an edit of the table repeats only that stage. */
 export const commandOf = (stage: string): string => `${table}:${stage}`;
 
+/** What users get, and what it is built from. */
+export const isProduct = (path: string): boolean =>
+  !/^(test|docs|\.ci|\.github)\/|\.md$|^(\.gitignore|(biome|knip|tsconfig)\.json)$/.test(path);
+
 const git = (...args: readonly string[]): string => execFileSync('git', args, { encoding: 'utf8' });
 
 /** Tests run these blocks of the guides, and find them by heading. The rest of the docs is prose. */

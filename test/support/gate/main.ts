@@ -1,11 +1,11 @@
 /**
  * Run by .ci/proof in the root of a checkout, as: main.ts WORKING_TREE [COMMIT]. Prints a line for each stage: its name,
- * a key for its inputs, and which of them differ from the commit.
+ * a key for its inputs, a key for the product, when --all runs it, and which inputs differ from the commit.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { commandOf, fingerprintsOf, table } from './fingerprints.ts';
-import { StageInputs } from './stage-inputs.ts';
+import { commandOf, fingerprintsOf, isProduct, table } from './fingerprints.ts';
+import { onlyIfChanged, StageInputs } from './stage-inputs.ts';
 import { parseStages } from './stage-table.ts';
 
 function printStages(tree: string, commit: string): void {
@@ -14,14 +14,20 @@ function printStages(tree: string, commit: string): void {
   const changed = [...new Set([...now.keys(), ...before.keys()])].filter(
     (path) => now.get(path) !== before.get(path),
   );
+  const keyOf = (counts: (path: string) => boolean): string =>
+    createHash('sha256')
+      .update(JSON.stringify([...now].filter(([path]) => counts(path))))
+      .digest('hex')
+      .slice(0, 16);
+  const product = keyOf(isProduct);
   const inputs = new StageInputs(process.cwd(), now.keys());
   for (const stage of parseStages(readFileSync(table, 'utf8'))) {
     const dependsOn = inputs.of(stage);
     const isInput = (path: string): boolean => path === commandOf(stage.name) || dependsOn(path);
-    const key = createHash('sha256').update(JSON.stringify([...now].filter(([path]) => isInput(path))));
     const [first = '', ...others] = changed.filter(isInput);
     const reason = others.length === 0 ? first : `${first} and ${others.length} more`;
-    console.log(stage.name, key.digest('hex').slice(0, 16), reason);
+    const rule = stage.inputs.includes(onlyIfChanged) ? onlyIfChanged : 'always';
+    console.log(stage.name, keyOf(isInput), product, rule, reason);
   }
 }
 

@@ -9,6 +9,9 @@ const tools: readonly string[] = ['.npmrc', 'package.json', 'package-lock.json',
 /** In place of a folder: all the source that the stage's test code imports. */
 export const imported = 'imported';
 
+/** In place of a folder: not even --all runs the stage unless one of its inputs has changed. */
+export const onlyIfChanged = 'only-if-changed';
+
 const isTestCode = (path: string): boolean => path.startsWith('test/');
 const isIn = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
 
@@ -40,7 +43,7 @@ export class StageInputs {
   }
 
   #expand({ name }: Stage, word: string): string[] {
-    if (word === imported) return [];
+    if (word === imported || word === onlyIfChanged) return [];
     // Braces are opened first, so that each of their names has to exist.
     const [, before = word, names = '', after = ''] = /^([^{]*)\{(.*)\}(.*)$/.exec(word) ?? [];
     return names.split(',').flatMap((one) => {
@@ -52,9 +55,9 @@ export class StageInputs {
   }
 
   #startedBy(command: string): string[] {
-    const script = this.#scripts[/npm run (\S+)/.exec(command)?.[1] ?? ''] ?? '';
-    const words = `${command} ${script}`.split(' ');
-    return [...words.filter(isTestCode), ...filesRunBy(command)];
+    const scripts = [...command.matchAll(/npm run (\S+)/g)].map(([, name = '']) => this.#scripts[name] ?? '');
+    const patterns = [command, ...scripts].join(' ').split(/[ ;]/).filter(isTestCode);
+    return [...patterns, ...globSync(patterns, { cwd: this.#root }), ...filesRunBy(command)];
   }
 
   /** In test code every quoted path counts, which finds workers, child programs and data beside the imports. */
@@ -66,6 +69,8 @@ export class StageInputs {
     const named = [
       ...code.matchAll(isTestCode(file) ? /'([\w./-]+\.\w+)'/g : /(?:from |import\(?\s*)'(.+?)'/g),
     ].map(([, path = '']) => join(dirname(file), path));
+    // A program that is started from the root of the checkout, or of its copy on a lab host.
+    if (isTestCode(file)) named.push(...(code.match(/(?<=\w\/|root, ')test\/[\w./-]+\.\w+/g) ?? []));
     this.#named.set(file, named);
     return named;
   }
