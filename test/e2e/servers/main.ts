@@ -11,13 +11,14 @@ import {
 } from '../../support/world/checker-arguments.ts';
 import { findServer, type Server, type ServerName, serverNames } from './servers.ts';
 
-const usage = `Usage: npm run test:servers -- [--only SERVER]... [--upgrades N] [--json]
+const usage = `Usage: npm run test:servers -- [--only SERVER]... [--brief | --upgrades N] [--json]
 
 Runs the Redis conformance suite and test/e2e/servers/*.test.ts on each server,
 a rolling upgrade from Redis 7.0 to each newer one, and backups and restores
 with each other server on the controller's machine.
 
   --only SERVER  ${serverNames.join(', ')}
+  --brief        run only the conformance suite and the rolling upgrades
   --upgrades N   run only the rolling upgrades, N times each
   --json         print the results as one JSON document
 
@@ -48,13 +49,13 @@ interface Result extends Record<Case['result'], number> {
   readonly cases: readonly Case[];
 }
 
-function suitesOf(name: ServerName): Suite[] {
+const testFiles = (name: string): string[] => globSync(join(here, `${name}.test.ts`)).sort();
+
+function suitesOf(name: ServerName, isBrief: boolean): Suite[] {
   const server = findServer(name);
   const files = [
     join(here, '../../controller/conformance/redis-node.test.ts'),
-    ...globSync('*.test.ts', { cwd: here })
-      .sort()
-      .map((file) => join(here, file)),
+    ...(isBrief ? [] : testFiles('*')),
   ];
   if (!upgradeTargets.includes(name)) return [{ name, server, files }];
   const upgrade = {
@@ -76,7 +77,7 @@ const mixedBackupsOf = (name: ServerName): Suite[] =>
       name: `${name}, backups with ${other}`,
       server: findServer(name),
       onController: findServer(other),
-      files: [join(here, 'backup-round-trip.test.ts')],
+      files: testFiles('backup-round-trip'),
     }));
 
 function repeatedUpgrades(suites: readonly Suite[], times: string): Suite[] {
@@ -117,11 +118,13 @@ async function runSuite({ name, server, upgradeTo, onController, files }: Suite)
 async function main(): Promise<number> {
   const {
     only = serverNames,
+    brief = false,
     upgrades,
     json,
     help,
   } = optionsOf({
     only: { type: 'string', multiple: true },
+    brief: { type: 'boolean' },
     upgrades: { type: 'string' },
     json: { type: 'boolean' },
     help: { type: 'boolean' },
@@ -132,7 +135,7 @@ async function main(): Promise<number> {
   }
   const all = only
     .map((name) => oneOf('--only', name, serverNames))
-    .flatMap((name) => [...suitesOf(name), ...mixedBackupsOf(name)]);
+    .flatMap((name) => [...suitesOf(name, brief), ...(brief ? [] : mixedBackupsOf(name))]);
   const suites = upgrades === undefined ? all : repeatedUpgrades(all, upgrades);
   const runs: Result[] = [];
   for (const suite of suites) runs.push(await runSuite(suite));
