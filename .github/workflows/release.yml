@@ -15,7 +15,8 @@ jobs:
     uses: ./.github/workflows/checks.yml
     with:
       command: .ci/proof --all
-      minutes: 180
+      # The 90 minutes of the gate, its installations, and a slower machine.
+      minutes: 240
       logs: proof
 
   release:

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        kind: [simulated, real, bench]
+        kind: [simulated, real, shipped, bench]
     uses: ./.github/workflows/checks.yml
     with:
       command: .ci/soak --minutes 350 ${{ matrix.kind }}

@@ -24,10 +24,16 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test:all', 'controller/stores/postgres/**'],
   ['test:all', 'controller/telemetry/metrics'],
   // These mostly wait for processes and timeouts.
-  ['test:all', 'controller/{secrets/saved-password,stores/{file/state-dir,kubernetes/replica}}'],
+  [
+    'test:all',
+    'controller/{secrets/{password-rotation,saved-password},stores/{file/state-dir,kubernetes/replica}}',
+  ],
   // These play hours of simulated time, or one story many times.
   ['test:all', 'reconcilers/{drill/*,facts/members,plan/repeated-actions,primary/{failed,hung}-programs}'],
   ['test:all', 'reconcilers/{report/{downtime/outage,primary-sight},requests/exclusions,rollout/rollout}'],
+  ['test:all', 'reconcilers/{fencing/fence-{answers,orders},plan/{hand-over,programs/rehearsals}}'],
+  ['test:all', 'reconcilers/{facts/programs/unit-exit,findings/over-time,notices/incident}'],
+  ['test:all', 'reconcilers/plan/{forced-resync,redis-starts,settings/config-files}'],
   // `npm test` needs only Redis, no root, and about two minutes on two cores.
   ['test', '{architecture,crd,reconcilers}/**'],
   ['test', 'controller/{execute,heartbeats,leadership,loop,ports,redis,secrets,stores,telemetry,time}/**'],
@@ -68,6 +74,9 @@ type Pace = (typeof paces)[number];
 const slow: readonly string[] = [
   'checkers/{fields/fields,model/model,simulator/{clock-steps,fence-pairs,node-scenarios,requests,restore-crashes,simulator}}',
   'properties/{clock-steps,drain,failover-ready,lease,notices,ordinary-days,release,reworded-report,skipped-passes,steady-state,switchover,views}',
+  'checkers/fields/found',
+  'reconcilers/{primary/hung-programs,report/primary-sight,requests/exclusions,rollout/rollout}',
+  'compat/{chart,requests,scripts,stored/parts}',
   'checkers/{advice/on-redis,crash-points/crash-points}',
   'controller/{access/postgres-commands,git/{follower,run-git},serve/page/page,tasks/other-user,traffic/traffic}',
   'controller/{backup/{join-parts,keys},conformance/postgres,daemon/{file-faults,held-ports,setting-findings,store-logins}}',
@@ -77,9 +86,10 @@ const slow: readonly string[] = [
   'controller/restore/{follow-restore,killed,private-store,restore-command}',
   'controller/stores/{kubernetes/rotated-authority,postgres/{beats,preserved-data,released-peer,two-controllers}}',
   'deploy/{image,node-script/{address,broken-commands,config-file,copy,gates,install,resume,start-hook,unchanged,watch}}',
+  'deploy/node-script/{dormant-fence,rest}',
   'deploy/redis-chart/{exporter,sizes,values}',
   'deploy/pods/*',
-  'e2e/servers/!(documented-acl|resync-guard|returning-standby|start-hook)',
+  'e2e/servers/!(documented-acl|resync-guard|returning-standby)',
 ];
 
 const paceOf = (file: string): Pace => (slow.some((pattern) => matches(file, pattern)) ? 'slow' : 'quick');
