@@ -7,6 +7,7 @@ import { followAdviceOf } from '../../../checkers/advice/shell.ts';
 import { nodeNames, redisUnit, units } from '../group-document.ts';
 import type { Installation } from '../installation.ts';
 import type { Scenario, Start, Way } from '../scenario.ts';
+import { bootAfterFence } from '../shipped/fences.ts';
 import { Stage } from '../stage.ts';
 import type { Ending } from '../verdict.ts';
 import { beyondLeaseMs, outlasts } from './network.ts';
@@ -30,7 +31,7 @@ export async function losesPower(
         assert.equal(login, `root@${stage.lab.address('hypervisor')}`);
         return stage.on('hypervisor', command.join(' '));
       });
-    else await stage.lab.boot(primary);
+    else await bootAfterFence(stage, primary);
     await stage.settled(standby);
   });
   return { primary: standby, mayLose: true };

@@ -5,6 +5,7 @@ import { until } from '../../../support/redis/until.ts';
 import { otherThan } from '../group-document.ts';
 import type { Scenario, Start } from '../scenario.ts';
 import { botUnits } from '../shipped/bots.ts';
+import { bootAfterFence } from '../shipped/fences.ts';
 import { leadership, leadFrom, stateTable, untilLeading } from '../shipped/leadership.ts';
 import type { Site } from '../shipped/site.ts';
 import type { Ending } from '../verdict.ts';
@@ -178,7 +179,7 @@ export const databaseAndLeaderDown: Failure = {
     assert.ok(stdout.includes(await takeOver(site, survivor)), stdout);
     await site.database.launch();
     await site.until('the takeover is adopted', ({ currentPrimary }) => currentPrimary === survivor);
-    await site.lab.boot(leader);
+    await bootAfterFence(site, leader);
     await site.settled(survivor);
     assert.doesNotMatch(await site.on(survivor, `systemctl is-active ${botUnits}`), /inactive/);
     return { primary: survivor, mayLose: 'uncounted' };

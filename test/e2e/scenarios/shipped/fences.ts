@@ -7,6 +7,7 @@ import type { WorstDowntime } from '../../../../reconcilers/fencing/watchdog-tim
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { until } from '../../../support/redis/until.ts';
 import { type NodeName, nodeNames, nodeSpec } from '../group-document.ts';
+import type { Installation } from '../installation.ts';
 import type { Site } from './site.ts';
 import type { SpecFields } from './target.ts';
 
@@ -31,6 +32,12 @@ export const untilFencesWork = (site: Site): Promise<Status> =>
   site.until('both fences work', (status) =>
     nodeNames.every((node) => fenceOf(status, node)?.state === 'Working' && !fenceOf(status, node)?.order),
   );
+
+/** A failover orders the old primary off. An earlier boot would be cut short, or leave that order pending for minutes. */
+export async function bootAfterFence(stage: Installation, node: string): Promise<void> {
+  await stage.until(`no power-off awaits ${node}`, (status) => fenceOf(status, node)?.order === undefined);
+  await stage.lab.boot(node);
+}
 
 /** Waits for the finding, and returns its message. */
 export async function untilFinding(site: Site, reason: Reason): Promise<string> {
