@@ -10,7 +10,8 @@ import { LabPaths } from './lab-paths.ts';
 
 /** Hosts like Ubuntu 26.04: Debian 13, which can soft-reboot, with uutils and sudo-rs first on every PATH. */
 const hasUutils = process.env.UNDERSTUDY_LAB_UUTILS === '1';
-const suite = hasUutils ? 'trixie' : 'bookworm';
+export const isDebian13 = hasUutils || process.env.UNDERSTUDY_LAB_DEBIAN === '13';
+const suite = isDebian13 ? 'trixie' : 'bookworm';
 const preferUutils = `for name in $(coreutils --list); do ln -s /usr/bin/coreutils "/usr/local/bin/$name"; done
 for name in sudo visudo; do ln -s "$(command -v $name-rs)" /usr/local/bin/$name; done
 `;
@@ -148,7 +149,29 @@ export async function downloadPackages(
 ): Promise<void> {
   mkdirSync(join(folder, 'partial'), { recursive: true });
   const settings = [`Dir::State::status=${status}`, `Dir::Cache=${folder}`, `Dir::Cache::archives=${folder}`];
-  await aptInstall(['--download-only', ...settings.flatMap((one) => ['-o', one]), ...names]);
+  const lists = `${folder}.lists`;
+  try {
+    if (isDebian13) settings.push(...(await fetchLists(lists)));
+    await aptInstall(['--download-only', ...aptOptions(settings), ...names]);
+  } finally {
+    rmSync(lists, { recursive: true, force: true });
+  }
+}
+
+const aptOptions = (settings: readonly string[]): string[] => settings.flatMap((one) => ['-o', one]);
+
+/** For hosts of another release than this machine's. Returns the settings with which apt uses their package lists. */
+async function fetchLists(folder: string): Promise<string[]> {
+  mkdirSync(join(folder, 'state/partial'), { recursive: true });
+  mkdirSync(join(folder, 'sources'));
+  writeFileSync(join(folder, 'sources/hosts.list'), `deb ${await mirror()} ${suite} main\n`);
+  const settings = [
+    'Dir::Etc::sourcelist=/dev/null',
+    `Dir::Etc::sourceparts=${folder}/sources`,
+    `Dir::State::lists=${folder}/state`,
+  ];
+  await run(['apt-get', 'update', '-qq', ...aptOptions([...settings, `Dir::Cache=${folder}`])]);
+  return settings;
 }
 
 function currentFolder(...extras: string[]): string {

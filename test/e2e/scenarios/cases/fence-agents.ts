@@ -9,6 +9,7 @@ import type { Lab } from '../../lab/lab.ts';
 import { controllerAddress, findNode } from '../../lab/lab-nodes.ts';
 import { offerPackages } from '../../lab/package-mirror.ts';
 import { guide, yamlOf } from '../../lab/page-blocks.ts';
+import { isDebian13 } from '../../lab/root-file-system.ts';
 import type { NodeName } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
 import { nodesWith, untilFencesWork, withSpec } from '../shipped/fences.ts';
@@ -17,7 +18,9 @@ import type { Site } from '../shipped/site.ts';
 import { losesPower, provenBy } from './hosts.ts';
 
 const password = 'secret-of-the-fence';
-const packages = ['fence-agents', 'ipmitool'];
+/** Debian 13 has a package for each agent, and its `fence-agents` brings hundreds more. */
+const agentPackages = isDebian13 ? ['fence-agents-pve', 'fence-agents-ipmilan'] : ['fence-agents'];
+const packages = [...agentPackages, 'ipmitool'];
 
 /** What switches both nodes, at the lab's bridge. */
 interface Devices {
