@@ -3,11 +3,11 @@
  * `npm run test:shipped` does not run. Needs root.
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { until } from '../../support/redis/until.ts';
 import { makeBare } from './bare-redis.ts';
+import { checkKeyIsConfined, checkSecretsAreHidden } from './exposure.ts';
 import { Lab } from './lab.ts';
 import { LabPaths } from './lab-paths.ts';
 import { installManually } from './manual-installation.ts';
@@ -21,7 +21,6 @@ const folder = '/var/lib/understudy-controller';
 const page = guide('two-hosts');
 const fencing = guide('power-fencing');
 const monitoring = guide('monitoring');
-const password = () => readFileSync(lab.passwordFile, 'utf8').trim();
 
 const on = (node: string, script: string, input = '') => shell(lab, node, script, input);
 
@@ -102,9 +101,7 @@ test('an installation by hand works, and restarts nothing', async () => {
 });
 
 test('the key that was installed can do nothing else', async () => {
-  const ssh = 'ssh -i /etc/understudy/ssh-key -o UserKnownHostsFile=/etc/understudy/known-hosts';
-  for (const words of ['id', 'understudy-node start quantshift 1 ssh.service'])
-    assert.match(await on(controller, `${ssh} understudy@10.92.3.27 ${words}`), /refused/);
+  await checkKeyIsConfined(lab, controller, 'ct100');
   const { code, stderr } = await lab.ssh('ct101', 'systemctl start quantshift-equity');
   assert.notEqual(code, 0, 'the guard holds it back');
   assert.match(stderr, /Assertion failed/);
@@ -330,19 +327,9 @@ test('docs/monitoring.md: from nothing to a message on a phone', async () => {
 });
 
 test('no secret is to be seen', async () => {
-  const key = (await on(controller, 'sed -n 3p /etc/understudy/ssh-key')).slice(0, 40);
   const topic = (await on(controller, 'cat /etc/understudy/ntfy-url')).split('/').at(-1) ?? '';
   assert.ok(topic.length > 10);
-  for (const node of [controller, 'n27', 'n28']) {
-    const seen = await on(
-      node,
-      `cat /proc/[0-9]*/cmdline | tr '\\0' ' '; journalctl --no-pager; systemctl show '*.service' --no-pager; cat ${folder}/*.json 2>/dev/null || :`,
-    );
-    assert.ok(seen.length > 1_000);
-    assert.ok(!seen.includes(password()), `the password is to be seen on ${node}`);
-    assert.ok(!seen.includes(key), `the key is to be seen on ${node}`);
-    assert.ok(!seen.includes(topic), `the phone's topic is to be seen on ${node}`);
-  }
+  await checkSecretsAreHidden(lab, controller, { "the phone's topic": topic });
 });
 
 test('teardown removes an installation that was made by hand', async () => {

@@ -7,6 +7,7 @@ import * as data from './cases/data.ts';
 import { distantHosts } from './cases/distant-hosts.ts';
 import { doctor } from './cases/doctor.ts';
 import * as drills from './cases/drills.ts';
+import { exposure } from './cases/exposure.ts';
 import * as failing from './cases/failing-fences.ts';
 import * as agents from './cases/fence-agents.ts';
 import { followedRepository } from './cases/git.ts';
@@ -36,10 +37,11 @@ import * as wrong from './cases/wrong-fences.ts';
 import type { Scenario, ShippedWay, Way } from './scenario.ts';
 
 /**
- * `gate WAY` and `short WAY` put a case into --gate and --short on that installation, and `always` into every series.
+ * `gate WAY` and `short WAY` put a case into --gate and --short on that installation.
+ * A series begins with the cases marked `start`, unless the `other-start` is chosen, by --gate or by name.
  * On the checkout, a `long` case needs --all, and --brief skips a `variant`.
  */
-export type Mark = `gate ${Way}` | `short ${ShippedWay}` | 'always' | 'long' | 'variant';
+export type Mark = `gate ${Way}` | `short ${ShippedWay}` | 'start' | 'other-start' | 'long' | 'variant';
 type Row = readonly [Scenario<Way>, ...Mark[]];
 
 const gate = 'gate checkout';
@@ -74,8 +76,9 @@ export const catalogue: readonly Row[] = [
   [doctor, 'variant'],
 
   // A shipped installation plays these as one series.
-  [lifeCycle.installation, 'always'],
-  [lifeCycle.everyFeature, 'always'],
+  [lifeCycle.installation, 'start'],
+  [lifeCycle.everyFeature, 'start'],
+  [upgrades.upgradedInstallation, 'other-start', 'gate deb'],
   [data.scheduledBackup, ...short],
   [redis.switchover, ...short],
   [redis.crash, ...short],
@@ -92,7 +95,7 @@ export const catalogue: readonly Row[] = [
   ...eitherLeader(store.databaseRestored, { standby: ['gate two-machines'] }),
   ...eitherLeader(store.databaseAndLeaderDown, { primary: ['gate two-machines'] }),
   ...eitherLeader(store.leaderFrozen, { standby: ['gate two-machines'] }),
-  [reboots.reboot],
+  [reboots.reboot, gate],
   ...incidents.map((one): Row => [one]),
   [slowLoad],
   [slowLogin, 'variant'],
@@ -115,18 +118,17 @@ export const catalogue: readonly Row[] = [
   [changes.addedNode],
   [changes.rebuiltNode],
   [changes.removedNode],
-  // The gate plays the fences as a stage of their own.
   [failing.deadHypervisor],
   [failing.deadHypervisorBestEffort],
-  [failing.lockedContainer],
-  [failing.slowStop],
-  [failing.refusedKey],
+  [failing.lockedContainer, 'gate deb'],
+  [failing.slowStop, 'gate deb'],
+  [failing.refusedKey, 'gate deb'],
   [failing.freezeAfterBoot],
   [wrong.copiedFence],
-  [wrong.stoppedCopy],
-  [wrong.swappedFences],
+  [wrong.stoppedCopy, 'gate deb'],
+  [wrong.swappedFences, 'gate deb'],
   [wrong.powerOffDrill],
-  [agents.throughProxmox],
+  [agents.throughProxmox, 'gate deb'],
   [agents.throughIpmi],
   [heldPorts, 'gate deb'],
   [upgrades.bareDowngrade],
@@ -135,13 +137,13 @@ export const catalogue: readonly Row[] = [
   [manualTakeOver, 'gate deb'],
   // The group stays in Git until its removal.
   [followedRepository, 'gate deb'],
+  [exposure, 'gate deb'],
   [lifeCycle.rebuiltController, ...short],
   [store.moveToFileAndBack],
-  [lifeCycle.removal, ...short],
+  [lifeCycle.removal, ...short, 'gate deb'],
   [upgrades.packageUpgrade],
-  // The gate plays the latest as a stage of its own.
   ...packagedReleases.map((release): Row => [upgrades.upgradeAndDowngrade(release)]),
-  [upgrades.chartUpgrade, 'gate helm'],
+  [upgrades.chartUpgrade],
   [upgrades.upgrade],
 
   [reboots.rollingReboot],
@@ -169,12 +171,12 @@ export const catalogue: readonly Row[] = [
   [redis.redisHung, gate],
   [redis.redisRestarted, 'variant'],
   [startHook.oldConfigFiles, 'variant', gate],
-  [startHook.managedConfig, gate],
-  [startHook.rewriteAfterCrash, 'variant', gate],
+  [startHook.managedConfig],
+  [startHook.rewriteAfterCrash, 'variant'],
   [startHook.withoutController, 'variant'],
   [restartsUnderWrites('rdb'), 'variant'],
   [restartsUnderWrites('aof'), gate],
-  [hosts.hostFrozen, gate],
+  [hosts.hostFrozen],
   [hosts.sshdDead, 'variant'],
   [programs.unitCrashLoops],
   [programs.switchoverToCrashLoop],
@@ -182,7 +184,7 @@ export const catalogue: readonly Row[] = [
   [redis.wrongMasterauth],
   [hosts.diskFull],
   [hosts.wrongClock, gate],
-  [warm.warmPrograms, gate],
+  [warm.warmPrograms],
   [warm.warmPowerLoss, gate],
   [warm.warmControllerKilled, 'variant'],
   [warm.ignoredGate, gate],

@@ -34,12 +34,17 @@ test('a series begins with the installation, and has the removal before the upgr
   assert.deepEqual(names('two-machines', { only }), ['installation', 'every feature', 'crash']);
 });
 
-test('the upgrade from the latest release is a series of its own, apart from the other cases of the gate', () => {
-  assert.deepEqual(names('deb', { gate: true, only: ['latest release'] }), ['latest release']);
-  assert.deepEqual(
-    select('deb', { gate: true }).filter(({ follows }) => follows),
-    [],
-  );
+test("the gate's series begins with the upgrade, in place of a fresh installation", () => {
+  const gate = names('deb', { gate: true });
+  assert.equal(gate[0], 'upgraded installation');
+  assert.ok(!gate.includes('installation') && !gate.includes('every feature'), gate.join());
+  const only = ['upgraded installation', 'crash'];
+  assert.deepEqual(names('deb', { only }), only);
+  assert.ok(!names('deb', {}).includes('upgraded installation'));
+});
+
+test('the upgrade and downgrade of a release needs no installation, unless another case does', () => {
+  assert.deepEqual(names('deb', { only: ['latest release'] }), ['latest release']);
   const only = ['crash', 'latest release'];
   assert.deepEqual(names('deb', { only }), ['installation', 'every feature', 'crash', 'removal', only[1]]);
 });

@@ -29,6 +29,7 @@ export const isKnown = (name: string, ways: readonly Way[]): boolean =>
 
 function isSelected(marks: readonly Mark[], way: Way, { all, brief, short, gate }: Selection): boolean {
   if (gate) return marks.includes(`gate ${way}`);
+  if (marks.includes('other-start')) return false;
   if (way !== 'checkout') return !short || marks.includes(`short ${way}`);
   return !(marks.includes('long') && !all) && !(marks.includes('variant') && brief);
 }
@@ -51,8 +52,12 @@ export function select(way: Way, selection: Selection): Selected[] {
     .map(([one]) => one);
   if (way === 'checkout') return chosen;
   const needsInstallation = chosen.length === 0 || !chosen.every(({ canComeFirst }) => canComeFirst);
+  const startsOtherwise = rows.some(
+    ([one, ...marks]) => marks.includes('other-start') && chosen.includes(one),
+  );
   const isPreparation = ([one, ...marks]: (typeof rows)[number]): boolean =>
-    marks.includes('always') || chosen.some(({ follows }) => follows === one);
+    marks.includes(startsOtherwise ? 'other-start' : 'start') ||
+    chosen.some(({ follows }) => follows === one);
   return rows
     .filter((row) => chosen.includes(row[0]) || (needsInstallation && isPreparation(row)))
     .map((row) => {

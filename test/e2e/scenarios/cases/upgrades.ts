@@ -73,6 +73,49 @@ const untilFence = (site: Site, node: string, state: 'dormant' | 'awake'): Promi
     everyMs: 250,
   });
 
+const watchConfigFiles = (site: Site): Promise<unknown> =>
+  Promise.all(nodeNames.map((node) => site.configFiles.watch(node)));
+
+function upgradeByPage(site: Site, release: string, primary: string): Promise<void> {
+  return site.undisturbed(primary, async () => {
+    await site.target.upgradePackage?.();
+    await site.settled(primary);
+    assert.equal(await heldPortCount(site), '2');
+    assert.match(await site.understudy('status'), needsSetup);
+    await untilFence(site, primary, fenceUnder(release));
+    await site.target.updateNodes();
+    await site.settled(primary);
+    assert.doesNotMatch(await site.understudy('status'), needsSetup);
+    await untilFence(site, primary, 'dormant');
+  });
+}
+
+/** Installs that release with every feature, upgrades it and switches over. Returns the hashes of its node scripts. */
+async function upgradeFrom(site: Site, release: string, start: Start): Promise<string[]> {
+  const { target } = site;
+  assert.ok(target.installReleasedPackage && target.upgradePackage);
+  if (!rewritingConfig.includes(release)) await watchConfigFiles(site);
+  await target.installReleasedPackage(await releaseCheckout(release));
+  await everyFeature.run(site, start);
+  const releasedScripts = await nodeScripts(site);
+  await upgradeByPage(site, release, start.primary);
+  for (const script of await nodeScripts(site)) assert.ok(!releasedScripts.includes(script));
+  await site.switchOver(start.standby);
+  await untilFence(site, start.standby, 'dormant');
+  return releasedScripts;
+}
+
+export const upgradedInstallation: Scenario<'deb'> = {
+  name: 'upgraded installation',
+  about:
+    'The latest release is installed with every feature, and upgraded without a restart or a lost write.',
+  on: ['deb'],
+  async run(site, start) {
+    await upgradeFrom(site, latestRelease, start);
+    return { primary: start.standby };
+  },
+};
+
 /** Nothing crashes here, so every acknowledged write must be kept. */
 export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
   name: `from ${release} and back`,
@@ -84,32 +127,11 @@ export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
   async run(site, start) {
     const { primary, standby, check } = start;
     const { target } = site;
-    assert.ok(target.installReleasedPackage && target.upgradePackage && target.downgradePackage);
-    const watchConfigFiles = () => Promise.all(nodeNames.map((node) => site.configFiles.watch(node)));
+    assert.ok(target.downgradePackage);
     const rewritesConfig = rewritingConfig.includes(release);
     const releasedFence = fenceUnder(release);
     const checkout = await releaseCheckout(release);
-    if (!rewritesConfig) await watchConfigFiles();
-    await target.installReleasedPackage(checkout);
-    await everyFeature.run(site, start);
-    const releasedScripts = await nodeScripts(site);
-    const upgradeByPage = (): Promise<void> =>
-      site.undisturbed(primary, async () => {
-        await target.upgradePackage?.();
-        await site.settled(primary);
-        assert.equal(await heldPortCount(site), '2');
-        assert.match(await site.understudy('status'), needsSetup);
-        await untilFence(site, primary, releasedFence);
-        await target.updateNodes();
-        await site.settled(primary);
-        assert.doesNotMatch(await site.understudy('status'), needsSetup);
-        await untilFence(site, primary, 'dormant');
-      });
-
-    await upgradeByPage();
-    for (const script of await nodeScripts(site)) assert.ok(!releasedScripts.includes(script));
-    await site.switchOver(standby);
-    await untilFence(site, standby, 'dormant');
+    const releasedScripts = await upgradeFrom(site, release, start);
     await check({ primary: standby });
 
     const { epoch, groupId } = await target.status();
@@ -129,8 +151,8 @@ export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
     await site.settled(primary);
     await check({ primary });
 
-    await upgradeByPage();
-    if (rewritesConfig) await watchConfigFiles();
+    await upgradeByPage(site, release, primary);
+    if (rewritesConfig) await watchConfigFiles(site);
     await removal.run(site, start);
     return { primary, isUnmanaged: true };
   },
