@@ -10,9 +10,15 @@ export interface Breach {
   readonly rule: string;
   readonly words: string;
   readonly excuse: SimulatorExcuse | undefined;
+  /** What it has cost so far: ms of overlap, of downtime, or of writes. A shipped set-up has no excuse without it. */
+  readonly costMs?: number;
   /** Breaches with the same excuse and incident count once. The default is the current time. */
   readonly incident?: string;
 }
+
+/** How long (ms) the clients take to write that much. */
+export const writingMs = ({ options }: Stage, bytes: number): number =>
+  (1000 * bytes) / (options.bytesPerWrite * options.writesPerSecond);
 
 /** What all parts of the judge go by. */
 export interface Bench {

@@ -11,6 +11,7 @@ import { redisPort } from '../../support/node/redis-commands.ts';
 import { compareContent } from './content.ts';
 import type { Term } from './election.ts';
 import type { Network } from './network.ts';
+import { SimSidecar } from './pods.ts';
 import { SimFencePort } from './sim-fence-port.ts';
 import type { MachineWatcher } from './sim-host-port.ts';
 import { SimHostPort } from './sim-host-port.ts';
@@ -34,6 +35,7 @@ export interface SeatTerms {
   readonly nextId: () => number;
   /** Whether the machines of the nodes can be reached beside their Redis. */
   readonly hasHosts: boolean;
+  readonly hasPods?: boolean;
   /** Absent: it is the only controller and needs no lease. */
   readonly election?: SeatElection;
   /** The node on whose machine it runs. Absent: it has a machine of its own. */
@@ -159,7 +161,7 @@ export class ControllerSeat {
   }
 
   #connect(process: SimProcess, { units, nodes }: FailoverGroup['spec']): GroupNode[] {
-    const { network, commands, watcher, nextId, hasHosts } = this.#terms;
+    const { network, commands, watcher, nextId, hasHosts, hasPods } = this.#terms;
     return network.stage.options.names.map((name) => {
       const redis = new SimRedisPort(
         {
@@ -180,6 +182,7 @@ export class ControllerSeat {
         redis,
         compareWith: (primary, order) => compareContent({ network, process }, [name, primary.name], order),
         ...(hasHosts ? { host: new SimHostPort(terms) } : {}),
+        ...(hasPods === true && { pulled: new SimSidecar(terms) }),
         ...(fence && { fence: new SimFencePort(terms, fence) }),
       };
     });

@@ -22,6 +22,25 @@ const onlyInScenarios: readonly string[] = [
   ...fenceFaultKinds,
 ];
 
+/** What waives a guarantee or goes behind the controller's back, and the loss of its status. The manual promises less then. */
+const onlyInVariedSeeds: readonly FaultKind[] = [
+  'promoteByHand',
+  'swapByHand',
+  'writableReplica',
+  'lessMemory',
+  'stranger',
+  'fencing',
+  'mode',
+  'pause',
+  'higherEpoch',
+  'overtakeChange',
+  'restoreRecord',
+  'loseRecord',
+  'restoreDatabase',
+  // The start hook overrides that file, and a pod has its own.
+  'restoreConfigFile',
+];
+
 /** Faults of the machines, controllers and store, drawn by chance. Each is repaired after a while. */
 export class FaultSchedule {
   readonly #context: FaultContext;
@@ -32,13 +51,17 @@ export class FaultSchedule {
   faults = 0;
   #isOver = false;
 
-  constructor(terms: FaultTerms) {
+  constructor(terms: FaultTerms & { readonly isShipped?: boolean }) {
     const context = new FaultContext(terms);
     this.#context = context;
     this.#mistakes = terms.mistakes;
     this.#faults = faultsUnder(context);
     const { chance } = terms;
-    const excluded = [...onlyInScenarios, ...(terms.onNodes === undefined ? placementFaultKinds : [])];
+    const excluded = [
+      ...onlyInScenarios,
+      ...(terms.onNodes === undefined ? placementFaultKinds : []),
+      ...(terms.isShipped === true ? onlyInVariedSeeds : []),
+    ];
     const drawn = Object.entries(this.#faults).filter(([kind]) => !excluded.includes(kind));
     const chosen = drawn.flatMap(([kind]) =>
       chance.happens(0.35) ? [] : Array<FaultKind>(1 + chance.below(4)).fill(kind as FaultKind),

@@ -6,6 +6,7 @@ import { isPromotedByHand, type Server } from '../../support/node/server.ts';
 import type { Stage, StageWatcher } from '../../support/node/stage.ts';
 import { isPastGate } from '../../support/node/unit.ts';
 import { Ledger } from '../excuses/ledger.ts';
+import { type ExcuseCosts, objectionTo } from '../excuses/shipped.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench, Breach } from './bench.ts';
 import { Churn } from './churn.ts';
@@ -60,6 +61,8 @@ export interface JudgeTerms {
   readonly remark?: (words: string) => void;
   /** Rules that are known to be broken. They are ignored, so that other violations are found. */
   readonly except?: readonly string[];
+  /** Only the excuses of the shipped set-ups count, each within its bound. */
+  readonly isShipped?: boolean;
 }
 
 /** Watches everything, checks all rules, and remembers the first violation. */
@@ -68,6 +71,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   readonly sights = new Sights();
   readonly operator = new OperatorActs();
   readonly ledger = new Ledger<SimulatorExcuse>();
+  readonly costs: ExcuseCosts = {};
   readonly confirmed: ConfirmedWrites;
   readonly primaryChanges: PrimaryChanges;
   violation: Violation | undefined;
@@ -87,8 +91,10 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   readonly #silentLosses: SilentLosses;
   readonly #churn: Churn;
   readonly #except: ReadonlySet<string>;
+  readonly #isShipped: boolean;
 
-  constructor({ stage, store, note, remark, witnesses, except = [] }: JudgeTerms) {
+  constructor({ stage, store, note, remark, witnesses, except = [], isShipped = false }: JudgeTerms) {
+    this.#isShipped = isShipped;
     this.#except = new Set(except);
     this.#stage = stage;
     this.#store = store;
@@ -258,9 +264,20 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     else this.tally.switchovers += 1;
   }
 
-  breach({ rule, words, excuse, incident = String(this.#stage.now) }: Breach): void {
-    if (excuse === undefined) this.accuse(rule, words);
-    else if (this.ledger.excuse(excuse, incident)) this.#remark?.(`EXCUSED as ${excuse}, ${rule}: ${words}`);
+  breach({ rule, words, excuse, costMs, incident = String(this.#stage.now) }: Breach): void {
+    if (excuse === undefined) {
+      this.accuse(rule, words);
+      return;
+    }
+    if (this.#isShipped) {
+      const objection = objectionTo(excuse, costMs, this.#store.spec.failover);
+      if (objection !== undefined) {
+        this.accuse(rule, `${words} (${objection})`);
+        return;
+      }
+      this.costs[excuse] = Math.max(this.costs[excuse] ?? 0, Math.ceil(costMs ?? 0));
+    }
+    if (this.ledger.excuse(excuse, incident)) this.#remark?.(`EXCUSED as ${excuse}, ${rule}: ${words}`);
   }
 
   accuse(rule: string, words: string): void {

@@ -3,7 +3,7 @@ import type { Data } from '../../support/node/history.ts';
 import { commonEnd, isPart, missingFrom } from '../../support/node/history.ts';
 import type { Server } from '../../support/node/server.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
-import type { Bench } from './bench.ts';
+import { type Bench, writingMs } from './bench.ts';
 
 /** A change that was decided on: what its old primary had written by then, the histories of it by their ids. */
 interface Opened {
@@ -157,7 +157,7 @@ export class Losses {
     lost: Lost | undefined,
     { by, isNew, excuse }: { by: string; isNew: boolean; excuse: SimulatorExcuse | undefined },
   ): void {
-    const { sights, tally, breach } = this.#bench;
+    const { stage, sights, tally, breach } = this.#bench;
     if (isNew) tally.lossesTold += 1;
     // Promoted by hand, or before that: that is another story.
     if (
@@ -180,6 +180,7 @@ export class Losses {
     const known = knownOf(lost, seen);
     const least =
       lost.inAll === undefined ? this.#bytesOf(lost, seen, false, false) : lost.inAll - lost.pings;
+    const written = Math.max(known, this.#bytesOf(lost, undefined, false, false));
     const how = `${lostBytesExact ? 'exactly' : 'at least'} ${lostBytes} bytes of ${lost.from}'s`;
     const when =
       lost.inAll === undefined ? 'while that was none of its replicas' : 'when that was a replica again';
@@ -194,8 +195,14 @@ export class Losses {
     )
       breach({ rule: 'S3', words, excuse: limit, incident });
     // The lag of a replica that no probe saw is a guess.
-    else if (!lostBytesExact && bound < Math.max(known, this.#bytesOf(lost, undefined, false, false)))
-      breach({ rule: 'S3', words, excuse: 'low-loss-estimate', incident });
+    else if (!lostBytesExact && bound < written)
+      breach({
+        rule: 'S3',
+        words,
+        excuse: 'low-loss-estimate',
+        costMs: writingMs(stage, written - bound),
+        incident,
+      });
     if (isCounted && !lostBytesExact) {
       tally.estimates += 1;
       if (bound < this.#tolerated(inAll - lost.heardOf)) tally.lowEstimates += 1;

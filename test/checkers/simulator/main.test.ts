@@ -17,6 +17,8 @@ for (const args of [
   '--seed abc',
   '--from 3',
   '--placement elsewhere',
+  '--setup elsewhere',
+  '--setup pods --placement nodes',
   '--sedes 3',
   'stray',
 ])

@@ -8,17 +8,19 @@ import {
 } from '../../support/world/checker-arguments.ts';
 import { runSeeds } from './run-seeds.ts';
 import { type Placement, placements } from './setting.ts';
+import { type SetupChoice, setupChoices } from './setups.ts';
 import type { RunResult, Verdict } from './simulation.ts';
 import { Simulation } from './simulation.ts';
 import { Summary } from './summary.ts';
 
 const exitCodes: Readonly<Record<Verdict, number>> = { ok: 0, crash: 1, violation: 2, notConverged: 3 };
 
-const usage = `npm run simulate -- [--seed N [--verbose]] [--seeds COUNT] [--minutes M] [--from N|random] [--hours H] [--workers W] [--placement apart|nodes] [--except RULE]… [--json]
+const usage = `npm run simulate -- [--seed N [--verbose]] [--seeds COUNT] [--minutes M] [--from N|random] [--hours H] [--workers W] [--setup NAME] [--placement apart|nodes] [--except RULE]… [--json]
 Runs the production controller on a simulated clock, network and nodes.
 --minutes: starts no further seed after this time. Without --seeds, it runs as many as fit.
 --from random: draws the first seed, and prints it.
---placement: controllers run on machines of their own, or one on each node. By default, a fifth of the seeds use the nodes.
+--setup: ${setupChoices.join(', ')}. By default, every fourth seed is varied, and the others take the shipped set-ups in turn.
+--placement: runs varied seeds whose controllers are on machines of their own, or one on each node. By default, a fifth of the varied seeds use the nodes.
 --except: goes on when this rule is broken.
 Exit codes: 0 well, 1 a crash of production code, 2 a safety violation or an excuse above its ceiling, 3 not converged, 64 wrong arguments.`;
 
@@ -28,6 +30,7 @@ interface Terms {
   readonly verbose: boolean;
   readonly except: readonly string[];
   readonly placement: Placement | undefined;
+  readonly setup: SetupChoice | undefined;
 }
 
 interface Range {
@@ -50,6 +53,7 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
     workers: { type: 'string' },
     except: { type: 'string', multiple: true },
     placement: { type: 'string' },
+    setup: { type: 'string' },
     json: { type: 'boolean' },
     verbose: { type: 'boolean' },
     help: { type: 'boolean' },
@@ -74,6 +78,10 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
   if (isMany && verbose) throw new UsageError('--verbose goes with --seed');
   const placement = placements.find((one) => one === values.placement);
   if (placement !== values.placement) throw new UsageError(`--placement must be ${placements.join(' or ')}`);
+  const setup = setupChoices.find((one) => one === values.setup);
+  if (setup !== values.setup) throw new UsageError(`--setup must be one of ${setupChoices.join(', ')}`);
+  if (placement !== undefined && (setup ?? 'varied') !== 'varied')
+    throw new UsageError('--placement goes with varied seeds: a shipped set-up has its own');
   const range: Range | undefined = !isMany
     ? undefined
     : {
@@ -97,22 +105,23 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
     verbose,
     except,
     placement,
+    setup,
   };
   return { help, terms, seed: wholeNumber('--seed', seed, anySeed), range };
 }
 
-function tellFailure({ seed, verdict, why, recent }: RunResult, { hours, placement }: Terms): void {
+function tellFailure({ seed, setup, verdict, why, recent }: RunResult, { hours, placement }: Terms): void {
   const placed = placement === undefined ? '' : ` --placement ${placement}`;
-  console.error(`seed ${seed}: ${verdict}`);
+  console.error(`seed ${seed} (${setup}): ${verdict}`);
   for (const line of recent) console.error(`  ${line}`);
   console.error(`  ${why}`);
   console.error(
-    `  again, to the letter: npm run simulate -- --seed ${seed} --hours ${hours}${placed} --verbose`,
+    `  again, to the letter: npm run simulate -- --seed ${seed} --hours ${hours} --setup ${setup}${placed} --verbose`,
   );
 }
 
 async function oneSeed(seed: number, terms: Terms): Promise<number> {
-  const { hours, json, verbose, except, placement } = terms;
+  const { hours, json, verbose, except, placement, setup } = terms;
   // What is told on the way is no part of the document.
   const line = json ? console.error : console.log;
   const result = await new Simulation({
@@ -120,6 +129,7 @@ async function oneSeed(seed: number, terms: Terms): Promise<number> {
     hours,
     except,
     placement,
+    setup,
     ...(verbose ? { tell: line } : {}),
   }).run();
   if (result.verdict !== 'ok') tellFailure(result, terms);
@@ -130,7 +140,7 @@ async function oneSeed(seed: number, terms: Terms): Promise<number> {
   console.log(
     json
       ? JSON.stringify({ ok: summary.worst === 'ok', ...rest, aboveCeiling: summary.aboveCeiling })
-      : `seed ${seed}: ${result.verdict}, trace ${result.hash}, ${result.faults} faults`,
+      : `seed ${seed}: ${result.verdict}, trace ${result.hash}, ${result.faults} faults, ${result.setup}`,
   );
   return exitCodes[summary.worst];
 }
@@ -141,13 +151,13 @@ function tellExcuses({ excuseLines, aboveCeiling }: Summary, { json }: Terms): v
 }
 
 async function manySeeds(range: Range, terms: Terms): Promise<number> {
-  const { hours, json, except, placement } = terms;
+  const { hours, json, except, placement, setup } = terms;
   const summary = new Summary(hours, placement);
   const begun = performance.now();
   const deadline = begun + (range.minutes ?? Number.POSITIVE_INFINITY) * 60_000;
   const isOver = (): boolean => performance.now() >= deadline;
   console.error(`first seed: ${range.first}`);
-  await runSeeds({ ...range, hours, except, placement }, (result) => {
+  await runSeeds({ ...range, hours, except, placement, setup }, (result) => {
     summary.add(result);
     if (result.verdict !== 'ok') tellFailure(result, terms);
     if (summary.seeds % 10 === 0) console.error(`${summary.seeds} seeds`);
@@ -157,7 +167,9 @@ async function manySeeds(range: Range, terms: Terms): Promise<number> {
     throw new Error(`${summary.seeds} of ${range.count} seeds were run`);
   tellExcuses(summary, terms);
   const figures = { ...summary.figures((performance.now() - begun) / 1000), firstSeed: range.first };
-  console.log(json ? JSON.stringify({ ...figures, ...summary.excuseFigures }) : figures);
+  console.log(
+    json ? JSON.stringify({ ...figures, ...summary.excuseFigures, ...summary.setupFigures }) : figures,
+  );
   return exitCodes[summary.worst];
 }
 

@@ -106,6 +106,12 @@ export class Outages {
     return now - outage.outSince >= this.#patienceMs('unreachable');
   }
 
+  /** How much (ms) its outage lacks of what the policy puts up with. */
+  earlyMs(name: string): number {
+    const outage = this.#now.get(name);
+    return outage === undefined ? 0 : outage.since + this.#patienceMs(outage.ill) - this.#stage.now;
+  }
+
   inWords(name: string): string {
     const outage = this.#now.get(name);
     if (outage === undefined) return 'is in service';

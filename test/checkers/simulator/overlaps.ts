@@ -1,3 +1,5 @@
+import { awakeFence } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { isPart, missingFrom } from '../../support/node/history.ts';
 import type { Server } from '../../support/node/server.ts';
 import { isPromotedByHand, isThere, takesWrites } from '../../support/node/server.ts';
@@ -139,6 +141,7 @@ export class Overlaps {
       rule: 'overlap',
       words: `${older.name} and ${newer.name} have both taken writes for ${lasted}`,
       excuse: cause === undefined ? this.#despiteFence(older, newer, episode) : this.#inTime(cause, episode),
+      costMs: until - episode.since,
       incident: String(episode.since),
     });
   }
@@ -206,7 +209,12 @@ export class Overlaps {
     };
     const late = [...older.acknowledgedAt.keys()].filter(isLate);
     const present = new Map([...older.acknowledgedAt].filter(([name]) => !late.includes(name)));
-    if (late.length === 0 || takesWrites({ ...older, acknowledgedAt: present }, stage.now)) return undefined;
+    const { wakesFence, fenceHeldUntil } = stage.machine(older.name);
+    // Without them, the watchdog would have woken a dormant fence.
+    const wouldWake = wakesFence && stage.now >= fenceHeldUntil + leaseTimes.slackMs;
+    const config = { ...older.config, ...(wouldWake && awakeFence) };
+    const alone = { ...older, acknowledgedAt: present, config };
+    if (late.length === 0 || takesWrites(alone, stage.now)) return undefined;
     return late.some((name) => stage.servers.has(name)) ? 'late-replica' : 'unknown-replica';
   }
 }
@@ -218,8 +226,10 @@ function originOf(server: Server): SimulatorExcuse {
 }
 
 /** Why a server that started as a primary accepts writes. The start hook closes it only with the resync guard on. */
-function startOf({ hook, guard }: Server): SimulatorExcuse {
-  if (hook === undefined || hook.journal.length === 0) return 'restarted-primary';
+function startOf({ hook, guard, incarnation }: Server): SimulatorExcuse {
+  // It has never restarted: the group began with two primaries, and the one that was not chosen is still open.
+  if (incarnation === 0) return 'undecided-split-brain';
+  if (hook === undefined) return 'restarted-primary';
   return guard?.isOn === true ? 'opened-after-start' : 'unguarded-start';
 }
 

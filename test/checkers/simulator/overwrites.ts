@@ -1,7 +1,7 @@
 import { commonEnd, type Data, positionOf } from '../../support/node/history.ts';
 import { isPromotedByHand, type Server } from '../../support/node/server.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
-import type { Bench } from './bench.ts';
+import { type Bench, writingMs } from './bench.ts';
 import { isPlannedChange } from './transitions.ts';
 
 /** The time (ms) for a probe and the command that follows it. */
@@ -36,7 +36,13 @@ export class Overwrites {
     if (excuse === 'stale-command') tally.lateOrders += 1;
     const what = `${lost} bytes that ${server.name} holds are nowhere else, nor in a copy`;
     const words = `${by} makes ${server.name} a replica of ${to}: ${what}`;
-    breach({ rule: handsOver ? 'S2' : 'S3', words, excuse, incident: positionOf(server.data) });
+    breach({
+      rule: handsOver ? 'S2' : 'S3',
+      words,
+      excuse,
+      costMs: writingMs(stage, lost),
+      incident: positionOf(server.data),
+    });
   }
 
   /** S2: what becomes of writes by the way that the two servers are set up. */
@@ -67,6 +73,7 @@ export class Overwrites {
         rule: 'wiped',
         words: `${server.name} resyncs from ${source}, and drops the only copy of ${nowhere} bytes`,
         excuse: this.#resyncExcuse(server, before, source),
+        costMs: writingMs(this.#bench.stage, nowhere),
         incident: positionOf(before),
       });
     return { lost, nowhere };

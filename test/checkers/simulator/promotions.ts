@@ -2,7 +2,7 @@ import type { Data } from '../../support/node/history.ts';
 import { commonEnd, isPart, missingFrom } from '../../support/node/history.ts';
 import type { Server } from '../../support/node/server.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
-import type { Bench, Breach } from './bench.ts';
+import { type Bench, type Breach, writingMs } from './bench.ts';
 import { isLinked, isRescue } from './rescue.ts';
 import type { Unjudged } from './tally.ts';
 
@@ -57,11 +57,12 @@ export class Promotions {
       ...this.#stale(server, old ?? server, { by, late }),
       ...(old === undefined ? [] : this.#stillHeard(server, old, late)),
     ];
-    for (const { rule, words, excuse } of faults) {
+    for (const fault of faults) {
+      const { words, excuse } = fault;
       if (blanket === undefined && excuse === 'slow-link') tally.slowLinks += 1;
       const incident = `epoch ${store.status.epoch}`;
       this.#bench.breach({
-        rule,
+        ...fault,
         words: `${by} promotes ${server.name}${words}`,
         excuse: blanket ?? excuse,
         incident,
@@ -98,6 +99,7 @@ export class Promotions {
         rule: 'S4',
         words,
         excuse: late ? 'stale-command' : this.#lagExcuse(server, past, { seen, old }),
+        costMs: writingMs(this.#bench.stage, lacking - store.spec.failover.maxLagBytes),
       };
     }
   }
@@ -170,11 +172,11 @@ export class Promotions {
     for (const other of servers.values()) {
       const since = this.#hearsSince.get(other.name);
       if (other.of !== old.name || other.link !== 'up' || since === undefined) continue;
-      const isJustBack = now - Math.max(since, old.raisedAt) < certainMs;
+      const heardMs = now - Math.max(since, old.raisedAt);
       let excuse: SimulatorExcuse | undefined;
       if (late) excuse = 'stale-command';
-      else if (isJustBack) excuse = 'primary-back-too-late';
-      yield { rule: 'S5', words: ` while ${other.name} hears ${old.name}`, excuse };
+      else if (heardMs < certainMs) excuse = 'primary-back-too-late';
+      yield { rule: 'S5', words: ` while ${other.name} hears ${old.name}`, excuse, costMs: heardMs };
     }
   }
 }

@@ -1,8 +1,7 @@
 import type { Status } from '../../../crd/status.ts';
 import { missingFrom } from '../../support/node/history.ts';
 import type { Server } from '../../support/node/server.ts';
-import type { SimulatorExcuse } from '../excuses/table.ts';
-import type { Bench } from './bench.ts';
+import type { Bench, Breach } from './bench.ts';
 import type { Witnesses } from './outages.ts';
 import { Outages } from './outages.ts';
 import { isPlannedChange } from './transitions.ts';
@@ -85,16 +84,17 @@ export class Reigns {
     if (this.#outages.overdueAt(old.name) === stage.now) return;
     const words = `${what}, and the primary ${old.name} ${this.#outages.inWords(old.name)}`;
     const incident = `epoch ${store.status.epoch}`;
-    breach({ rule: 'healthy', words, excuse: this.#excuse(old, late), incident });
+    breach({ rule: 'healthy', words, ...this.#excuse(old, late), incident });
   }
 
-  #excuse(old: Server, late: boolean): SimulatorExcuse | undefined {
+  #excuse(old: Server, late: boolean): Pick<Breach, 'excuse' | 'costMs'> {
     const { stage, store, operator } = this.#bench;
-    if (late) return 'stale-command';
-    if (operator.isAnyAccepted(store.status)) return 'accepted-candidate';
     const sinceMs = stage.now - this.#outages.seemedOverdueAt(old.name);
-    if (sinceMs === 0) return 'early-timeout';
+    const costMs = Math.min(sinceMs, stage.now - old.runsSince);
+    if (late) return { excuse: 'stale-command', costMs };
+    if (operator.isAnyAccepted(store.status)) return { excuse: 'accepted-candidate', costMs };
+    if (sinceMs === 0) return { excuse: 'early-timeout', costMs: this.#outages.earlyMs(old.name) };
     const isJustBack = sinceMs <= decisionMs || this.#outages.isBackUnseen(old, decisionMs);
-    return isJustBack ? 'primary-back-too-late' : undefined;
+    return { excuse: isJustBack ? 'primary-back-too-late' : undefined, costMs };
   }
 }

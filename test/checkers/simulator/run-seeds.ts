@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { Break } from './breaks.ts';
 import type { Placement } from './setting.ts';
+import type { SetupChoice } from './setups.ts';
 import type { RunResult } from './simulation.ts';
 import type { WorkerTerms } from './worker.ts';
 
@@ -14,6 +15,7 @@ export interface SeedRange {
   readonly except?: readonly string[];
   readonly sabotage?: Pick<Break, 'mutation'>;
   readonly placement?: Placement | undefined;
+  readonly setup?: SetupChoice | undefined;
   readonly scenario?: string;
 }
 
@@ -27,7 +29,14 @@ export async function runSeeds(
   const end = first + count;
   const work = (): Promise<void> =>
     new Promise((resolve, reject) => {
-      const workerData: WorkerTerms = { hours, except, sabotage, scenario, placement: range.placement };
+      const workerData: WorkerTerms = {
+        hours,
+        except,
+        sabotage,
+        scenario,
+        placement: range.placement,
+        setup: range.setup,
+      };
       const worker = new Worker(new URL('./worker.ts', import.meta.url), { workerData });
       const feed = (): void => {
         if (next >= end) {

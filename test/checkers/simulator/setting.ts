@@ -3,6 +3,7 @@ import { simAddress, simAddressUnit } from '../../support/node/held-address.ts';
 import type { StageOptions } from '../../support/node/stage.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 import { Chance } from './chance.ts';
+import { installationOf, type ShippedSetup } from './setups.ts';
 import { fenceOf } from './sim-fence-port.ts';
 
 /** Where the controllers run: on machines of their own, or one on each node, with a database as the store. */
@@ -29,6 +30,10 @@ export interface Setting extends StageOptions {
   readonly wayMs: number;
   /** How often a message is lost, or comes late. */
   readonly messageFaults: number;
+  /** The document of a shipped set-up. The simulator puts its own nodes and programs into it. */
+  readonly shipped?: FailoverGroup['spec'];
+  /** The nodes are pods of the Redis chart. */
+  readonly hasPods?: boolean;
 }
 
 export function settingOf(seed: number, placement: Placement = 'apart'): Setting {
@@ -85,16 +90,47 @@ export function settingOf(seed: number, placement: Placement = 'apart'): Setting
   };
 }
 
+/** What the set-up leaves open is drawn as for a varied seed: the load, the size of the data, the programs and the network. */
+export function shippedSetting(seed: number, setup: ShippedSetup): Setting {
+  const { spec, controllers, hasPowerFences } = installationOf(setup);
+  const drawn = settingOf(seed, 'nodes');
+  const names = ['a', 'b', 'c'].slice(0, spec.nodes.length);
+  const hasHosts = spec.nodes.every(({ ssh }) => ssh !== undefined);
+  const { leaseSeconds, cooldownSeconds, maxLagBytes, mode, killAfterSeconds } = spec.failover;
+  return {
+    ...drawn,
+    // The simulated Redis has no memory limit and no save points to set.
+    shipped: { ...spec, redis: { ...spec.redis, config: {} } },
+    names,
+    hasHosts,
+    hasPods: !hasHosts,
+    hooked: hasHosts ? names : [],
+    units: hasHosts ? drawn.units : [],
+    isUnguarded: false,
+    watchdog: killAfterSeconds === 2 ? 'fast' : 'usual',
+    leaseSeconds,
+    cooldownSeconds,
+    maxLagBytes,
+    mode,
+    placement: controllers === 'onEachNode' ? 'nodes' : 'apart',
+    controllers: controllers === 'onEachNode' ? 0 : controllers,
+    fencedNodes: hasPowerFences ? names : [],
+    appendOnly: drawn.appendOnly.length > 0 ? names : [],
+  };
+}
+
 /** The group's document. */
 export function specOf(setting: Setting): FailoverGroup['spec'] {
   const { names, units, hasHosts, leaseSeconds, cooldownSeconds, maxLagBytes, mode } = setting;
-  const spec = simSpec(names, leaseSeconds);
+  const spec = setting.shipped ?? simSpec(names, leaseSeconds);
   const kill = setting.watchdog === 'fast' ? { killAfterSeconds: 2 } : {};
   const host = (name: string) => (hasHosts ? { ssh: { host: name, port: 22, user: 'root' } } : {});
   const fence = (name: string) => (setting.fencedNodes.includes(name) ? { fence: fenceOf(name) } : {});
   const { fencing = spec.failover.fencing } = setting;
   return {
     ...spec,
+    primary: names[0],
+    paused: false,
     nodes: names.map((name) => ({ name, redis: { host: name, port: 6379 }, ...host(name), ...fence(name) })),
     ...(units.includes(simAddressUnit) ? { address: simAddress } : {}),
     units: units.map((name) => ({

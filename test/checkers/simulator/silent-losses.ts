@@ -2,7 +2,7 @@ import type { Status, TransitionRecord } from '../../../crd/status.ts';
 import type { Data } from '../../support/node/history.ts';
 import { commonEnd, positionOf } from '../../support/node/history.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
-import type { Bench } from './bench.ts';
+import { type Bench, writingMs } from './bench.ts';
 import type { Witnesses } from './outages.ts';
 import { conditionOf } from './rest.ts';
 
@@ -32,7 +32,7 @@ const afterAct = {
 
 interface Loss {
   readonly data: Data;
-  readonly words: string;
+  readonly bytes: number;
   readonly at: number;
   /** When the last of the lost writes was made (ms). */
   readonly writtenAt: number;
@@ -95,10 +95,9 @@ export class SilentLosses {
       stage.log.whole(data.segment.id)?.by ?? currentPrimary,
       transition?.from ?? currentPrimary,
     ];
-    const words = `${bytes} bytes of writes are gone`;
     this.#losses.push({
       data,
-      words,
+      bytes,
       at: stage.now,
       writtenAt,
       isRecorded,
@@ -166,7 +165,8 @@ export class SilentLosses {
     for (const one of after.history ?? []) {
       if (!tellsLoss(one) || known.has(toldLoss(one))) continue;
       this.#toldAt = this.#bench.stage.now;
-      this.#toldOf.set(one.from, this.#toldAt);
+      // The report of a primary that restarted with less names no old primary.
+      this.#toldOf.set(one.from ?? before.currentPrimary, this.#toldAt);
     }
   }
 
@@ -210,7 +210,7 @@ export class SilentLosses {
 
   /** Checks a loss whose report is due. Returns false if the group is not ready for another reason: the report is still owed. */
   #close(loss: Loss): boolean {
-    const { store, breach } = this.#bench;
+    const { stage, store, breach } = this.#bench;
     const { owners, writtenAt, isOverdue } = loss;
     const toldAt = isOverdue ? Math.max(...owners.map((node) => this.#toldOf.get(node) ?? 0)) : this.#toldAt;
     if (toldAt >= writtenAt && !isOverdue) return true;
@@ -227,8 +227,9 @@ export class SilentLosses {
     }
     breach({
       rule: 'silentLoss',
-      words: `${loss.words}, and nothing tells`,
+      words: `${loss.bytes} bytes of writes are gone, and nothing tells`,
       excuse,
+      costMs: excuse === 'writes-after-report' ? writtenAt - toldAt : writingMs(stage, loss.bytes),
       incident: positionOf(loss.data),
     });
     return true;

@@ -2,6 +2,7 @@ import type { ControllerEvent } from '../../../controller/loop/pass/controller.t
 import { RedisCommands } from '../../support/node/redis-commands.ts';
 import { Stage } from '../../support/node/stage.ts';
 import type { ExcuseCounts } from '../excuses/ledger.ts';
+import type { ExcuseCosts } from '../excuses/shipped.ts';
 import { Chance } from './chance.ts';
 import { ControllerSeat, type SeatTerms } from './controller-seat.ts';
 import { Election } from './election.ts';
@@ -11,10 +12,12 @@ import { Judge } from './judge.ts';
 import { Network } from './network.ts';
 import { NodeControllers } from './node-controllers.ts';
 import { answerQuestions, followAdvice, isAsking } from './operator.ts';
+import { prepareStarts } from './pods.ts';
 import { conditionOf, movesBack, unrest, waitsAfterRollback } from './rest.ts';
 import type { Scenario } from './scenario.ts';
 import type { Placement, Setting } from './setting.ts';
-import { describe, placementOf, settingOf, specOf } from './setting.ts';
+import { describe, placementOf, settingOf, shippedSetting, specOf } from './setting.ts';
+import { type Setup, type SetupChoice, setupOf } from './setups.ts';
 import { SimStore } from './sim-store.ts';
 import { SimTime } from './sim-time.ts';
 import type { Tally } from './tally.ts';
@@ -24,6 +27,7 @@ export type Verdict = 'ok' | 'crash' | 'violation' | 'notConverged';
 
 export interface RunResult {
   readonly seed: number;
+  readonly setup: Setup;
   readonly verdict: Verdict;
   /** The rule that was broken, where one was. */
   readonly rule?: string;
@@ -35,6 +39,8 @@ export interface RunResult {
   readonly passes: number;
   readonly tally: Tally;
   readonly excuses: ExcuseCounts;
+  /** In a shipped set-up: the highest cost (ms) of each excuse. */
+  readonly costs: ExcuseCosts;
   /** How long (ms) it took to come to rest once the faults had stopped. */
   readonly convergedInMs: number;
   /** The last events before the end, in words. */
@@ -46,7 +52,9 @@ export interface RunOptions {
   readonly hours: number;
   readonly tell?: (line: string) => void;
   readonly except?: readonly string[];
-  /** Absent: the scenario's, or drawn from the seed. */
+  /** Absent: varied with a placement or a scenario, and otherwise by the seed. */
+  readonly setup?: SetupChoice | undefined;
+  /** Of a varied seed. Absent: the scenario's, or drawn from the seed. */
   readonly placement?: Placement | undefined;
   /** The faults of a scenario, in place of those drawn from the seed. */
   readonly scenario?: Scenario;
@@ -82,6 +90,8 @@ const probeMs = 1_000;
 /** One group with its controllers and faults, all from one seed. */
 export class Simulation {
   readonly #options: RunOptions;
+  readonly #setup: Setup;
+  readonly #hasPods: boolean;
   readonly #time = new SimTime();
   readonly #trace: Trace;
   readonly #stage: Stage;
@@ -113,9 +123,17 @@ export class Simulation {
   constructor(options: RunOptions) {
     this.#options = options;
     const { seed, scenario, placement = scenario === undefined ? placementOf(seed) : 'apart' } = options;
-    const setting = { ...settingOf(seed, placement), ...scenario?.setting };
+    const isVaried = (scenario ?? options.placement) !== undefined;
+    const setup = setupOf(seed, options.setup ?? (isVaried ? 'varied' : undefined));
+    const drawn = setup === 'varied' ? settingOf(seed, placement) : shippedSetting(seed, setup);
+    const setting = { ...drawn, ...scenario?.setting };
+    const isShipped = setup !== 'varied';
+    this.#setup = setup;
+    this.#hasPods = setting.hasPods === true;
     this.#trace = new Trace(this.#time.now, options.tell);
     this.#stage = new Stage(setting, this.#time.now);
+    // `setup` refuses two primaries with data of their own.
+    if (isShipped) followFirst(this.#stage);
     this.#network = new Network(this.#time, this.#stage, new Chance(seed, 'network'), {
       wayMs: [setting.wayMs, setting.wayMs * 3],
       faultRate: setting.messageFaults,
@@ -139,6 +157,7 @@ export class Simulation {
       }),
       remark: (words) => this.#trace.remark(this.#time.now, words),
       except: options.except ?? [],
+      isShipped,
       note,
     });
     const terms = this.#seatTerms(setting, note);
@@ -153,9 +172,10 @@ export class Simulation {
       judge: this.#judge,
       seats: this.#seats,
       onNodes: this.#onNodes,
+      isShipped,
       note,
     });
-    note(`seed ${seed}: ${describe(setting)}`);
+    note(`seed ${seed}: ${isShipped ? `${setup}, ` : ''}${describe(setting)}`);
   }
 
   #seatTerms(setting: Setting, note: (words: string) => void): SeatTerms {
@@ -170,6 +190,7 @@ export class Simulation {
         return ids;
       },
       hasHosts: setting.hasHosts,
+      hasPods: this.#hasPods,
       tell: (seat: string, event: ControllerEvent) => this.#told(seat, event),
       note,
     };
@@ -241,7 +262,7 @@ export class Simulation {
   }
 
   #result(verdict: Verdict, convergedInMs: number): RunResult {
-    const { violation, tally, ledger } = this.#judge;
+    const { violation, tally, ledger, costs } = this.#judge;
     const conditions = this.#store.status.conditions ?? [];
     const words: Record<Verdict, string> = {
       ok: '',
@@ -251,6 +272,7 @@ export class Simulation {
     };
     return {
       seed: this.#options.seed,
+      setup: this.#setup,
       verdict,
       ...(verdict === 'violation' && violation !== undefined ? { rule: violation.rule } : {}),
       why: words[verdict],
@@ -260,6 +282,7 @@ export class Simulation {
       passes: this.#passes,
       tally,
       excuses: ledger.counts,
+      costs,
       convergedInMs,
       recent: this.#trace.recent(),
     };
@@ -347,6 +370,7 @@ export class Simulation {
       next.call();
       await settled();
       this.#onNodes?.settled();
+      if (this.#hasPods) prepareStarts(this.#stage);
     }
   }
 
@@ -398,6 +422,14 @@ export class Simulation {
       unrest(this.#stage, this.#store) === '' &&
       now - Math.max(this.#judge.lastEffectAt, lastUnderWay, healed) > restlessMs
     );
+  }
+}
+
+function followFirst(stage: Stage): void {
+  const [first = '', ...others] = stage.options.names;
+  for (const server of others.map((name) => stage.server(name))) {
+    stage.follow(server, first);
+    server.savedRole = { role: 'replica', of: first };
   }
 }
 

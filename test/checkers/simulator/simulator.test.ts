@@ -50,7 +50,7 @@ test('twenty seeds of a day each: no rule broken, and all at rest once the fault
 });
 
 test('a seed is replayed to the letter, and another one is another story', async () => {
-  const run = (seed: number): Promise<RunResult> => new Simulation({ seed, hours: 4 }).run();
+  const run = (seed: number): Promise<RunResult> => new Simulation({ seed, hours: 4, setup: 'varied' }).run();
   const first = await run(3);
   const again = await run(3);
   assert.deepEqual(again, first);

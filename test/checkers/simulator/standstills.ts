@@ -62,7 +62,12 @@ export class Standstills {
     if (this.#since === undefined || stage.now - this.#since <= surelyMs) return;
     const isUnknown = conditions?.some(({ reason }) => reason === 'CandidateStalenessUnknown') === true;
     const words = `a person had to answer, and ${way.words}`;
-    breach({ rule: 'standstill', words, excuse: isUnknown ? 'operator-needed' : undefined });
+    breach({
+      rule: 'standstill',
+      words,
+      excuse: isUnknown ? 'operator-needed' : undefined,
+      costMs: stage.now - this.#since,
+    });
   }
 
   /** To be called whenever the stage has settled. */
@@ -100,7 +105,13 @@ export class Standstills {
     const isSaving = this.#saves && overMs <= 2 * stage.options.saveMs;
     const excuse = way.excuse ?? (isSaving ? 'slow-preserve' : undefined);
     const words = `nobody has taken writes for ${Math.round((stage.now - since) / 1000)} s, and ${way.words}`;
-    breach({ rule: 'standstill', words, excuse, incident: String(this.#anySince) });
+    breach({
+      rule: 'standstill',
+      words,
+      excuse,
+      costMs: stage.now - since,
+      incident: String(this.#anySince),
+    });
     if (excuse === undefined) this.#since = undefined;
   }
 

@@ -10,7 +10,9 @@ import { freshTally } from './tally.ts';
 function summaryOf(counts: readonly number[], first = 0, placement?: Placement): Summary {
   const summary = new Summary(24, placement);
   const run = {
+    setup: 'varied',
     verdict: 'ok',
+    costs: {},
     why: '',
     hash: '',
     hours: 24.5,

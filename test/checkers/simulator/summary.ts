@@ -1,8 +1,9 @@
 import { aboveCeiling, excuseLine, type Run } from '../excuses/ceilings.ts';
 import { type ExcuseCounts, entriesOf } from '../excuses/ledger.ts';
 import { type Incidents, measured } from '../excuses/measured.ts';
-import type { ExcuseId } from '../excuses/table.ts';
+import { type ExcuseId, excuses } from '../excuses/table.ts';
 import type { Placement } from './setting.ts';
+import type { Setup } from './setups.ts';
 import type { RunResult, Verdict } from './simulation.ts';
 
 const byGravity: readonly Verdict[] = ['ok', 'notConverged', 'violation', 'crash'];
@@ -14,6 +15,8 @@ interface Excused {
   count: number;
   /** The sum of each seed's count, squared. */
   squares: number;
+  /** In the shipped set-ups only. */
+  highestCostMs: number;
   readonly seeds: number[];
 }
 
@@ -23,10 +26,14 @@ export class Summary {
   readonly #failed: number[] = [];
   readonly #sums = new Map<string, number>();
   readonly #unjudged = new Map<string, number>();
-  readonly #excused = new Map<ExcuseId, Excused>();
+  readonly #setups = new Map<number, Setup>();
+  readonly #excused = {
+    all: new Map<ExcuseId, Excused>(),
+    varied: new Map<ExcuseId, Excused>(),
+    shipped: new Map<ExcuseId, Excused>(),
+  };
   #longestConvergedMs = 0;
   #longestOverlapMs = 0;
-  #lastSeed = 0;
   readonly #hours: number;
   readonly #placement: Placement | undefined;
 
@@ -37,22 +44,17 @@ export class Summary {
   }
 
   add(result: RunResult): void {
-    const { verdict, seed, hours, faults, passes, tally, convergedInMs } = result;
+    const { verdict, seed, setup, hours, faults, passes, tally, convergedInMs } = result;
     this.#counts[verdict] += 1;
-    this.#lastSeed = Math.max(this.#lastSeed, seed);
+    this.#setups.set(seed, setup);
     if (verdict !== 'ok') this.#failed.push(seed);
     const { longestOverlapMs, unjudged, ...counted } = tally;
     for (const [name, value] of Object.entries({ simulatedHours: hours, faults, passes, ...counted }))
       this.#sums.set(name, (this.#sums.get(name) ?? 0) + value);
     for (const [why, count] of Object.entries(unjudged))
       this.#unjudged.set(why, (this.#unjudged.get(why) ?? 0) + count);
-    for (const [id, count] of entriesOf(result.excuses)) {
-      const excused = this.#excused.get(id) ?? { count: 0, squares: 0, seeds: [] };
-      excused.count += count;
-      excused.squares += count ** 2;
-      excused.seeds.push(seed);
-      this.#excused.set(id, excused);
-    }
+    addExcuses(this.#excused.all, result);
+    addExcuses(this.#excused[setup === 'varied' ? 'varied' : 'shipped'], result);
     this.#longestConvergedMs = Math.max(this.#longestConvergedMs, convergedInMs);
     this.#longestOverlapMs = Math.max(this.#longestOverlapMs, longestOverlapMs);
   }
@@ -70,37 +72,50 @@ export class Summary {
     );
   }
 
+  /** Only the varied seeds have ceilings. */
   get aboveCeiling(): string[] {
-    return aboveCeiling(this.#excuses, this.#run);
+    return aboveCeiling(countsOf(this.#byId), this.#run);
   }
 
+  /** `incidents` is what ceilings are measured by, so it has only the varied seeds. */
   get excuseFigures(): Readonly<Record<string, unknown>> {
-    const excusedSeeds = Object.fromEntries(this.#byId.map(([id, { seeds }]) => [id, firstOf(seeds)]));
+    const all = sorted(this.#excused.all);
+    const excusedSeeds = Object.fromEntries(all.map(([id, { seeds }]) => [id, firstOf(seeds)]));
     const incidents = Object.fromEntries(this.#byId.map(([id, excused]) => [id, incidentsOf(excused)]));
-    return { excuses: this.#excuses, incidents, excusedSeeds, aboveCeiling: this.aboveCeiling };
+    return { excuses: countsOf(all), incidents, excusedSeeds, aboveCeiling: this.aboveCeiling };
+  }
+
+  get setupFigures(): Readonly<Record<string, unknown>> {
+    const used = sorted(this.#excused.shipped).map(([id, { count, highestCostMs, seeds }]) => [
+      id,
+      { count, highestCostMs, seeds: firstOf(seeds) },
+    ]);
+    return { shippedExcuses: Object.fromEntries(used), setups: Object.fromEntries(this.#setups) };
   }
 
   get excuseLines(): string[] {
-    return this.#byId.map(([id, { count, seeds }]) => {
-      const more = seeds.length > namedSeeds ? ` and ${seeds.length - namedSeeds} more` : '';
-      return `excused: ${excuseLine(id, count, this.#run)}, seeds ${firstOf(seeds).join(' ')}${more}`;
-    });
+    const varied = this.#byId.map(
+      ([id, { count, seeds }]) => `excused: ${excuseLine(id, count, this.#run)}, ${seedList(seeds)}`,
+    );
+    const shipped = sorted(this.#excused.shipped).map(
+      ([id, { count, highestCostMs, seeds }]) =>
+        `excused in shipped set-ups: ${id} (${excuses[id].row}): ${count}, highest cost ${highestCostMs} ms, ${seedList(seeds)}`,
+    );
+    return [...varied, ...shipped];
   }
 
   get #run(): Run {
     const kind = this.#placement === 'nodes' ? 'nodes' : 'simulator';
-    const length = (this.seeds * this.#hours) / 24;
+    const seeds = [...this.#setups].flatMap(([seed, setup]) => (setup === 'varied' ? [seed] : []));
+    const length = (seeds.length * this.#hours) / 24;
+    const lastSeed = seeds.reduce((last, seed) => Math.max(last, seed), 0);
     // A measurement of N days ran the seeds 1 to N.
-    const isMeasured = [length, this.seeds, this.#lastSeed].every((one) => one === measured[kind].length);
+    const isMeasured = [length, seeds.length, lastSeed].every((one) => one === measured[kind].length);
     return { kind, length, hasOtherSeeds: !isMeasured || this.#placement === 'apart' };
   }
 
   get #byId(): [ExcuseId, Excused][] {
-    return [...this.#excused].sort(([one], [other]) => one.localeCompare(other));
-  }
-
-  get #excuses(): ExcuseCounts {
-    return Object.fromEntries(this.#byId.map(([id, { count }]) => [id, count]));
+    return sorted(this.#excused.varied);
   }
 
   /** `seconds`: what it took on the wall. */
@@ -126,6 +141,29 @@ export class Summary {
       failedSeeds: this.#failed.sort((a, b) => a - b),
     };
   }
+}
+
+function addExcuses(byId: Map<ExcuseId, Excused>, result: RunResult): void {
+  const costs: ExcuseCounts = result.costs;
+  for (const [id, count] of entriesOf(result.excuses)) {
+    const excused = byId.get(id) ?? { count: 0, squares: 0, highestCostMs: 0, seeds: [] };
+    excused.count += count;
+    excused.squares += count ** 2;
+    excused.highestCostMs = Math.max(excused.highestCostMs, costs[id] ?? 0);
+    excused.seeds.push(result.seed);
+    byId.set(id, excused);
+  }
+}
+
+const sorted = (byId: ReadonlyMap<ExcuseId, Excused>): [ExcuseId, Excused][] =>
+  [...byId].sort(([one], [other]) => one.localeCompare(other));
+
+const countsOf = (byId: readonly [ExcuseId, Excused][]): ExcuseCounts =>
+  Object.fromEntries(byId.map(([id, { count }]) => [id, count]));
+
+function seedList(seeds: readonly number[]): string {
+  const more = seeds.length > namedSeeds ? ` and ${seeds.length - namedSeeds} more` : '';
+  return `seeds ${firstOf(seeds).join(' ')}${more}`;
 }
 
 const incidentsOf = ({ count, squares }: Excused): Incidents => ({

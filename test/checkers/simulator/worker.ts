@@ -2,19 +2,21 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { loadMutated } from '../mutation/load-mutated.ts';
 import type { Break } from './breaks.ts';
 import type { Placement } from './setting.ts';
+import type { SetupChoice } from './setups.ts';
 
 /** What a worker is started with: it runs the seeds that it is sent, one after the other. */
 export interface WorkerTerms {
   readonly hours: number;
   readonly except: readonly string[];
   readonly placement?: Placement | undefined;
+  readonly setup?: SetupChoice | undefined;
   /** Production code as it must not be. */
   readonly sabotage?: Pick<Break, 'mutation'> | undefined;
   /** The name of a scenario whose faults replace those of the seed. */
   readonly scenario?: string | undefined;
 }
 
-const { hours, except, placement, sabotage, scenario: told } = workerData as WorkerTerms;
+const { hours, except, placement, setup, sabotage, scenario: told } = workerData as WorkerTerms;
 if (sabotage !== undefined) loadMutated(sabotage.mutation);
 // Only now: whatever it imports is broken before it is loaded.
 const { Simulation } = await import('./simulation.ts');
@@ -24,7 +26,7 @@ const scenario = [...scenarios, ...nodeScenarios].find(({ name }) => name === to
 if (told !== undefined && scenario === undefined) throw new Error(`there is no scenario ${told}`);
 
 parentPort?.on('message', (seed: number) => {
-  new Simulation({ seed, hours, except, placement, ...(scenario === undefined ? {} : { scenario }) })
+  new Simulation({ seed, hours, except, placement, setup, ...(scenario === undefined ? {} : { scenario }) })
     .run()
     .then(
       (result) => parentPort?.postMessage(result),

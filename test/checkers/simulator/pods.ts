@@ -1,0 +1,77 @@
+/** What the Redis chart adds to a node without a host (deploy/helm/understudy-redis/files). */
+import type { PulledSnapshotsPort, PullOrder } from '../../../controller/ports/host.ts';
+import { type Outcome, refused } from '../../../reconcilers/action.ts';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
+import type { SnapshotDisk } from '../../../reconcilers/facts/observation.ts';
+import { toldOffset } from '../../support/node/history.ts';
+import { keepCopy } from '../../support/node/machine.ts';
+import { done } from '../../support/node/outcomes.ts';
+import { isThere } from '../../support/node/server.ts';
+import type { Stage } from '../../support/node/stage.ts';
+import type { HostTerms } from './sim-host-port.ts';
+
+/** start.sh: the next Redis starts with the write fence and, once it is guarded, as a replica of another pod. */
+export function prepareStarts({ servers, options }: Stage): void {
+  for (const server of servers.values()) {
+    if (isThere(server)) continue;
+    server.savedConfig['min-replicas-to-write'] = fenceValues.fenced;
+    if (server.savedGuard?.isOn === true && server.savedRole.role === 'primary')
+      server.savedRole = { role: 'replica', of: options.names.find((name) => name !== server.name) };
+  }
+}
+
+/** The controller fetches a snapshot through the pod's Redis port, and the sidecar stores it on the pod's volume. */
+export class SimSidecar implements PulledSnapshotsPort {
+  readonly #terms: HostTerms;
+  #copying: SnapshotDisk['copying'];
+  #isClosed = false;
+
+  constructor(terms: HostTerms) {
+    this.#terms = terms;
+  }
+
+  view(): SnapshotDisk {
+    const { network, node } = this.#terms;
+    const copies = network.stage.machine(node).copies.map(({ file }) => file);
+    return { ...(copies.length > 0 && { copies }), ...(this.#copying && { copying: this.#copying }) };
+  }
+
+  async pull({ epoch, keep, runId }: PullOrder): Promise<Outcome> {
+    if (this.#copying?.state === 'running') return refused('HostBusy', 'Another snapshot is being stored.');
+    const { network, node, process } = this.#terms;
+    const { stage, time } = network;
+    const [server, machine] = [stage.server(node), stage.machine(node)];
+    const { data } = server;
+    const answers = (): boolean =>
+      server.process === 'running' &&
+      `${node}#${server.incarnation}` === runId &&
+      network.reaches(process.name, node);
+    const hasBegun = answers();
+    this.#copying = { state: 'running' };
+    time.after(hasBegun ? server.saveMs : network.wayMs(), () => {
+      if (this.#isClosed || !process.isAlive) return;
+      this.#copying = hasBegun && answers() ? undefined : { state: 'failed', message: 'no answer' };
+      if (this.#copying !== undefined) return;
+      const path = `volume:/data/preserved/${Math.floor(time.now)}-epoch${epoch}-dump.rdb`;
+      const position = { path, epoch, replicationId: data.segment.id, offset: toldOffset(data) };
+      const copy = { data, order: { ...position, keep }, file: { ...position, bytes: data.offset } };
+      const deleted = keepCopy(machine, copy).map((old) => old.data);
+      stage.watcher.preserved?.(node, data, deleted);
+    });
+    return done;
+  }
+
+  async readCopy(path: string): Promise<AsyncIterable<Buffer>> {
+    throw new Error(`${path} has no simulated content`);
+  }
+
+  async removeCopy(path: string): Promise<Outcome> {
+    const machine = this.#terms.network.stage.machine(this.#terms.node);
+    machine.copies = machine.copies.filter(({ file }) => file.path !== path);
+    return done;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+}
