@@ -2,6 +2,7 @@ import type { Answer, Answers, Command } from '../../../controller/adapters/redi
 import { isHarmfulLate } from '../../../controller/adapters/redis/late-commands.ts';
 import type { NoAnswer } from '../../../controller/adapters/redis/transport/classify-fault.ts';
 import type { ClientIdentity, Wire } from '../../../controller/adapters/redis/transport/connection.ts';
+import { turnedAway } from '../../support/node/redis-commands.ts';
 import type { Server, ServerConnection } from '../../support/node/server.ts';
 import { deadPeerMs, hears, isThere } from '../../support/node/server.ts';
 import type { Fate, Network } from './network.ts';
@@ -239,8 +240,9 @@ export class HeldClient {
     const server = network.stage.server(node);
     if (!network.reaches(process.name, node)) return;
     if (isThere(server) && !hears(server, network.time.now)) return;
-    if (!isThere(server)) {
-      process.run(() => settle({ kind: 'none', view: { state: 'refused' } }));
+    if (!isThere(server) || server.isFull) {
+      const view: NoAnswer = server.isFull ? turnedAway : { state: 'refused' };
+      process.run(() => settle({ kind: 'none', view }));
       return;
     }
     const connection = new ClientConnection(this.#terms, this.#nextId());

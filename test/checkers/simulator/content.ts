@@ -14,8 +14,11 @@ export async function compareContent(
   const { stage } = network;
   const [replica, primary] = [stage.server(replicaName), stage.server(primaryName)];
   await process.clock.sleep(isPromoted ? 1 : replica.saveMs / 3);
-  const answers = ({ name, incarnation, process: state }: Server, runId: string): boolean =>
-    state === 'running' && `${name}#${incarnation}` === runId && network.reaches(process.name, name);
+  const answers = ({ name, incarnation, process: state, isFull }: Server, runId: string): boolean =>
+    state === 'running' &&
+    !isFull &&
+    `${name}#${incarnation}` === runId &&
+    network.reaches(process.name, name);
   if (!answers(replica, replicaRunId) || !answers(primary, primaryRunId)) return { state: 'failed' };
   const hasMore = (data: Data, other: Data): boolean => {
     const shared = commonEnd(data, other);

@@ -16,6 +16,8 @@ export interface StagedServer {
   write(): Promise<'written' | 'refused'>;
   /** Ends every connection to it, as a fault of the network would. */
   cutConnections(): Promise<void>;
+  /** An application leaks connections up to `maxclients`. */
+  fillClients(): Promise<LeakedClients>;
   kill(): Promise<void>;
   /** SIGSTOP: it takes connections and answers nothing. */
   hang(): Promise<void>;
@@ -27,6 +29,12 @@ export interface StagedServer {
   changePassword(): Promise<void>;
   /** What it would log in to a primary with is wrong from now on. */
   spoilReplicationLogin(): Promise<void>;
+}
+
+export interface LeakedClients {
+  /** Resolves when somebody who keeps trying, such as a replica, has been turned away. */
+  untilTurnedAway(): Promise<void>;
+  free(): Promise<void>;
 }
 
 export interface Stage {
@@ -44,6 +52,7 @@ export interface Stage {
 /** What a simulated server may leave out. */
 export type Feature =
   | 'connections'
+  | 'maxclients'
   | 'passwords'
   | 'waiting clients'
   | 'loading'
@@ -54,6 +63,7 @@ export type Feature =
 const needs: Readonly<Record<Feature, RegExp>> = {
   connections:
     /^(a role is given only|onLost fires|nothing is changed before a claim|a lower epoch|a higher epoch|of two that claim|a connection that was lost|a call that gets no answer)/,
+  maxclients: /^at maxclients/,
   passwords: /^(a wrong password|a wrong replication login|a replication login|no secret)/,
   'waiting clients': /^(a pause holds a writer|dropping clients)/,
   loading: /^a server that reads its data set/,
@@ -80,6 +90,7 @@ export function redisNodeConformance(
   changing(suite);
   claiming(suite);
   failing(suite);
+  crowding(suite);
 }
 
 type Suite = (name: string, run: (stage: Stage, context: TestContext) => Promise<void>) => void;
@@ -405,6 +416,43 @@ function failing(suite: Suite): void {
       .map((one) => inspect(one, { depth: 20, showHidden: true }) + JSON.stringify(one))
       .join();
     for (const secret of secrets) assert.ok(!text.includes(secret));
+  });
+}
+
+function crowding(suite: Suite): void {
+  suite('at maxclients, connections go on and a new controller is turned away', async (stage) => {
+    const { primary, replica } = stage;
+    const node = await claimed(primary, 1);
+    const leaked = await primary.fillClients();
+    const next = primary.node();
+    assert.equal((await next.observe()).state, 'unusable');
+    refusedWith(await next.claim(2), 'NotConnected');
+    await done(node.setConfig({ maxmemory: '0' }));
+    assert.equal((await primaryView(node)).replicas[0]?.state, 'online');
+    assert.equal((await replicaView(replica.node())).link, 'up');
+    await leaked.free();
+    await until('it is let in', async () => (await next.observe()).state === 'answers');
+  });
+
+  suite('at maxclients, a replica gets no new link', async ({ primary, replica, inSync }) => {
+    const [source, node] = [primary.node(), await claimed(replica, 1)];
+    await replicaView(node);
+    await promote(node);
+    await until('the link has ended', async () => (await primaryView(source)).replicas.length === 0);
+    const leaked = await primary.fillClients();
+    assert.equal((await node.follow(primary.endpoint)).kind, 'done');
+    await leaked.untilTurnedAway();
+    assert.equal((await replicaView(node)).link, 'down');
+    await leaked.free();
+    await inSync();
+    assert.equal((await replicaView(node)).link, 'up');
+  });
+
+  suite('at maxclients, dropping the clients makes room', async ({ primary }) => {
+    const node = await claimed(primary, 1);
+    await primary.fillClients();
+    assert.equal((await node.dropClients()).kind, 'done');
+    await primaryView(primary.node());
   });
 }
 

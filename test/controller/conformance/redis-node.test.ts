@@ -1,5 +1,6 @@
 import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
+import { leakClients } from '../../support/redis/leaked-clients.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
@@ -67,6 +68,7 @@ function staged(server: RedisServer, connect: (address: RedisServer['address']) 
       const admin = await server.admin();
       await admin.call('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes');
     },
+    fillClients: () => leakClients(server),
     kill: () => server.kill(),
     hang: () => server.kill('SIGSTOP'),
     wake: () => server.kill('SIGCONT'),

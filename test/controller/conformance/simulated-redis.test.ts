@@ -32,6 +32,17 @@ function simulatedServer(world: World, name: string, pass: (ms: number) => void)
       for (const connection of server.connections.values()) connection.onEnd();
       server.connections.clear();
     },
+    fillClients: async () => {
+      server.isFull = true;
+      return {
+        untilTurnedAway: async () => {
+          for (let second = 0; second < 12; second += 1) pass(1_000);
+        },
+        free: async () => {
+          server.isFull = false;
+        },
+      };
+    },
     kill: async () => endProcess(server, 'crashed', world.now),
     hang: async () => world.hang(name),
     wake: async () => world.wake(name),
@@ -89,7 +100,7 @@ redisNodeConformance("the model's Redis", () => {
     }),
     () => world.advance(1_000),
   );
-}, [...neverModelled, 'connections', 'slow saves']);
+}, [...neverModelled, 'connections', 'maxclients', 'slow saves']);
 
 redisNodeConformance(
   'the simulated Redis, over the simulated network',

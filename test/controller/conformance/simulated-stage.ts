@@ -16,6 +16,7 @@ export async function simulatedStage(
   const staged = (host: string): StagedServer => ({
     endpoint: { host, port: 6379 },
     cutConnections: notModelled,
+    fillClients: notModelled,
     saveSlowly: notModelled,
     changePassword: notModelled,
     spoilReplicationLogin: notModelled,

@@ -84,6 +84,20 @@ describe('a dormant write fence', { concurrency: 5 }, () => {
     assert.match(await write(), /NOREPLICAS/);
   });
 
+  it('stays dormant for as long as maxclients keeps a new waker out', async (t) => {
+    const { stage, primary, replica, write, refuses } = await dormantNode(t);
+    await primary.withClient(async (client) => {
+      await client.call('CONFIG', 'SET', 'maxclients', '1');
+      await client.call('CLIENT', 'KILL', 'TYPE', 'normal');
+      await replica.kill();
+      await until('it says so', async () => (await stage.get(`${run}/wakes-fence`)) === '\n', patiently);
+      await until('it is alone', async () => /connected_slaves:0/.test(await client.info('replication')));
+      assert.equal(await write(client), 'OK');
+      await client.call('CONFIG', 'SET', 'maxclients', '100');
+      await refuses(client);
+    });
+  });
+
   it('is not promised by a watchdog that Redis no longer lets in', async (t) => {
     const { stage, primary } = await dormantNode(t);
     await stage.put(`${run}/login`, 'default\nwrong\n');

@@ -11,8 +11,9 @@ const commands: Readonly<Record<string, (server: Server, now: number) => boolean
     return isDown;
   },
   'redis-cli CLIENT UNPAUSE': (server) => {
-    if (server.process === 'running') server.pausedUntil = 0;
-    return server.process === 'running';
+    const answers = server.process === 'running' && !server.isFull;
+    if (answers) server.pausedUntil = 0;
+    return answers;
   },
 };
 

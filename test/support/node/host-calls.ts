@@ -11,7 +11,7 @@ import { endProcess, isShut, snapshotFile, startProcess } from './server.ts';
 import type { Stage } from './stage.ts';
 import { assignStandby } from './start-hook.ts';
 import { beginStop, crash, isPastGate, isUnknown, type SimUnit } from './unit.ts';
-import { renew } from './watchdog.ts';
+import { hasWatchdog, renew, restartWatchdog } from './watchdog.ts';
 
 export interface HostCommand {
   readonly verb: string;
@@ -24,9 +24,12 @@ export interface HostCommand {
 export abstract class HostCalls extends HostDouble {
   protected readonly machine: Machine;
   readonly #stage: Stage;
+  readonly #armed: Set<string>;
 
-  constructor(stage: Stage, node: string) {
+  /** `armed`: the nodes whose watchdog this controller has armed since it connected. */
+  constructor(stage: Stage, node: string, armed = new Set<string>()) {
     super();
+    this.#armed = armed;
     this.#stage = stage;
     this.machine = stage.machine(node);
   }
@@ -46,10 +49,23 @@ export abstract class HostCalls extends HostDouble {
   }
 
   protected probe(lease: LeaseTerms | undefined, askedAt: number, units?: readonly string[]): HostView {
+    const { machine } = this;
     const { now } = this.#stage;
-    if (lease !== undefined) renew(this.machine, lease, { askedAt, now });
-    this.machine.leavingSeenAt = now;
-    return hostView(this.#stage, this.machine.name, units);
+    const watched = this.#stage.watched(machine.name);
+    const wasWatched = hasWatchdog(watched);
+    if (lease !== undefined) renew(machine, lease, { askedAt, now });
+    const mayArm = lease !== undefined && lease.seconds > 0 && lease.epoch >= machine.epoch;
+    if (mayArm && !wasWatched) this.#arm();
+    machine.leavingSeenAt = now;
+    const view = hostView(this.#stage, machine.name, units);
+    // Each new adapter restarts a running watchdog, and reports what the previous one promised (node-witness.ts).
+    if (mayArm && !this.#armed.has(machine.name) && machine.leaving === undefined) this.#arm();
+    return view;
+  }
+
+  #arm(): void {
+    this.#armed.add(this.machine.name);
+    restartWatchdog(this.#stage.watched(this.machine.name));
   }
 
   override startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
@@ -160,7 +176,9 @@ export abstract class HostCalls extends HostDouble {
     this.endingRedis();
     // A Redis that works on its own machine is not stopped (deploy/node/redis.sh, works_here).
     const works = server.role === 'replica' ? server.link === 'up' : !isShut(server, now);
-    if (server.process === 'running' && works) return refused('RedisAnswers', 'its Redis answers there');
+    // One at maxclients turns that question away.
+    if (server.process === 'running' && works && !server.isFull)
+      return refused('RedisAnswers', 'its Redis answers there');
     // A process that hangs is killed in the end.
     endProcess(server, server.process === 'hung' ? 'crashed' : 'stopped', now);
     return done;

@@ -2,6 +2,7 @@ import type { CopyOrder } from '../../../controller/ports/host.ts';
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
 import type { Data } from './history.ts';
 import { freshUnit, type SimUnit } from './unit.ts';
+import { freshWatchdog, type WatchdogProcess } from './watchdog-process.ts';
 
 /** A preserved snapshot, and the command that made it. */
 export interface Copy {
@@ -20,6 +21,8 @@ export interface Machine {
   readonly units: Map<string, SimUnit>;
   /** When its dead-man lease runs out; undefined while no watch runs there. */
   leaseUntil: number | undefined;
+  /** Counts only while there is a lease. */
+  watchdog: WatchdogProcess;
   /** What its watchdog has stopped, after the renewal that lasted until `leaseUntil`. */
   suspended?:
     | {
@@ -49,7 +52,7 @@ export interface Machine {
   killAfterSeconds: number | undefined;
   /** false: its script is older still, and any replica lifts its write fence. */
   refusesAll: boolean;
-  /** false: its script is that of 0.3.0 or older, or its watchdog has no connection to Redis. */
+  /** false: its script is that of 0.3.0 or older, or it has no bash, so its watchdog has no waker. */
   wakesFence: boolean;
   /** Until when (ms) the watchdog leaves a dormant write fence to the controller. */
   fenceHeldUntil: number;
@@ -76,6 +79,7 @@ export function freshMachine(name: string, options: MachineOptions): Machine {
     boots: 1,
     units: new Map(units.map((unit) => [unit, freshUnit(unit, isWarm)])),
     leaseUntil: undefined,
+    watchdog: freshWatchdog(0),
     leaseSeconds: 0,
     renewed: undefined,
     leaving: undefined,

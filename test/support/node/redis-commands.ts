@@ -1,4 +1,5 @@
 import type { Answer, Command } from '../../../controller/adapters/redis/answers.ts';
+import { viewOfErrorReply } from '../../../controller/adapters/redis/transport/classify-fault.ts';
 import type { ReplicationPosition } from '../../../controller/ports/redis-node.ts';
 import type {
   AttachedReplica,
@@ -9,7 +10,7 @@ import type {
 import { historyOf } from '../../../reconcilers/lineage/history.ts';
 import { toldOffset } from './history.ts';
 import type { Server, ServerConnection } from './server.ts';
-import { endSave, goOn, isBusy, isThere } from './server.ts';
+import { dropClients, endSave, goOn, isBusy, isThere } from './server.ts';
 import { admit, guardView, saveGuard, setGuard } from './sim-guard.ts';
 import { integrityView } from './sim-integrity.ts';
 import type { Stage } from './stage.ts';
@@ -34,6 +35,8 @@ const loading = { error: 'LOADING Redis is loading the dataset in memory' };
 export const saveBusy = { error: 'ERR Background save already in progress' };
 export const saveFailed = { error: 'Its disk is full.' };
 export const restarted = { error: 'ERR it has restarted' };
+/** What a controller without a connection sees of a Redis at `maxclients`. */
+export const turnedAway = viewOfErrorReply('ERR max number of clients reached');
 
 /** What a simulated Redis does with a command of a controller's. `look` and `info` are answered without their text. */
 export class RedisCommands {
@@ -166,6 +169,7 @@ export class RedisCommands {
   #kill(server: Server, [what, id]: readonly (string | number)[], by: string): Answer {
     if (what !== 'ID') {
       this.#watcher?.effect(`${by}: ${server.name} CLIENT KILL ${what} ${id}`);
+      dropClients(server);
       return ok;
     }
     const connection = server.connections.get(Number(id));

@@ -1,7 +1,7 @@
 import type { Data } from './history.ts';
 import type { Machine } from './machine.ts';
 import { canContinue, isThere, type Server } from './server.ts';
-import { logIn } from './sim-guard.ts';
+import { isLoggedIn, logIn } from './sim-guard.ts';
 import { receivedWrites, resynced } from './sim-integrity.ts';
 
 /** What replication needs of the stage. */
@@ -35,7 +35,8 @@ export function replicate(stage: Peers, server: Server, before: number): void {
     if (stage.now > timesOutAt) loseLink(stage, server, Math.max(timesOutAt, before));
     return;
   }
-  if ((source.role === 'replica' && source.link !== 'up') || !logIn(server, source)) {
+  const isTurnedAway = source.isFull && !isLoggedIn(server, source);
+  if ((source.role === 'replica' && source.link !== 'up') || isTurnedAway || !logIn(server, source)) {
     loseLink(stage, server);
     return;
   }

@@ -2,6 +2,7 @@ import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { Machine } from './machine.ts';
 import type { Server } from './server.ts';
 import { leaseView, type Watched, watchdogFence } from './watchdog.ts';
+import { restMarginMs } from './watchdog-process.ts';
 
 /** The part of the stage that it needs. */
 interface Stage {
@@ -17,8 +18,6 @@ interface Stage {
 
 /** A controller's connection counts until it has been idle for this long (ms). */
 const idleMs = 3_000;
-/** A watchdog shows that its lease is being renewed until so much (ms) of it is left (deploy/node/watchdog/rest.sh). */
-const restMarginMs = 3_500;
 /** On top of a lease (ms), for the watchdogs of the other nodes. */
 const marginMs = 7_000;
 
@@ -43,6 +42,7 @@ function isUnchallenged(stage: Stage, name: string): boolean {
   if (leaseView(stage.watched(name)).state !== 'carryingOn' || now - own.askedAt < idleMs) return false;
   if (Number(own.config['min-replicas-to-write']) >= watchdogFence) return false;
   return stage.options.names.every((other) => {
+    if (stage.server(other).isFull) return false;
     if (other === name) return true;
     const { process, role, data, askedAt } = stage.server(other);
     const follows = process === 'running' && role === 'replica' && data.segment.id === own.data.segment.id;

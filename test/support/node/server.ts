@@ -96,6 +96,10 @@ export interface Server extends Linked {
   runsSince: number;
   incarnation: number;
   readonly connections: Map<number, ServerConnection>;
+  /** The connections of its node's watchdog: `understudy-fence` and `understudy-watchdog`. */
+  readonly keptByWatchdog: Set<'waker' | 'rest'>;
+  /** An application has leaked connections up to `maxclients`, and takes each one that becomes free. */
+  isFull: boolean;
   /** The highest epoch that a port without connections has announced. */
   claimed: number;
   /** Up to when its clients' writes are counted in. */
@@ -167,6 +171,8 @@ export function freshServer(name: string, now: number): Server {
     runsSince: now,
     incarnation: 0,
     connections: new Map(),
+    keptByWatchdog: new Set(),
+    isFull: false,
     claimed: 0,
     wroteAt: now,
     raisedBy: 'somebodyElse',
@@ -260,10 +266,21 @@ export function endProcess(server: Server, how: 'crashed' | 'stopped', now: numb
   server.countsAgainAt = 0;
   server.acknowledgedAt.clear();
   server.coming = undefined;
+  dropClients(server);
   const connections = [...server.connections.values()];
   server.connections.clear();
   for (const connection of connections) connection.onEnd();
 }
+
+/** CLIENT KILL TYPE normal, apart from the controllers' connections. The leaked ones end too. */
+export function dropClients(server: Server): void {
+  server.keptByWatchdog.clear();
+  server.isFull = false;
+}
+
+/** Whether it serves a new connection now. Those that it has go on at `maxclients`. */
+export const admits = ({ process, isFull }: Server): boolean =>
+  (process === 'running' || process === 'loading') && !isFull;
 
 /** How long (ms) a script keeps the others waiting before Redis tells them so (redis.conf: busy-reply-threshold). */
 const busyAfterMs = 5_000;

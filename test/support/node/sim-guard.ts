@@ -69,9 +69,13 @@ export interface Linked extends Guarded {
 
 const runIdOf = ({ name, incarnation }: Linked): string => `${name}#${incarnation}`;
 
-/** An established link needs no new login, but it ends with the process at its other end. false: the replica is refused. */
+/** An established link needs no new login, but it ends with the process at its other end. */
+export const isLoggedIn = (replica: Linked, source: Linked): boolean =>
+  replica.link !== 'down' && replica.loggedInAt === runIdOf(source);
+
+/** false: the replica is refused. */
 export function logIn(replica: Linked, source: Linked): boolean {
-  if (replica.link !== 'down' && replica.loggedInAt === runIdOf(source)) return true;
+  if (isLoggedIn(replica, source)) return true;
   if (!acceptsLogin(source, replica)) return false;
   replica.loggedInAt = runIdOf(source);
   replica.wasGuarded = [replica, source].every(({ guard, savedGuard }) => guard?.isOn && savedGuard?.isOn);

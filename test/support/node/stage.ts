@@ -8,6 +8,7 @@ import { replicate } from './replication.ts';
 import { resumePrograms } from './resume.ts';
 import type { Server } from './server.ts';
 import {
+  admits,
   demote,
   endProcess,
   finish,
@@ -208,7 +209,8 @@ export class Stage {
     this.now = now;
     for (const server of this.servers.values()) {
       if (server.strangerSince !== undefined && server.process === 'running' && server.role === 'primary')
-        server.acknowledgedAt.set('stranger', now);
+        if (admits(server) || server.acknowledgedAt.has('stranger'))
+          server.acknowledgedAt.set('stranger', now);
       replicate(this, server, before);
     }
     // Twice, so that a chain of replicas moves, and a dropped link reconnects, in one step.
@@ -228,8 +230,8 @@ export class Stage {
 
   #seesPrimary({ name: own }: Server): boolean {
     return [...this.servers.values()].some(
-      ({ name, role, process }) =>
-        name !== own && role === 'primary' && process === 'running' && this.reaches(own, name),
+      ({ name, role, process, isFull }) =>
+        name !== own && role === 'primary' && process === 'running' && !isFull && this.reaches(own, name),
     );
   }
 
@@ -264,7 +266,11 @@ export class Stage {
     let heardAt = 0;
     for (const [peer, at] of server.acknowledgedAt)
       if (this.servers.has(peer) && !this.outside.has(peer)) heardAt = Math.max(heardAt, at);
-    return { machine: this.machine(name), server, heardAt, now: this.now };
+    const peers = (): Server[] =>
+      this.options.names
+        .filter((peer) => peer !== name && this.reaches(name, peer))
+        .map((peer) => this.server(peer));
+    return { machine: this.machine(name), server, heardAt, peers, now: this.now };
   }
 
   /** The copy goes on without a controller. */

@@ -15,6 +15,8 @@ export interface SimHook {
 interface Server extends Linked {
   readonly hook: SimHook | undefined;
   readonly process: string;
+  /** The hook needs a new connection for each question. */
+  readonly isFull: boolean;
   readonly role: 'primary' | 'replica';
   readonly data: Data;
   readonly snapshot: Data;
@@ -52,7 +54,7 @@ export function assignStandby(server: Server): void {
 }
 
 export function beforeCleanStop(server: Server): void {
-  if (server.hook === undefined || server.process !== 'running') return;
+  if (server.hook === undefined || server.process !== 'running' || server.isFull) return;
   server.hook.cleanFiles = server.data;
   note(server, { event: 'stop', role: server.role, isClean: true, ...at(server.data) });
 }
@@ -75,7 +77,7 @@ export function afterTakeOver(server: Server): void {
 }
 
 export function openWithoutController(server: Server, seesPrimary: () => boolean, now: number): void {
-  if (server.config[fence] !== closedAtStart[fence] || server.process !== 'running') return;
+  if (server.config[fence] !== closedAtStart[fence] || server.process !== 'running' || server.isFull) return;
   if (now - Math.max(server.askedAt, server.runsSince) < controllerWaitMs) return;
   if (!isReplaced(server) && !seesPrimary())
     server.config[fence] = server.savedConfig[fence] === '0' ? '0' : '1';

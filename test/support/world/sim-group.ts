@@ -23,7 +23,7 @@ import { simAddress, simAddressUnit } from '../node/held-address.ts';
 import { toldOffset } from '../node/history.ts';
 import { comparedContent } from './compared-content.ts';
 import type { Meddling } from './sim-ports.ts';
-import { ControllerKilled, calm, simClock, simNodes } from './sim-ports.ts';
+import { ControllerKilled, calm, noSessions, simClock, simNodes } from './sim-ports.ts';
 import { World } from './world.ts';
 
 export const units = ['bot-a.service', 'bot-b.service'];
@@ -81,6 +81,7 @@ export class SimGroup {
   clockErrorMs = 0;
   #tracker = this.#newTracker();
   #memory: Memory = emptyMemory;
+  #sessions = noSessions();
   #observer: Observer;
   #fences: FenceWatch;
   #absences: readonly Absence[] = [];
@@ -144,6 +145,7 @@ export class SimGroup {
   /** The process dies: what it remembered is gone, what it recorded stays. */
   restart(): void {
     this.#memory = emptyMemory;
+    this.#sessions = noSessions();
     this.#tracker = this.#newTracker();
     this.#observer = this.#newObserver();
     this.#fences = new FenceWatch(simClock(this.world));
@@ -158,7 +160,7 @@ export class SimGroup {
 
   /** A node without `ssh` or `local` has no host. */
   nodes(): Map<string, GroupNode> {
-    const nodes = simNodes(this.world, this.meddling);
+    const nodes = simNodes(this.world, this.meddling, this.#sessions);
     for (const { name, ssh, local, fence } of this.#stored().group.spec.nodes) {
       const node = nodes.get(name);
       if (node === undefined) continue;

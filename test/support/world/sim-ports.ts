@@ -9,7 +9,7 @@ import type { HostView, RedisView } from '../../../reconcilers/facts/observation
 import { HostCalls, type HostCommand } from '../node/host-calls.ts';
 import { done, lost, stillPowered } from '../node/outcomes.ts';
 import { outcomeOf, RedisCalls } from '../node/redis-calls.ts';
-import { RedisCommands, redisPort, shownPosition } from '../node/redis-commands.ts';
+import { RedisCommands, redisPort, shownPosition, turnedAway } from '../node/redis-commands.ts';
 import { hears, isThere, type Server } from '../node/server.ts';
 import { isPastGate } from '../node/unit.ts';
 import type { World } from './world.ts';
@@ -36,6 +36,15 @@ export const calm = (): Meddling => ({
   between: () => undefined,
 });
 
+/** What a controller's adapters keep until it restarts, by node. */
+export interface Sessions {
+  /** The incarnation of the Redis to which it has a connection. */
+  readonly connected: Map<string, number>;
+  readonly armed: Set<string>;
+}
+
+export const noSessions = (): Sessions => ({ connected: new Map(), armed: new Set() });
+
 const unsent = refused('NotConnected', 'not connected');
 const sender = { from: { id: 0, name: '', onEnd: () => undefined }, by: '@' };
 
@@ -58,17 +67,19 @@ function effect(meddling: Meddling, what: string, node: string, apply: () => Out
   return fault === undefined ? outcome : lost;
 }
 
-/** Delivers each command at once, without connections. */
+/** Delivers each command at once. Its connection matters only at `maxclients`. */
 class DirectRedis extends RedisCalls implements RedisNodePort {
   readonly #world: World;
   readonly #server: Server;
   readonly #commands: RedisCommands;
   readonly #meddling: Meddling;
+  readonly #connected: Sessions['connected'];
   /** The process that was last probed. Only that one is given a role. */
   #probed: number | undefined;
 
-  constructor(world: World, name: string, meddling: Meddling) {
+  constructor(world: World, name: string, meddling: Meddling, { connected }: Sessions) {
     super();
+    this.#connected = connected;
     this.#world = world;
     this.#server = world.get(name);
     this.#commands = new RedisCommands(world);
@@ -76,9 +87,11 @@ class DirectRedis extends RedisCalls implements RedisNodePort {
   }
 
   async observe(): Promise<RedisView> {
+    const isConnected = this.#connect();
     if (this.#isCutOff()) return { state: 'silent' };
     if (!isThere(this.#server)) return { state: 'refused' };
     if (!hears(this.#server, this.#world.now)) return { state: 'silent' };
+    if (!isConnected) return turnedAway;
     this.#probed = this.#server.incarnation;
     return this.#commands.probe(this.#server);
   }
@@ -131,9 +144,18 @@ class DirectRedis extends RedisCalls implements RedisNodePort {
     return !this.#world.host(name).powered || !this.#world.reaches('@', name);
   }
 
+  /** A call that gets no answer ends the connection. */
+  #connect(): boolean {
+    const { name, incarnation, isFull } = this.#server;
+    if (this.#isCutOff() || !hears(this.#server, this.#world.now)) this.#connected.delete(name);
+    else if (!isFull) this.#connected.set(name, incarnation);
+    return this.#connected.get(name) === incarnation;
+  }
+
   #obstacle(): Failure | undefined {
-    if (this.#isCutOff() || !isThere(this.#server)) return unsent;
-    return hears(this.#server, this.#world.now) ? undefined : lost;
+    if (this.#connect()) return undefined;
+    const hangs = isThere(this.#server) && !hears(this.#server, this.#world.now);
+    return hangs && !this.#isCutOff() ? lost : unsent;
   }
 }
 
@@ -141,8 +163,8 @@ class DirectHost extends HostCalls {
   readonly #world: World;
   readonly #meddling: Meddling;
 
-  constructor(world: World, name: string, meddling: Meddling) {
-    super(world, name);
+  constructor(world: World, name: string, meddling: Meddling, { armed }: Sessions) {
+    super(world, name, armed);
     this.#world = world;
     this.#meddling = meddling;
   }
@@ -185,7 +207,7 @@ function simFence(world: World, name: string, meddling: Meddling): FencePort {
   };
 }
 
-export function simNodes(world: World, meddling: Meddling): Map<string, GroupNode> {
+export function simNodes(world: World, meddling: Meddling, sessions = noSessions()): Map<string, GroupNode> {
   return new Map(
     [...world.redis.keys()]
       .filter((name) => !world.outside.has(name))
@@ -194,8 +216,8 @@ export function simNodes(world: World, meddling: Meddling): Map<string, GroupNod
         {
           name,
           endpoint: { host: name, port: redisPort },
-          redis: new DirectRedis(world, name, meddling),
-          host: new DirectHost(world, name, meddling),
+          redis: new DirectRedis(world, name, meddling, sessions),
+          host: new DirectHost(world, name, meddling, sessions),
           fence: simFence(world, name, meddling),
         },
       ]),
