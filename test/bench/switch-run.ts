@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { lostKeys } from '../../controller/commands/demo/missing-keys.ts';
 import { monotonicMs } from '../../controller/commands/demo/traffic/monotonic.ts';
 import { Traffic } from '../../controller/commands/demo/traffic/traffic.ts';
-import { countLostWrites } from '../controller/traffic/lost-writes.ts';
 import type { RedisPair } from '../support/redis/redis-pair.ts';
 import type { BenchedRun } from './bench-run.ts';
 import type { Contender } from './contender.ts';
@@ -64,13 +64,13 @@ export async function measureSwitch(
     const before = await traffic.report({ from: triggeredAt - 1_000, to: triggeredAt - APART_MS });
     if (after.gap.open) throw new Error('the writers had not come back when the run ended');
     await assertPrimary(pair);
-    const { lostWrites } = await countLostWrites(whole.acked, pair.replica.address);
+    const lost = await lostKeys(whole.acked, pair.replica.address);
     return {
       writeGapMs: after.gap.gapMs,
       slowestWriterGapMs: after.slowestWriterGapMs,
       noiseMs: before.gap.gapMs,
       ackedWrites: whole.ackedWrites,
-      lostWrites,
+      lostWrites: lost.length,
       errors: whole.errors,
     };
   } finally {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { keysOf } from '../../../controller/commands/demo/traffic/acked-keys.ts';
 import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
-import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
+import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RoleWatch } from '../role-watch.ts';
 import { RedisFailover } from './redis-failover.ts';
@@ -24,7 +25,7 @@ test('FAILOVER under writers loses nothing, and the role watch sees the promotio
   await traffic.acked((await traffic.report()).ackedWrites + 1_000);
   await traffic.stop();
   const report = await traffic.report();
-  const lost = await countLostWrites(report.acked, pair.replica.address);
-  assert.deepEqual(lost, { checkedWrites: report.ackedWrites, lostWrites: 0, sample: [] });
+  assert.equal([...keysOf(report.acked)].length, report.ackedWrites);
+  await assertNoWriteLost(keysOf(report.acked), pair.replica.address);
   assert.ok((await traffic.report({ from: promotedAt })).ackedWrites >= 500);
 });

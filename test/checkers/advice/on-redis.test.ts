@@ -4,6 +4,7 @@ import { Redis } from 'ioredis';
 import { printed } from '../../../reconcilers/facts/advice.ts';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { traitsOf } from '../../../reconcilers/reasons.ts';
+import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 import { type RedisCase, redisCases } from './redis-cases.ts';
 import { overflowResyncs } from './redis-faults.ts';
@@ -91,7 +92,7 @@ async function follow(t: TestContext, one: RedisCase) {
   const keys = [...acknowledged];
   await stage.until('another write', () => acknowledged.length > keys.length);
   if (givesUp !== undefined) assert.match(message, givesUp);
-  else assert.equal(await stage.node(currentPrimary).call('EXISTS', ...keys), keys.length);
+  else await assertNoWriteLost(keys, stage.node(currentPrimary).address);
 }
 
 describe('advice on real Redis', { concurrency: 3 }, () => {

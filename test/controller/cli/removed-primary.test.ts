@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
+import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 
@@ -34,7 +35,7 @@ test('a controller that starts after the primary was removed routes to it, hands
       acknowledged.push(`key:${count}`);
   }
   await stage.untilPrimary(stage.b);
-  assert.equal(await stage.b.call('EXISTS', ...acknowledged), acknowledged.length);
+  await assertNoWriteLost(acknowledged, stage.b.address);
   assert.equal(await stage.a.info('role'), 'slave');
   await stage.until('the dismissal', async () => !/understudy/.test(await replicationUser()) || undefined);
 });

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { lostKeys } from '../../../controller/commands/demo/missing-keys.ts';
+import { keysOf } from '../../../controller/commands/demo/traffic/acked-keys.ts';
 import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
+import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
-import { countLostWrites } from './lost-writes.ts';
 
 test('four writers are acknowledged, and every acknowledged write is found', async (t) => {
   const server = await RedisServer.start();
@@ -18,8 +20,8 @@ test('four writers are acknowledged, and every acknowledged write is found', asy
   assert.equal(report.acked.length, 4);
   assert.ok(report.acked.every(({ ranges }) => ranges.length === 1));
   assert.deepEqual(report.errors, {});
-  const lost = await countLostWrites(report.acked, server.address);
-  assert.deepEqual(lost, { checkedWrites: report.ackedWrites, lostWrites: 0, sample: [] });
+  assert.equal([...keysOf(report.acked)].length, report.ackedWrites);
+  await assertNoWriteLost(keysOf(report.acked), server.address);
 });
 
 test('keys that vanish are counted as lost', async (t) => {
@@ -32,8 +34,12 @@ test('keys that vanish are counted as lost', async (t) => {
   const report = await traffic.report();
   const admin = await server.admin();
   await admin.del('w:0:3', 'w:1:0');
-  const lost = await countLostWrites(report.acked, server.address);
-  assert.deepEqual([lost.lostWrites, lost.sample], [2, ['w:0:3', 'w:1:0']]);
+  assert.deepEqual(await lostKeys(report.acked, server.address), ['w:0:3', 'w:1:0']);
+  await assert.rejects(
+    assertNoWriteLost(keysOf(report.acked), server.address),
+    /2 acknowledged writes were lost/,
+  );
+  await assert.rejects(assertNoWriteLost([], server.address), /nothing was tried/);
 });
 
 test('a primary that pauses writes makes a gap of at least that long, and only in the window that holds it', async (t) => {
@@ -74,9 +80,8 @@ test('promoting before demoting loses acknowledged writes, and they are counted'
   await traffic.acked((await traffic.report()).ackedWrites + 1_000);
   await traffic.stop();
   const report = await traffic.report();
-  const { lostWrites, sample } = await countLostWrites(report.acked, replica.address);
-  assert.ok(lostWrites >= 900, `${lostWrites} lost`);
-  assert.equal(sample.length, 10);
+  const lost = await lostKeys(report.acked, replica.address);
+  assert.ok(lost.length >= 900, `${lost.length} lost`);
 });
 
 test('a write of unknown fate is skipped, and a dead endpoint is left for the next', async (t) => {

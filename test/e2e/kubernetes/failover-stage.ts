@@ -8,10 +8,10 @@ import {
   type KubeObject,
   PatchType,
 } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { lostKeys } from '../../../controller/commands/demo/missing-keys.ts';
 import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { ConditionType } from '../../../reconcilers/reasons.ts';
-import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
 import type { LogLine } from '../../support/controller/controller-log.ts';
 import { FaultProxy } from '../../support/network/fault-proxy.ts';
 import { groupManifest } from '../../support/redis/group-manifest.ts';
@@ -265,7 +265,7 @@ export class FailoverStage extends RedisStage {
   async lost(traffic: Traffic, at: NodeName): Promise<number> {
     await traffic.stop();
     const { acked } = await traffic.report();
-    return (await countLostWrites(acked, this.server(at).address)).lostWrites;
+    return (await lostKeys(acked, this.server(at).address)).length;
   }
 
   /** Everything that the controller had both servers do, since the marks when they are given. */

@@ -1,4 +1,10 @@
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import {
+  type CheckedWrites,
+  countedBytes,
+  lossProblems,
+  type MayLose,
+} from '../../support/redis/acknowledged-writes.ts';
 import { type BotRecord, overlapMs, overlapsOf, runsOf } from '../lab/bot-log.ts';
 import { type AddressRecord, addressOverlapMs, addressProblems } from './address-verdict.ts';
 import { longestPauseMs } from './longest-pause.ts';
@@ -15,8 +21,8 @@ export interface Ending {
   readonly notReady?: string;
   /** The controller was removed, so there is no status. */
   readonly isUnmanaged?: true;
-  /** Acknowledged writes may be gone. They must be counted or bounded, except after a restore or a manual takeover. */
-  readonly mayLose?: boolean | 'uncounted';
+  /** Acknowledged writes may be gone. */
+  readonly mayLose?: MayLose;
   /** Keys that a restore removed on request, and that its backup was shown to hold. */
   readonly backedUp?: ReadonlySet<string>;
   /** Diverged data was set aside, and can be loaded. */
@@ -42,7 +48,7 @@ export interface Observed {
 }
 
 /** What was seen of a case from outside. */
-export interface Facts extends Observed {
+export interface Facts extends Observed, CheckedWrites {
   readonly ending: Ending;
   readonly records: readonly BotRecord[];
   /** When the bots' records were read (`monotonicMs()`). */
@@ -51,9 +57,6 @@ export interface Facts extends Observed {
   readonly epochBefore: number | undefined;
   /** What each Redis that answers says of itself. */
   readonly roles: Readonly<Record<string, 'primary' | 'replica'>>;
-  /** Acknowledged writes, of bots and of external writers, that the primary does not hold. */
-  readonly lostKeys: readonly string[];
-  readonly checkedWrites: number;
   /** How many more keys the primary has than were replicated before the case. */
   readonly keyGrowth: number;
   /** The preserved snapshots, with their number of keys if Redis can load them. */
@@ -86,13 +89,12 @@ export function judge(facts: Facts): Verdict {
   );
   const problems = [
     ...overlapProblems(records),
-    ...lossProblems(facts, changes),
+    ...lossProblems(facts, ending.mayLose, changes),
     ...endProblems(facts),
     ...botProblems(facts),
     ...copyProblems(facts),
     ...addresses.flatMap((record) => addressProblems(record, ending.primary, changes)),
     ...endedWatches.map((node) => `the watch on ${node} ended by itself`),
-    ...(facts.checkedWrites === 0 ? ['no write was ever acknowledged: nothing was tried'] : []),
     ...(facts.keyGrowth > 0 ? [] : ['keys from before the case are gone']),
     ...(isRefused ? ['a bot could not log in'] : []),
     ...(facts.showsSecret ? ['the log or a notification shows a secret'] : []),
@@ -135,25 +137,11 @@ export function changesOf({ history = [], lastTransition }: Status, after = 0): 
   return all.filter(({ epoch }) => epoch > after);
 }
 
-const countedBytes = (changes: readonly TransitionRecord[]): number =>
-  changes.reduce((sum, { lostBytes = 0 }) => sum + lostBytes, 0);
-
 const overlapProblems = (records: readonly BotRecord[]): string[] =>
   overlapsOf(records).map(
     ({ bot, nodes, fromMs, toMs }) =>
       `${bot} ran on ${nodes.join(' and ')} at once for ${round(toMs - fromMs)} ms`,
   );
-
-function lossProblems({ ending, lostKeys }: Facts, changes: readonly TransitionRecord[]): string[] {
-  if (lostKeys.length === 0 || ending.mayLose === 'uncounted') return [];
-  const sample = lostKeys.slice(0, 3).join(', ');
-  const lost = `${lostKeys.length} acknowledged writes were lost (${sample} …)`;
-  if (ending.mayLose !== true) return [lost];
-  const isBounded = changes.some(
-    ({ lostBytesExact, unreplicatedSeconds }) => !lostBytesExact && unreplicatedSeconds,
-  );
-  return countedBytes(changes) > 0 || isBounded ? [] : [`${lost}, and counted as 0 bytes`];
-}
 
 function endProblems({ ending, status, roles }: Facts): string[] {
   const problems: string[] = [];

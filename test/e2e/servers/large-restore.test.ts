@@ -8,10 +8,11 @@ import { backupsIn } from '../../../controller/adapters/backup/backups.ts';
 import { DirectoryStore } from '../../../controller/adapters/backup/directory-store.ts';
 import { joinParts } from '../../../controller/adapters/backup/join-parts.ts';
 import { hasTwoParts } from '../../../controller/adapters/backup/manifest.ts';
+import { keysOf } from '../../../controller/commands/demo/traffic/acked-keys.ts';
 import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { writeDataSet } from '../../bench/sizes/data-set.ts';
-import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';
+import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 
@@ -69,7 +70,7 @@ for (const [when, hasRoom, isJoined] of [
     assert.equal(await b.keys(), Number(isSplit));
     await run('restore', '--undo', '--yes');
     const { acked } = await traffic.report();
-    for (const node of [a, b]) assert.equal((await countLostWrites(acked, node.address)).lostWrites, 0);
+    for (const node of [a, b]) await assertNoWriteLost(keysOf(acked), node.address);
     await stage.until('the usual settings', async ({ raisedBacklogs }) => {
       const delay = String(await a.call('CONFIG', 'GET', 'repl-diskless-sync-delay'));
       return raisedBacklogs === undefined && delay.endsWith(',5');
@@ -127,7 +128,7 @@ test('writes that exceed the backlog during the load are saved for the undo, wit
   assert.equal((await a.info('sync_full')) === fullResyncs, isSplit);
 
   assert.equal((await stage.command('restore', '--undo', '--yes')).code, 0);
-  assert.equal(await a.call('EXISTS', ...acknowledged), acknowledged.length);
+  await assertNoWriteLost(acknowledged, a.address);
   const leftMs = 600_000 - (Date.now() - stoppedAt);
   assert.ok(Number(await a.call('PTTL', 'ack:0')) < leftMs);
 });
