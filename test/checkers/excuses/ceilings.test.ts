@@ -6,7 +6,7 @@ import type { Incidents } from './measured.ts';
 
 const gate: Run = { kind: 'simulator', length: 200 };
 
-/** The ceiling of an excuse that had these incidents in the gate. */
+/** The ceiling of an excuse that had these incidents in the measured seeds. */
 function ceilingAfter(seen: Incidents | undefined, run: Partial<Run> = {}): number {
   const incidents = seen === undefined ? {} : { 'slow-link': seen };
   return ceilingFrom({ source: '', length: gate.length, incidents }, 'slow-link', { ...gate, ...run });
@@ -30,7 +30,7 @@ test('a long run allows more incidents than a short one, but a lower rate', () =
   assert.ok(short < long && long < 1_000 * short);
 });
 
-test('an excuse that never fired may fire 4 times in the gate, and 10 times on other seeds', () => {
+test('an excuse that never fired may fire 4 times in the measured seeds, and 10 times on other seeds', () => {
   assert.equal(ceilingAfter(undefined), 4);
   assert.equal(ceilingAfter(undefined, { length: 80, hasOtherSeeds: true }), 10);
 });

@@ -1,7 +1,4 @@
-import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { SimulatorExcuse } from './table.ts';
-
-type Policy = FailoverGroupSpec['failover'];
 
 /** The highest cost (ms) of each excuse that was used. */
 export type ExcuseCosts = Partial<Record<SimulatorExcuse, number>>;
@@ -9,40 +6,50 @@ export type ExcuseCosts = Partial<Record<SimulatorExcuse, number>>;
 interface Bound {
   /** What the cost measures. */
   readonly of: string;
-  readonly seconds: number | ((policy: Policy) => number);
+  /** `failover`: the writes that docs/guarantees.md allows a failover to lose. */
+  readonly seconds: number | 'failover';
 }
 
-const overlap = 'two nodes that accept writes';
-/** A fault of the primary, a controller or the store lasts up to 20 minutes, and a second one may follow. */
+/** Most faults last up to 20 minutes, and a second one may follow. */
 const twoFaults = 40 * 60;
+/** Work on a standby takes up to 3 hours, and it may have just been promoted. */
+const maintenance = 3 * 3_600 + twoFaults;
+
+const overlap: Bound = { of: 'two nodes that accept writes', seconds: 10 };
+/** The operator gives up at most 10 minutes, but a fault may delay the promotion. */
+const givenUp: Bound = { of: 'writes that the operator gives up', seconds: twoFaults };
 
 /** The only excuses of the shipped set-ups. table.ts has the condition of each, and its limit in the manual. */
-export const shippedExcuses: Readonly<Partial<Record<SimulatorExcuse, Bound>>> = {
-  'unobserved-lag': {
-    of: 'lost writes beyond maxLagBytes',
-    seconds: ({ unreachableAfterSeconds, leaseSeconds }) => 36 + unreachableAfterSeconds + leaseSeconds,
-  },
-  'low-loss-estimate': { of: 'lost writes beyond the report', seconds: 10 },
-  'writes-after-report': { of: 'lost writes beyond the report', seconds: 1 },
-  'no-controller': { of: 'downtime', seconds: twoFaults },
-  'stopped-primary': { of: 'downtime', seconds: twoFaults },
+const shippedExcuses: Readonly<Partial<Record<SimulatorExcuse, Bound>>> = {
+  'unobserved-lag': { of: 'lost writes', seconds: 'failover' },
+  'low-loss-estimate': { of: 'lost writes beyond the report', seconds: 'failover' },
+
   'primary-back-too-late': { of: 'service before the primary is replaced', seconds: 8 },
-  'early-timeout': { of: 'the timeout that had not passed', seconds: 2 },
-  'resumed-primary': { of: overlap, seconds: 10 },
-  'opened-after-start': { of: overlap, seconds: 10 },
-  'best-effort-fencing': { of: overlap, seconds: 10 },
-  'accepted-candidate': { of: 'writes that the operator gives up', seconds: 6 * 3_600 },
+  'early-timeout': { of: 'a timeout that is cut short', seconds: 2 },
+
+  'resumed-primary': overlap,
+  'opened-after-start': overlap,
+  'best-effort-fencing': overlap,
+  'second-primary-out-of-reach': { ...overlap, seconds: twoFaults },
+
+  'no-controller': { of: 'downtime', seconds: twoFaults },
+  'stopped-primary': { of: 'downtime', seconds: maintenance },
+  'operator-needed': { of: 'waiting for an answer', seconds: twoFaults },
+  'failback-abandoned': { of: 'downtime', seconds: 0 },
+
+  'accepted-candidate': givenUp,
+  'accepted-data-loss': givenUp,
 };
 
 /** Why a shipped set-up may not use the excuse at that cost. Undefined: it may. */
 export function objectionTo(
   id: SimulatorExcuse,
   costMs: number | undefined,
-  policy: Policy,
+  failoverMs: number,
 ): string | undefined {
   const bound = shippedExcuses[id];
   if (bound === undefined || costMs === undefined) return `${id} does not excuse that in a shipped set-up`;
-  const seconds = typeof bound.seconds === 'number' ? bound.seconds : bound.seconds(policy);
-  if (costMs <= seconds * 1000) return undefined;
-  return `${id} excuses ${seconds} s of ${bound.of}, not ${(costMs / 1000).toFixed(3)} s`;
+  const mostMs = bound.seconds === 'failover' ? failoverMs : bound.seconds * 1000;
+  if (costMs <= mostMs) return undefined;
+  return `${id} excuses ${Math.round(mostMs)} ms of ${bound.of}, not ${Math.ceil(costMs)} ms`;
 }

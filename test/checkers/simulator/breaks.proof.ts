@@ -20,7 +20,7 @@ for (const sabotage of breaks) {
     // What else is not held yet must not end a seed before the break is found.
     const except = rules.filter((rule) => !sabotage.foundAs.includes(rule));
     await runSeeds(
-      { first: 1, count: mostSeeds, hours: day, except, sabotage, placement: 'apart' },
+      { first: 1, count: mostSeeds, hours: day, except, sabotage, setup: 'varied', placement: 'apart' },
       (result) => {
         if (sabotage.foundAs.includes(result.rule ?? result.verdict)) found ??= result;
         return found === undefined ? undefined : 'enough';

@@ -16,6 +16,9 @@ export interface FaultTerms {
   readonly seats: readonly ControllerSeat[];
   /** Set if the controllers run on the nodes. */
   readonly onNodes?: NodeControllers | undefined;
+  /** The group is one of the shipped set-ups. */
+  readonly isShipped?: boolean;
+  readonly hasPods?: boolean;
   readonly note: (words: string) => void;
 }
 
@@ -71,6 +74,10 @@ export class FaultContext {
 
   get onNodes(): NodeControllers | undefined {
     return this.#terms.onNodes;
+  }
+
+  get hasPods(): boolean {
+    return this.#terms.hasPods === true;
   }
 
   get isMended(): boolean {

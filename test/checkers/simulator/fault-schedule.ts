@@ -22,7 +22,7 @@ const onlyInScenarios: readonly string[] = [
   ...fenceFaultKinds,
 ];
 
-/** What waives a guarantee or goes behind the controller's back, and the loss of its status. The manual promises less then. */
+/** The manual promises less after a change by hand, a waived guarantee, a freeze in mid-command or the loss of status. */
 const onlyInVariedSeeds: readonly FaultKind[] = [
   'promoteByHand',
   'swapByHand',
@@ -32,14 +32,22 @@ const onlyInVariedSeeds: readonly FaultKind[] = [
   'fencing',
   'mode',
   'pause',
+  'freezeAtSend',
   'higherEpoch',
   'overtakeChange',
   'restoreRecord',
   'loseRecord',
   'restoreDatabase',
-  // The start hook overrides that file, and a pod has its own.
-  'restoreConfigFile',
 ];
+
+/** The start hook does not depend on redis.conf. The simulated node keeps only one record for both. */
+const onlyWithoutHook: readonly FaultKind[] = ['restoreConfigFile', 'refuseConfig'];
+
+function excludedKinds({ onNodes, isShipped, network }: FaultTerms): readonly string[] {
+  const kinds = [...onlyInScenarios, ...(onNodes === undefined ? placementFaultKinds : [])];
+  if (isShipped !== true) return kinds;
+  return [...kinds, ...onlyInVariedSeeds, ...(network.stage.options.hasHosts ? onlyWithoutHook : [])];
+}
 
 /** Faults of the machines, controllers and store, drawn by chance. Each is repaired after a while. */
 export class FaultSchedule {
@@ -51,17 +59,13 @@ export class FaultSchedule {
   faults = 0;
   #isOver = false;
 
-  constructor(terms: FaultTerms & { readonly isShipped?: boolean }) {
+  constructor(terms: FaultTerms) {
     const context = new FaultContext(terms);
     this.#context = context;
     this.#mistakes = terms.mistakes;
     this.#faults = faultsUnder(context);
     const { chance } = terms;
-    const excluded = [
-      ...onlyInScenarios,
-      ...(terms.onNodes === undefined ? placementFaultKinds : []),
-      ...(terms.isShipped === true ? onlyInVariedSeeds : []),
-    ];
+    const excluded = excludedKinds(terms);
     const drawn = Object.entries(this.#faults).filter(([kind]) => !excluded.includes(kind));
     const chosen = drawn.flatMap(([kind]) =>
       chance.happens(0.35) ? [] : Array<FaultKind>(1 + chance.below(4)).fill(kind as FaultKind),

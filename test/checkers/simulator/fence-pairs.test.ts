@@ -1,19 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { controllers, type FenceCase, failures, fenceCases, nameOf, proofs } from './fence-cases.ts';
+import { fenceCases as cases, nameOf } from './fence-cases.ts';
 import { playPair } from './fence-pairs.ts';
 import { type FenceAllowance, harmsOf } from './fence-rule.ts';
 
-/** Every fence meets every failure and proof. The number of nodes and the controller's restart take turns. */
-function isInTurn({ failure, proof, nodes, controller }: FenceCase): boolean {
-  const turn = Object.keys(failures).indexOf(failure) + Object.keys(proofs).indexOf(proof);
-  const restart = Object.keys(controllers).indexOf(controller);
-  return restart === turn % 3 && nodes === 2 + (Object.keys(failures).indexOf(failure) % 2);
-}
+const skip = process.env.UNDERSTUDY_PROOF !== '1' && 'the soak runs it, with UNDERSTUDY_PROOF=1';
 
-const cases = process.env.UNDERSTUDY_PROOF === '1' ? fenceCases : fenceCases.filter(isInTurn);
-
-test('for the same faults, a group with fences promotes no later and overlaps no longer than one without', async (t) => {
+test('for the same faults, a group with fences promotes no later and overlaps no longer than one without', {
+  skip,
+}, async (t) => {
   const harms: string[] = [];
   const counts = new Map<FenceAllowance, number>();
   let helped = 0;

@@ -6,7 +6,7 @@ import { harmsOf } from './fence-rule.ts';
 
 const frozen = { failure: 'freeze', proof: 'a lease', nodes: 2, controller: 'one controller' } as const;
 
-/** fence-pairs.test.ts plays many more in the gate. */
+/** fence-pairs.test.ts plays all the others in the soak. */
 const cases: readonly FenceCase[] = [
   { ...frozen, fence: 'dead' },
   { ...frozen, fence: 'identical' },

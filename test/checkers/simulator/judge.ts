@@ -8,7 +8,7 @@ import { isPastGate } from '../../support/node/unit.ts';
 import { Ledger } from '../excuses/ledger.ts';
 import { type ExcuseCosts, objectionTo } from '../excuses/shipped.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
-import type { Bench, Breach } from './bench.ts';
+import { type Bench, type Breach, writingMs } from './bench.ts';
 import { Churn } from './churn.ts';
 import { ConfirmedWrites } from './confirmed-writes.ts';
 import { describeStatus } from './describe-status.ts';
@@ -18,7 +18,7 @@ import type { Witnesses } from './outages.ts';
 import { Overlaps } from './overlaps.ts';
 import { Overwrites } from './overwrites.ts';
 import { PrimaryChanges } from './primary-changes.ts';
-import { Promotions } from './promotions.ts';
+import { Promotions, unreplicatedSeconds } from './promotions.ts';
 import { Reigns } from './reigns.ts';
 import { Sights } from './sights.ts';
 import { SilentLosses } from './silent-losses.ts';
@@ -270,7 +270,9 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
       return;
     }
     if (this.#isShipped) {
-      const objection = objectionTo(excuse, costMs, this.#store.spec.failover);
+      const { maxLagBytes, unreachableAfterSeconds, leaseSeconds } = this.#store.spec.failover;
+      const waitSeconds = unreplicatedSeconds + unreachableAfterSeconds + leaseSeconds;
+      const objection = objectionTo(excuse, costMs, writingMs(this.#stage, maxLagBytes) + waitSeconds * 1000);
       if (objection !== undefined) {
         this.accuse(rule, `${words} (${objection})`);
         return;

@@ -15,5 +15,6 @@ export function judgedStage(setting: Partial<Setting>): { stage: Stage; store: S
   const network = new Network(time, stage, new Chance(1, 'network'), { wayMs: [1, 1], faultRate: 0 });
   const store = new SimStore(network, specOf(whole));
   const witnesses = () => ({ leaders: ['@1'], frozen: [], hasHosts: true });
-  return { stage, store, judge: new Judge({ stage, store, witnesses, note: () => undefined }) };
+  const isShipped = whole.shipped !== undefined;
+  return { stage, store, judge: new Judge({ stage, store, witnesses, isShipped, note: () => undefined }) };
 }

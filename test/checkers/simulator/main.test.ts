@@ -36,8 +36,9 @@ test('simulate --seeds 2 --json: the figures of two seeds', () => {
   const args = [main, '--seeds', '2', '--hours', '1', '--json'];
   const run = spawnSync(process.execPath, args, { encoding: 'utf8' });
   assert.equal(run.status, 0, run.stderr);
-  const { ok, seeds } = JSON.parse(run.stdout) as { ok: boolean; seeds: number };
+  const { ok, seeds, setups } = JSON.parse(run.stdout) as Record<string, unknown>;
   assert.deepEqual({ ok, seeds }, { ok: true, seeds: 2 });
+  assert.deepEqual(setups, { 1: 'third-machine-fenced', 2: 'two-machines' });
 });
 
 test('simulate --minutes --from random: fresh seeds until the time is up, with the first one printed', () => {

@@ -1,6 +1,7 @@
 import { goOn, hang } from '../../support/node/server.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
 import { giveReplicasAll, start, stop } from './node-faults.ts';
+import { isNeeded } from './pods.ts';
 
 export type MaintenanceKind =
   | 'restartCleanly'
@@ -27,7 +28,7 @@ export function maintenance(context: FaultContext): Readonly<Record<MaintenanceK
     saveInVain: (name) => saveInVain(context, name),
     serviceStandby: () => withStandby(context, (at, name) => stop(at, name)),
     rebootStandby: () => withStandby(context, reboot),
-    shutDown: (name) => shutDown(context, name),
+    shutDown: (name) => (context.hasPods ? deletePod : shutDown)(context, name),
     relink: (name) => relink(context, name),
     refuseConfig: (name) => refuseConfig(context, name),
     restoreConfigFile: (name) => restoreConfigFile(context, name),
@@ -101,6 +102,31 @@ function shutDown(context: FaultContext, name: string): void {
     network.time.now >= until ||
     network.time.now - machine.leavingSeenAt >= patienceMs;
   context.onceSo(isOver, () => reboot(context, name), longestHoldMs + 1_000);
+}
+
+const longestStopHookMs = 60_000;
+const afterStopHookMs = 2_000;
+
+/** A rollout or an eviction. The pod's stop hook waits until the group can do without it. */
+function deletePod(context: FaultContext, name: string): void {
+  const { stage, network, chance } = context;
+  const [machine, server] = [stage.machine(name), stage.server(name)];
+  if (server.process !== 'running' || machine.leaving !== undefined) return;
+  context.note(`the pod ${name} is deleted`);
+  machine.leaving = 'waits';
+  const until = network.time.now + longestStopHookMs;
+  const { incarnation } = server;
+  const wasPrimary = server.role === 'primary';
+  const replace = (): void => {
+    machine.leaving = undefined;
+    const untilReplaced = context.lastingAbout(() => chance.scaled(1_000, 60_000));
+    if (server.incarnation === incarnation) stop(untilReplaced, name);
+  };
+  context.onceSo(
+    () => network.time.now >= until || !isNeeded(stage, server, wasPrimary),
+    () => context.mendAfter(afterStopHookMs, replace),
+    longestStopHookMs + 1_000,
+  );
 }
 
 /**

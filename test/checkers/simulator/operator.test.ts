@@ -16,6 +16,10 @@ test('the simulated operator runs a command that status prints, also where anoth
   asks(
     'c lost contact with a. Start a. To give those writes up and continue with c, run: understudy accept-data-of c',
   );
+  assert.equal(answerQuestions(stage, store, judge, { isCareful: true }), 'c@7');
+  store.annotate({});
+  stage.settle(stage.now + 600_000);
+  assert.equal(answerQuestions(stage, store, judge, { isCareful: true }), undefined);
   assert.equal(answerQuestions(stage, store, judge), 'c@7');
   asks('nothing to answer');
   assert.equal(answerQuestions(stage, store, judge), undefined);

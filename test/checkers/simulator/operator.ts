@@ -3,6 +3,7 @@ import type { Remedy } from '../../../crd/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { isNodeCommand, runOnNode } from '../../support/node/advised-commands.ts';
 import type { Stage } from '../../support/node/stage.ts';
+import { givenUpMs } from './given-up.ts';
 import type { Judge } from './judge.ts';
 import type { SimStore } from './sim-store.ts';
 
@@ -31,11 +32,20 @@ export function followAdvice(stage: Stage, { status, clocks }: SimStore): Remedy
   return urgent(status).filter((remedy) => runOnNode(stage, remedy));
 }
 
+/** A careful operator rather waits for another node than give up more of its writes (ms) for a promotion. */
+const mostGivenUpMs = 600_000;
+
 /** Where the controller stops and asks, the operator runs the first command that is offered for a running node. */
-export function answerQuestions(stage: Stage, store: SimStore, judge: Judge): string | undefined {
+export function answerQuestions(
+  stage: Stage,
+  store: SimStore,
+  judge: Judge,
+  { isCareful = false } = {},
+): string | undefined {
   const { status } = store;
   const keep = offered(status)
     .map((name) => stage.server(name))
+    .filter((one) => !isCareful || one.role === 'primary' || givenUpMs(stage, one) <= mostGivenUpMs)
     .find(({ process }) => process === 'running');
   if (keep === undefined) return undefined;
   const answer = `${keep.name}@${status.epoch ?? 0}`;

@@ -6,7 +6,7 @@ import type { SnapshotDisk } from '../../../reconcilers/facts/observation.ts';
 import { toldOffset } from '../../support/node/history.ts';
 import { keepCopy } from '../../support/node/machine.ts';
 import { done } from '../../support/node/outcomes.ts';
-import { isThere } from '../../support/node/server.ts';
+import { isThere, type Server } from '../../support/node/server.ts';
 import type { Stage } from '../../support/node/stage.ts';
 import type { HostTerms } from './sim-host-port.ts';
 
@@ -18,6 +18,18 @@ export function prepareStarts({ servers, options }: Stage): void {
     if (server.savedGuard?.isOn === true && server.savedRole.role === 'primary')
       server.savedRole = { role: 'replica', of: options.names.find((name) => name !== server.name) };
   }
+}
+
+/** hooks.sh: the pod is the primary, or the primary refuses writes without it, or its handover may be taken back. */
+export function isNeeded(
+  stage: Stage,
+  { process, role, link, of = '' }: Server,
+  wasPrimary: boolean,
+): boolean {
+  if (process !== 'running') return process === 'hung';
+  if (role === 'primary') return true;
+  if (link !== 'up') return link === 'down' && wasPrimary;
+  return stage.server(of).config['min-replicas-to-write'] !== fenceValues.off;
 }
 
 /** The controller fetches a snapshot through the pod's Redis port, and the sidecar stores it on the pod's volume. */

@@ -3,6 +3,7 @@ import { commonEnd, isPart, missingFrom } from '../../support/node/history.ts';
 import type { Server } from '../../support/node/server.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import { type Bench, type Breach, writingMs } from './bench.ts';
+import { givenUpMs } from './given-up.ts';
 import { isLinked, isRescue } from './rescue.ts';
 import type { Unjudged } from './tally.ts';
 
@@ -65,6 +66,7 @@ export class Promotions {
         ...fault,
         words: `${by} promotes ${server.name}${words}`,
         excuse: blanket ?? excuse,
+        ...(unjudged === 'accepted' && { costMs: givenUpMs(stage, server) }),
         incident,
       });
     }
@@ -99,7 +101,7 @@ export class Promotions {
         rule: 'S4',
         words,
         excuse: late ? 'stale-command' : this.#lagExcuse(server, past, { seen, old }),
-        costMs: writingMs(this.#bench.stage, lacking - store.spec.failover.maxLagBytes),
+        costMs: writingMs(this.#bench.stage, lacking),
       };
     }
   }

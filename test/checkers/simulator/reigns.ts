@@ -90,9 +90,10 @@ export class Reigns {
   #excuse(old: Server, late: boolean): Pick<Breach, 'excuse' | 'costMs'> {
     const { stage, store, operator } = this.#bench;
     const sinceMs = stage.now - this.#outages.seemedOverdueAt(old.name);
-    const costMs = Math.min(sinceMs, stage.now - old.runsSince);
+    const costMs = Math.min(sinceMs, Math.max(0, stage.now - old.runsSince));
     if (late) return { excuse: 'stale-command', costMs };
-    if (operator.isAnyAccepted(store.status)) return { excuse: 'accepted-candidate', costMs };
+    // The writes that this gives up count at the promotion.
+    if (operator.isAnyAccepted(store.status)) return { excuse: 'accepted-candidate', costMs: 0 };
     if (sinceMs === 0) return { excuse: 'early-timeout', costMs: this.#outages.earlyMs(old.name) };
     const isJustBack = sinceMs <= decisionMs || this.#outages.isBackUnseen(old, decisionMs);
     return { excuse: isJustBack ? 'primary-back-too-late' : undefined, costMs };

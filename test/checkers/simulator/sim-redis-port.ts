@@ -17,11 +17,13 @@ const deadline = (): Deadline => new Deadline(Number.MAX_SAFE_INTEGER);
 /** A Redis by simulated messages: the production's EpochClaim, and RedisNode's commands. */
 export class SimRedisPort extends RedisCalls implements RedisNodePort {
   readonly #held: HeldClient;
+  readonly #terms: ClientTerms;
   readonly #claim: EpochClaim;
   readonly #lastLook = new LastLook();
 
   constructor(terms: ClientTerms, nextId: () => number) {
     super();
+    this.#terms = terms;
     this.#held = new HeldClient(terms, nextId);
     this.#claim = new EpochClaim(this.#held, 'understudy:sim');
   }
@@ -35,9 +37,15 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
       const answer = reply.kind === 'answered' ? reply.answers[0] : undefined;
       if (answer === undefined || !('value' in answer)) continue;
       this.#lastLook.over(opened.connection);
-      return answer.value as RedisView;
+      return { ...(answer.value as RedisView), ...(this.#isStopping() && { isStopping: true }) };
     }
     return { state: 'unusable', detail: 'it closes its connections' };
+  }
+
+  /** The stop hook of a node without a host announces itself in Redis. */
+  #isStopping(): boolean {
+    const { stage } = this.#terms.network;
+    return !stage.options.hasHosts && stage.machine(this.#terms.node).leaving !== undefined;
   }
 
   claim(epoch: number): Promise<Outcome> {

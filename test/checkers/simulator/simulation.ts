@@ -116,7 +116,8 @@ export class Simulation {
   /** The last look wanted a status that has not been written. */
   #isUnrecorded = false;
   #isAnswering = false;
-  #hasFaultsStopped = false;
+  /** When the faults stopped. */
+  #healedAt: number | undefined;
   #unitOrders = 0;
   #putOff: Parameters<SimTime['postpone']>[0] | undefined;
 
@@ -173,6 +174,7 @@ export class Simulation {
       seats: this.#seats,
       onNodes: this.#onNodes,
       isShipped,
+      hasPods: this.#hasPods,
       note,
     });
     note(`seed ${seed}: ${isShipped ? `${setup}, ` : ''}${describe(setting)}`);
@@ -230,7 +232,7 @@ export class Simulation {
     const healed = this.#time.now;
     this.#trace.note(healed, '* all faults stop');
     this.#schedule.end();
-    this.#hasFaultsStopped = true;
+    this.#healedAt = healed;
     let convergedInMs = -1;
     // Without a record nobody is chosen before every server has loaded its data.
     const latest = healed + convergeMs + this.#stage.options.loadMs;
@@ -244,6 +246,8 @@ export class Simulation {
           rule: 'S7',
           words: 'a rolled-back switchover is not retried',
           excuse: 'failback-abandoned',
+          // The group is at rest, so its primary and its programs work.
+          costMs: 0,
         });
       break;
     }
@@ -337,14 +341,16 @@ export class Simulation {
         this.#trace.note(this.#time.now, `* the operator runs on ${on}: ${args.join(' ')}`);
         this.#stirs();
       }
-      const answer = answerQuestions(this.#stage, this.#store, this.#judge);
+      const isCareful = this.#setup !== 'varied' && this.#healedAt === undefined;
+      const answer = answerQuestions(this.#stage, this.#store, this.#judge, { isCareful });
       if (answer !== undefined)
         this.#trace.note(this.#time.now, `* the operator accepts the data of ${answer}`);
-      if (answer !== undefined && this.#hasFaultsStopped)
+      if (answer !== undefined && this.#healedAt !== undefined)
         this.#judge.breach({
           rule: 'S7',
           words: 'the group needs an answer to converge',
           excuse: 'operator-needed',
+          costMs: this.#time.now - this.#healedAt,
         });
       if (isAsking(this.#store.status)) this.#asked();
     });

@@ -13,7 +13,8 @@ const mostSeeds = 20;
 
 const missing = scenarios.flatMap(({ missing: what }) => what ?? []);
 
-test('twenty seeds of a day each: no rule broken, and all at rest once the faults stop', {
+test('twenty varied seeds of a day each: no rule broken, and all at rest once the faults stop', {
+  skip: process.env.UNDERSTUDY_PROOF !== '1' && 'the soak runs it, with UNDERSTUDY_PROOF=1',
   todo: missing.length === 0 ? false : missing.join('; '),
 }, async () => {
   const results: RunResult[] = [];

@@ -3,16 +3,22 @@ import { test } from 'node:test';
 import { ceilingOf } from '../excuses/ceilings.ts';
 import { measured } from '../excuses/measured.ts';
 import type { Placement } from './setting.ts';
+import type { Setup } from './setups.ts';
 import { Summary } from './summary.ts';
 import { freshTally } from './tally.ts';
 
 /** Seeds of a day each that break no rule, and are excused so often. */
-function summaryOf(counts: readonly number[], first = 0, placement?: Placement): Summary {
+function summaryOf(
+  counts: readonly number[],
+  first = 0,
+  placement?: Placement,
+  setup: Setup = 'varied',
+): Summary {
   const summary = new Summary(24, placement);
   const run = {
-    setup: 'varied',
+    setup,
     verdict: 'ok',
-    costs: {},
+    costs: { 'slow-link': 7 },
     why: '',
     hash: '',
     hours: 24.5,
@@ -45,6 +51,15 @@ test('an excuse above its ceiling fails a run in which no seed failed', () => {
   assert.equal(summaryOf([ceiling - 1, 1]).worst, 'ok');
   const above = summaryOf([ceiling, 1]);
   assert.deepEqual([above.worst, above.figures(1).ok], ['violation', false]);
+});
+
+test('the shipped set-ups have no ceiling, and their excuses are listed apart', () => {
+  const summary = summaryOf([1_000, 1], 5, undefined, 'pods');
+  assert.equal(summary.worst, 'ok');
+  assert.deepEqual(summary.setupFigures, {
+    shippedExcuses: { 'slow-link': { count: 1_001, highestCostMs: 7, seeds: [5, 6] } },
+    setups: { 5: 'pods', 6: 'pods' },
+  });
 });
 
 for (const placement of [undefined, 'nodes'] as const)

@@ -49,7 +49,7 @@ test('the programs that run on lab hosts are test code of their stage', () => {
 
 test('a change to the planner is simulated and played on hosts, and hunts no mutants', () => {
   const chosen = stagesFor('reconcilers/plan/switchover.ts');
-  for (const name of ['model', 'simulator-tests', 'properties', 'lab', 'harmless'])
+  for (const name of ['model', 'simulator', 'simulator-tests', 'properties', 'lab', 'harmless'])
     assert.ok(chosen.includes(name), name);
   for (const name of ['mutants', 'breaks', 'harmless-breaks']) assert.ok(!chosen.includes(name), name);
 });
@@ -71,7 +71,12 @@ test('a change to a command or a chart runs only the stages that use it', () => 
     'command-tests',
     'package',
   ]);
-  assert.deepEqual(stagesFor('deploy/helm/understudy/values.yaml'), ['helm', 'manifests', 'package']);
+  assert.deepEqual(stagesFor('deploy/helm/understudy/values.yaml'), [
+    'simulator',
+    'helm',
+    'manifests',
+    'package',
+  ]);
   assert.deepEqual(stagesFor('deploy/helm/understudy-redis/values.yaml'), [
     'compat',
     'manifests',
