@@ -72,6 +72,16 @@ export function separatePrimaries(group: GroupFacts): Effect[] {
 }
 
 /**
+ * An old primary that was unreachable in the failover still admits its successor. While that one is down, it may start from
+ * a config file that makes it a replica of the old one again.
+ */
+export function revokeWhileDown({ nodes }: GroupFacts, current: NodeFacts): Effect[] {
+  if (current.data !== undefined) return [];
+  const others = othersThan(nodes, current);
+  return others.flatMap((node) => (node.primary === undefined ? [] : revokeOthers(node, others)));
+}
+
+/**
  * For an unreachable node. One that was last seen as a primary may have writes of its own. With its guard off, the primary
  * may have loaded the admission from disk.
  */

@@ -12,7 +12,7 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { type Change, ownCauses } from '../transition/change.ts';
 import { isUnderWay, openTransition, stepOf } from '../transition/open-transition.ts';
-import { admissible, admitOnly, heldBack, separatePrimaries } from './admission.ts';
+import { admissible, admitOnly, heldBack, revokeWhileDown, separatePrimaries } from './admission.ts';
 import { failover } from './failover.ts';
 import { refusedRole, restoreGuards } from './followers.ts';
 import { guardWhilePaused } from './paused-guard.ts';
@@ -92,6 +92,7 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | unde
     ...nodes.flatMap((node) => endUnits(node, held, group.now)),
     ...openReplicas(nodes),
     ...(current === undefined ? separatePrimaries(group) : restoreGuards(group, nodeOf(group, current))),
+    ...(current === undefined ? [] : revokeWhileDown(group, nodeOf(group, current))),
   ];
   const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
   if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {

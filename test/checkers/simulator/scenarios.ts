@@ -37,6 +37,17 @@ export const scenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'a new primary restarts as a replica of the old one, which was cut off in the failover',
+    setting: { ...two, leaseSeconds: 5, hooked: [] },
+    minutes: 2,
+    foundAs: 'wiped',
+    events: [
+      { at: 5, fault: 'refuseConfig', node: 'b', lasts: 100 },
+      { at: 10, fault: 'unplug', node: 'a', lasts: 30 },
+      { at: 34, fault: 'stop', node: 'b', lasts: 11 },
+    ],
+  },
+  {
     name: 'a controller that has long not reached the primary leaves it alone when its replica loses the link for 2 s',
     setting: two,
     minutes: 90,
