@@ -19,10 +19,15 @@ export interface Measurement {
 /** `nodes` is the simulator with `--placement nodes`. */
 export type RunKind = 'simulator' | 'nodes' | 'chaos';
 
-/** How often each excuse fires. ceilings.ts derives the ceilings from this. */
+/**
+ * How often each excuse fires. ceilings.ts derives the ceilings from this.
+ *
+ * The 200 days were run without the closed start. The split between `restarted-primary` and `undecided-split-brain` is
+ * an estimate: each seed with hosts begins with one incident of the latter.
+ */
 export const measured: Readonly<Record<RunKind, Measurement>> = {
   simulator: {
-    source: 'npm run simulate -- --seeds 200 --json',
+    source: 'npm run simulate -- --seeds 200 --setup varied --json',
     length: 200,
     incidents: {
       'accepted-candidate': { count: 82, cluster: 2 },
@@ -42,7 +47,7 @@ export const measured: Readonly<Record<RunKind, Measurement>> = {
       'operator-needed': { count: 4, cluster: 1 },
       'primary-back-too-late': { count: 25, cluster: 2 },
       'rescue-skips-replica': { count: 1, cluster: 1 },
-      'restarted-primary': { count: 915, cluster: 10 },
+      'restarted-primary': { count: 745, cluster: 10 },
       'resumed-primary': { count: 11, cluster: 2 },
       'second-primary-out-of-reach': { count: 105, cluster: 3 },
       'second-primary-unreported': { count: 1, cluster: 1 },
@@ -50,7 +55,7 @@ export const measured: Readonly<Record<RunKind, Measurement>> = {
       'split-brain-while-primary-down': { count: 5, cluster: 3 },
       'stale-command': { count: 3, cluster: 1 },
       'stopped-primary': { count: 6, cluster: 3 },
-      'undecided-split-brain': { count: 43, cluster: 2 },
+      'undecided-split-brain': { count: 213, cluster: 2 },
       'unguarded-resync': { count: 47, cluster: 4 },
       'unguarded-start': { count: 1, cluster: 1, length: 20 },
       'unobserved-lag': { count: 32, cluster: 2 },
@@ -60,7 +65,7 @@ export const measured: Readonly<Record<RunKind, Measurement>> = {
     },
   },
   nodes: {
-    source: 'npm run simulate -- --seeds 20 --placement nodes --json',
+    source: 'npm run simulate -- --seeds 20 --setup varied --placement nodes --json',
     length: 20,
     incidents: {
       'accepted-candidate': { count: 4, cluster: 1 },
@@ -71,12 +76,12 @@ export const measured: Readonly<Record<RunKind, Measurement>> = {
       'manual-promotion': { count: 39, cluster: 5 },
       'opened-after-start': { count: 3, cluster: 3 },
       'primary-back-too-late': { count: 2, cluster: 1 },
-      'restarted-primary': { count: 53, cluster: 8 },
+      'restarted-primary': { count: 33, cluster: 8 },
       'restored-status-overlap': { count: 1, cluster: 1 },
       'resumed-primary': { count: 2, cluster: 1 },
       'second-primary-out-of-reach': { count: 3, cluster: 1 },
       'second-primary-unreported': { count: 1, cluster: 1 },
-      'undecided-split-brain': { count: 1, cluster: 1 },
+      'undecided-split-brain': { count: 21, cluster: 2 },
       'unguarded-resync': { count: 2, cluster: 2 },
       'unguarded-start': { count: 1, cluster: 1 },
       'unobserved-lag': { count: 5, cluster: 3 },

@@ -9,6 +9,7 @@ export interface Excuse {
 
 /**
  * Every violation that the simulator or chaos lets through, each below its exact condition. measured.ts has the counts.
+ * Each is needed by a measured run, by simulator/excused-scenarios.ts or by chaos/excused-histories.test.ts.
  *
  * Two servers overlap while both accept writes. A rescue promotes a replica because the primary restarted with less data.
  * The bound on downtime is that of the simulator's rule `standstill`.
@@ -41,9 +42,6 @@ export const excuses = {
   'writes-after-report': { row: 'Loss reports rest on probes', checkers: ['simulator'] },
   // A loss is reported after its minute has passed, and the group was not Ready meanwhile.
   'late-loss-report': { row: 'Loss reports rest on probes', checkers: ['simulator'] },
-  // A loss has no figure, but the reason of Ready says that the data of that primary is gone or that no replica is
-  // known to have it.
-  'loss-shown-as-condition': { row: 'Loss reports rest on probes', checkers: ['simulator'] },
 
   // Writes vanish while a node with too little memory is primary, and no switchover went there during that fault.
   'eviction-after-failover': { row: 'Data needs a disk and memory to survive', checkers: ['chaos'] },
@@ -97,8 +95,6 @@ export const excuses = {
   // A controller froze just before a promotion, demotion or stop, which runs at most 1 s after it resumes. The
   // overlap from such a promotion is at most 15 s.
   'stale-command': { row: 'A command arrives late', checkers: ['simulator'] },
-  // A promoted node overlaps for at most 50 ms with the primary that had to be fenced.
-  'brief-overlap': { row: 'A command arrives late', checkers: ['simulator'] },
 
   // An unguarded replica resyncs and drops the only copy of writes. Not if the guard of a paused group was turned
   // off before any controller exited.
@@ -115,7 +111,8 @@ export const excuses = {
   // before the write, there were several.
   'failure-during-recovery': { row: 'Failures come close together', checkers: ['chaos'] },
 
-  // Two nodes overlap, for at most 10 s, while status is lost and names no primary.
+  // Two nodes overlap, for at most 10 s, while status is lost and names no primary. Or a node that was a primary
+  // from the start is still open.
   'undecided-split-brain': { row: 'Only the controller remembers', checkers: ['simulator'] },
   // A primary that had to be fenced overlaps for at most 1.6 s, and status was restored after the last promotion.
   'restored-status-overlap': { row: 'Only the controller remembers', checkers: ['simulator'] },

@@ -27,7 +27,6 @@ interface Allowance {
 const resumed: Allowance = { excuse: 'resumed-primary', ms: 1_050 + 550 };
 const restored: Allowance = { excuse: 'restored-status-overlap', ms: resumed.ms };
 const stale: Allowance = { excuse: 'stale-command', ms: 15_000 };
-const brief: Allowance = { excuse: 'brief-overlap', ms: 50 };
 
 /** The old primary of a promotion, as it was known by then. */
 interface Replaced {
@@ -57,7 +56,7 @@ export class Overlaps {
   readonly #replaced = new Map<string, Replaced>();
   /** By node: the last process whose start was checked. */
   readonly #started = new Map<string, number>();
-  #allowance = brief;
+  #allowance: Allowance | undefined;
   #wasRestored = false;
   #episode: Episode | undefined;
 
@@ -89,7 +88,7 @@ export class Overlaps {
 
   promoting(server: Server, by: string, late: boolean): void {
     const { stage, store, sights } = this.#bench;
-    this.#allowance = late ? stale : brief;
+    this.#allowance = late ? stale : undefined;
     this.#replaced.delete(server.name);
     const from = store.status.transition?.from;
     if (from === undefined || from === server.name) return;
@@ -156,6 +155,7 @@ export class Overlaps {
   #despiteFence(older: Server, newer: Server, episode: Episode): SimulatorExcuse | undefined {
     const { sights, store } = this.#bench;
     const allowance = this.#allowance;
+    if (allowance === undefined) return undefined;
     if (episode.fencedMs <= allowance.ms) return allowance.excuse;
     const isUnheard = (sights.heardAt.get(older.name) ?? 0) < newer.raisedAt;
     if (allowance === stale && isUnheard) return this.#inTime(stale.excuse, episode);

@@ -62,10 +62,8 @@ test('a loss is silent although the group was not ready for another reason', () 
   assert.equal(afterWipe(ready('UnitsNotRunning'), ready('Converged')), 'silentLoss');
 });
 
-test('a loss is excused if Ready says that the primary has lost data', () => {
-  assert.deepEqual(afterWipe(ready('PrimaryRestartedStale'), ready('Converged')), {
-    'loss-shown-as-condition': 1,
-  });
+test('a loss is silent although Ready has said that the primary lost data', () => {
+  assert.equal(afterWipe(ready('PrimaryRestartedStale'), ready('Converged')), 'silentLoss');
 });
 
 test('a late report counts only if it is about the node that lost the data', () => {

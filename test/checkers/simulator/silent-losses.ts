@@ -15,15 +15,6 @@ const patienceMs = 60_000;
  */
 const lookMs = 1_000;
 
-/** Reasons of Ready which say that the primary's data is gone, or that no replica is known to have it. */
-const dataReasons: readonly string[] = [
-  'PrimaryRestartedStale',
-  'CandidateTooFarBehind',
-  'CandidateStalenessUnknown',
-  'CandidateHistoryUnknown',
-  'CandidateDataIncomplete',
-];
-
 const afterAct = {
   answer: 'accepted-data-loss',
   roleChange: 'manual-change-loss',
@@ -44,7 +35,7 @@ interface Loss {
   readonly owners: readonly (string | undefined)[];
   /** Why status need not report it. */
   excuse: SimulatorExcuse | undefined;
-  /** Its report was due while the group was not ready for another reason. */
+  /** Its report was due while the group was not ready. */
   isOverdue: boolean;
   /** A controller has reached the primary since. */
   isReached: boolean;
@@ -208,19 +199,15 @@ export class SilentLosses {
     if (!loss.isReached && !this.#isNamed(loss.data)) loss.excuse ??= 'untraceable-loss';
   }
 
-  /** Checks a loss whose report is due. Returns false if the group is not ready for another reason: the report is still owed. */
+  /** Checks a loss whose report is due. Returns false if the group is not ready: the report is still owed. */
   #close(loss: Loss): boolean {
     const { stage, store, breach } = this.#bench;
     const { owners, writtenAt, isOverdue } = loss;
     const toldAt = isOverdue ? Math.max(...owners.map((node) => this.#toldOf.get(node) ?? 0)) : this.#toldAt;
     if (toldAt >= writtenAt && !isOverdue) return true;
     const ready = conditionOf(store, 'Ready');
-    const { currentPrimary, transition } = store.status;
-    const isAboutIt =
-      dataReasons.includes(ready?.reason ?? '') && owners.includes(transition?.from ?? currentPrimary);
     let { excuse } = loss;
     if (toldAt >= writtenAt - lookMs) excuse = isOverdue ? 'late-loss-report' : 'writes-after-report';
-    else if (isAboutIt) excuse ??= 'loss-shown-as-condition';
     if (excuse === undefined && ready?.status !== 'True') {
       loss.isOverdue = true;
       return false;
