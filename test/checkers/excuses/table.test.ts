@@ -3,8 +3,10 @@ import { globSync } from 'node:fs';
 import { test } from 'node:test';
 import { read, root } from '../../docs/pages.ts';
 import { restartExcuses } from '../restarts/excuses.ts';
+import { excusedScenarios } from '../simulator/excused-scenarios.ts';
 import { restoreExcuses } from '../simulator/restore-run.ts';
 import { allowances, fenceAllowances } from './allowances.ts';
+import { measured } from './measured.ts';
 import { type Excuse, excuses } from './table.ts';
 
 const table: readonly (readonly [string, Excuse])[] = Object.entries(excuses);
@@ -35,6 +37,18 @@ for (const checker of ['simulator', 'chaos'] as const)
     const ids = table.filter(([, { checkers }]) => checkers.includes(checker)).map(([id]) => id);
     assert.deepEqual(unusedIn(checker, ids), []);
   });
+
+test('every excuse for the simulator has fired in a measured run, or has a scenario that needs it', () => {
+  const counted = [measured.simulator, measured.nodes]
+    .flatMap(({ incidents }) => Object.entries(incidents))
+    .flatMap(([id, { count }]) => (count > 0 ? id : []));
+  const needed = [...counted, ...excusedScenarios.map(({ excuse }) => excuse)];
+  const idle = table.filter(([id, { checkers }]) => checkers.includes('simulator') && !needed.includes(id));
+  assert.deepEqual(
+    idle.map(([id]) => id),
+    [],
+  );
+});
 
 test('every allowance is used by chaos --harmless', () => {
   assert.deepEqual(unusedIn('chaos/harmless', Object.keys(allowances)), []);
