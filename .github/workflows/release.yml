@@ -19,8 +19,15 @@ jobs:
       minutes: 240
       logs: proof
 
+  sealed:
+    uses: ./.github/workflows/checks.yml
+    with:
+      command: npm run check:release
+      minutes: 20
+      logs: sealed
+
   release:
-    needs: [ci, proof]
+    needs: [ci, proof, sealed]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:

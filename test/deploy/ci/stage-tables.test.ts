@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { parse } from 'yaml';
 import { parseStages } from '../../support/gate/stage-table.ts';
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
@@ -32,8 +33,9 @@ test('the nightly soak has time for every stage of each kind', () => {
     assert.ok(rows.reduce((sum, { minutes }) => sum + minutes, 0) <= allowed, kind);
 });
 
-test('CI, the gate and the soak together run every checker and suite, and only scripts that exist', () => {
-  const text = ['run', 'proof.stages', 'soak.stages'].map((file) => read(`.ci/${file}`)).join('\n');
+test('CI, the gate, the soak and a release together run every checker and suite, and only scripts that exist', () => {
+  const files = ['.ci/run', '.ci/proof.stages', '.ci/soak.stages', '.github/workflows/release.yml'];
+  const text = files.map(read).join('\n');
   const called = new Set([...text.matchAll(/npm run ([\w:-]+)/g)].map(([, name = '']) => name));
   const suites = Object.keys(scripts).filter(
     (name) => /^(test|check):/.test(name) || scripts[name]?.includes('test/checkers/'),
@@ -48,6 +50,9 @@ test('CI, the gate and the soak together run every checker and suite, and only s
   );
 });
 
-test('a release runs the whole gate', () => {
-  assert.match(read('.github/workflows/release.yml'), /command: \.ci\/proof --all$/m);
+test('a release waits for the whole gate, and for the check of its seal', () => {
+  const { jobs } = parse(read('.github/workflows/release.yml'));
+  const commands = jobs.release.needs.map((name: string) => jobs[name].with?.command);
+  for (const command of ['.ci/proof --all', 'npm run check:release'])
+    assert.ok(commands.includes(command), command);
 });
