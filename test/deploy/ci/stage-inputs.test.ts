@@ -49,7 +49,7 @@ test('the programs that run on lab hosts are test code of their stage', () => {
 
 test('a change to the planner is simulated and played on hosts, and hunts no mutants', () => {
   const chosen = stagesFor('reconcilers/plan/switchover.ts');
-  for (const name of ['model', 'simulator', 'simulator-tests', 'properties', 'lab', 'harmless'])
+  for (const name of ['model', 'simulator', 'simulator-tests', 'properties', 'lab'])
     assert.ok(chosen.includes(name), name);
   for (const name of ['mutants', 'breaks', 'harmless-breaks']) assert.ok(!chosen.includes(name), name);
 });

@@ -119,7 +119,7 @@ export const catalogue: readonly Row[] = [
   [changes.rebuiltNode],
   [changes.removedNode],
   [failing.deadHypervisor],
-  [failing.deadHypervisorBestEffort],
+  [failing.deadHypervisorBestEffort, 'gate deb'],
   [failing.lockedContainer, 'gate deb'],
   [failing.slowStop, 'gate deb'],
   [failing.refusedKey, 'gate deb'],
@@ -136,7 +136,7 @@ export const catalogue: readonly Row[] = [
   [data.restore, ...short, 'variant'],
   [manualTakeOver, 'gate deb'],
   // The group stays in Git until its removal.
-  [followedRepository, 'gate deb'],
+  [followedRepository],
   [exposure, 'gate deb'],
   [lifeCycle.rebuiltController, ...short],
   [store.moveToFileAndBack],
