@@ -1,12 +1,12 @@
 import { KubeAccess, PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import type { Deploy } from '../../controller/access/deployment.ts';
 import { groupManifest } from '../../support/redis/group-manifest.ts';
-import type { ApiServer } from './api-server.ts';
 import { ClusterController } from './cluster-controller.ts';
+import type { SharedServer } from './shared-server.ts';
 
 /** A namespace whose groups are applied as Flux does: server-side, with force. */
 export const inCluster =
-  (server: () => ApiServer): Deploy =>
+  (server: () => SharedServer): Deploy =>
   async (t) => {
     const { kubeconfig } = server();
     const api = KubeAccess.from(kubeconfig);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   epochAnnotation,
@@ -9,13 +9,11 @@ import {
 import { PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { patchFor } from '../../../controller/adapters/stores/kubernetes/object-patch.ts';
 import { endProcess } from '../../support/node/server.ts';
-import { ApiServer } from './api-server.ts';
 import { endpointSliceApi } from './assets.ts';
+import { sharedServer } from './shared-server.ts';
 import { SimStage } from './sim-stage.ts';
 
-const server = await ApiServer.start();
-await server.applyCrd();
-after(() => server.stop());
+const server = await sharedServer();
 
 /** Repairs take less than this (ms). A write that has not come by then will not come. */
 const mendMs = 1_000;

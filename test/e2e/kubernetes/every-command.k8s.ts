@@ -1,16 +1,11 @@
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { commandTable } from '../../controller/access/command-table.ts';
 import { inCheckout } from '../../controller/access/deployment.ts';
 import { syncedGroup } from '../../controller/access/synced-group.ts';
-import { ApiServer } from './api-server.ts';
 import { inCluster } from './cluster-deployment.ts';
+import { sharedServer } from './shared-server.ts';
 
-let server: ApiServer;
-before(async () => {
-  server = await ApiServer.start();
-  await server.applyCrd();
-});
-after(() => server.stop());
+const server = await sharedServer();
 
 for (const [where, deploy] of [
   ['a file', inCheckout],

@@ -1,20 +1,15 @@
-import { after, before, describe } from 'node:test';
+import { describe } from 'node:test';
 import type { LeaseRecord } from '../../../controller/adapters/leadership/lease-port.ts';
 import { ApiFault } from '../../../controller/adapters/stores/kubernetes/api-fault.ts';
 import { KubeAccess, PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { LeaderElection } from '../../../controller/adapters/stores/kubernetes/leader-election.ts';
 import { electionSuite } from '../../controller/conformance/election.suite.ts';
-import { ApiServer } from './api-server.ts';
+import { sharedServer } from './shared-server.ts';
 
-let server: ApiServer;
-let access: KubeAccess;
-before(async () => {
-  server = await ApiServer.start();
-  access = KubeAccess.from(server.kubeconfig);
-});
-after(() => server.stop());
+const server = await sharedServer();
+const access = KubeAccess.from(server.kubeconfig);
 
-const namespace = 'default';
+const namespace = await server.createNamespace();
 const path = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`;
 
 async function lease(name: string): Promise<Partial<LeaseRecord> | undefined> {

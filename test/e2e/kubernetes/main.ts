@@ -5,12 +5,20 @@ import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { Command } from 'commander';
 import { apiServerVersion } from './assets.ts';
+import { startSharedServer } from './shared-server.ts';
 
 interface Flags {
   readonly json?: boolean;
   readonly list?: boolean;
   readonly only?: readonly string[];
   readonly jobs: string;
+}
+
+interface Outcome {
+  readonly tests: number;
+  readonly failed: number;
+  /** By file. */
+  readonly seconds: Readonly<Record<string, number>>;
 }
 
 const suffix = '.k8s.ts';
@@ -22,8 +30,9 @@ const all = globSync(join(import.meta.dirname, `*${suffix}`)).sort(
 );
 /** Real hosts are namespaces of the kernel, which only root makes, and not everywhere. */
 const hasLab = process.getuid?.() === 0 && spawnSync('unshare', ['--net', '--mount', 'true']).status === 0;
-const needsLab = (file: string): boolean => readFileSync(file, 'utf8').includes("from './lab-cluster.ts'");
-const files = all.filter((file) => hasLab || !needsLab(file));
+const imports = (file: string, name: string): boolean =>
+  readFileSync(file, 'utf8').includes(`from './${name}.ts'`);
+const files = all.filter((file) => hasLab || !imports(file, 'lab-cluster'));
 
 const program = new Command('test:kubernetes')
   .description('Runs the tests against a real kube-apiserver and etcd.')
@@ -45,7 +54,10 @@ function chosen(): readonly string[] {
 }
 
 /** A test that was skipped proved nothing: it counts as one that failed. */
-async function runAll(chosenFiles: readonly string[]): Promise<{ tests: number; failed: number }> {
+async function runAll(chosenFiles: readonly string[]): Promise<Outcome> {
+  await using ends = new AsyncDisposableStack();
+  if (chosenFiles.some((file) => imports(file, 'shared-server')))
+    ends.adopt(await startSharedServer(), (server) => server.stop());
   const stream = run({ files: [...chosenFiles], concurrency: Number(flags.jobs) });
   let tests = 0;
   let failed = 0;
@@ -60,9 +72,13 @@ async function runAll(chosenFiles: readonly string[]): Promise<{ tests: number; 
   };
   stream.on('test:pass', (data) => count(data, true));
   stream.on('test:fail', (data) => count(data, false));
+  const seconds: Record<string, number> = {};
+  stream.on('test:summary', ({ file, duration_ms }) => {
+    if (file !== undefined) seconds[nameOf(file)] = Math.round(duration_ms / 1_000);
+  });
   stream.compose(new spec()).pipe(process.stderr);
   await new Promise((resolve) => stream.once('end', resolve));
-  return { tests, failed };
+  return { tests, failed, seconds };
 }
 
 if (flags.list === true) {
@@ -71,9 +87,9 @@ if (flags.list === true) {
   const apiserver = apiServerVersion();
   if (!hasLab)
     process.stderr.write('without the lab of real hosts: it needs root, and namespaces of its own\n');
-  const { tests, failed } = await runAll(chosen());
+  const { tests, failed, seconds } = await runAll(chosen());
   const ok = failed === 0 && tests > 0;
   if (flags.json === true)
-    process.stdout.write(`${JSON.stringify({ ok, tests, apiserver, ...(ok ? {} : { failed }) })}\n`);
+    process.stdout.write(`${JSON.stringify({ ok, tests, apiserver, seconds, ...(ok ? {} : { failed }) })}\n`);
   process.exitCode = ok ? 0 : 1;
 }

@@ -1,20 +1,21 @@
 /** The Redis chart and its example against an API server. No pod runs here: test/e2e/kubelet has those. */
 import assert from 'node:assert/strict';
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { example } from '../../deploy/redis-chart/example.ts';
 import { helm, redisChart, unpackRelease } from '../../deploy/redis-chart/helm.ts';
 import { firstRedisChart, latestRelease } from '../../support/releases.ts';
-import { ApiServer } from './api-server.ts';
+import { sharedServer } from './shared-server.ts';
 
-const server = await ApiServer.start();
-after(() => server.stop());
-await server.applyCrd();
+const server = await sharedServer();
+const folder = mkdtempSync(join(tmpdir(), 'understudy-releases-'));
+after(() => rmSync(folder, { recursive: true }));
 const released = new Map(
   [firstRedisChart, latestRelease].map((release) => [
     release,
-    unpackRelease(release, mkdtempSync(join(server.folder, 'release-'))),
+    unpackRelease(release, mkdtempSync(join(folder, 'release-'))),
   ]),
 );
 const on = { enabled: true };

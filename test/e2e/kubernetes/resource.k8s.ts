@@ -1,25 +1,19 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { parse } from 'yaml';
 import { readGroupObject } from '../../../controller/adapters/stores/kubernetes/group-object.ts';
 import { KubeAccess, type KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import { until } from '../../support/redis/until.ts';
-import { ApiServer } from './api-server.ts';
+import { sharedServer } from './shared-server.ts';
 
 const examples = join(import.meta.dirname, '../../../crd/examples');
 const root = '/apis/understudy.dev/v1alpha1';
 
-let server: ApiServer;
-let access: KubeAccess;
-before(async () => {
-  server = await ApiServer.start();
-  await server.applyCrd();
-  access = KubeAccess.from(server.kubeconfig);
-});
-after(() => server.stop());
+const server = await sharedServer();
+const access = KubeAccess.from(server.kubeconfig);
 
 const exampleText = (name: string): string => readFileSync(join(examples, name), 'utf8');
 const quantshift = (): Record<string, unknown> => parse(exampleText('quantshift.yaml'));

@@ -1,15 +1,9 @@
-import { after, before } from 'node:test';
 import { KubeAccess } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { KubernetesStore } from '../../../controller/adapters/stores/kubernetes/kubernetes-store.ts';
 import { storeSuite } from '../../controller/conformance/store.suite.ts';
-import { ApiServer } from './api-server.ts';
+import { sharedServer } from './shared-server.ts';
 
-let server: ApiServer;
-before(async () => {
-  server = await ApiServer.start();
-  await server.applyCrd();
-});
-after(() => server.stop());
+const server = await sharedServer();
 
 storeSuite('Kubernetes store', async () => {
   const namespace = await server.createNamespace();

@@ -1,22 +1,17 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
+import { describe, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { acted, type LogLine } from '../../support/controller/controller-log.ts';
-import { ApiServer } from './api-server.ts';
 import type { ClusterController } from './cluster-controller.ts';
 import { FailoverStage, type StageTerms } from './failover-stage.ts';
+import { sharedServer } from './shared-server.ts';
 
 /** The lease of the election (ms): after so long without a renewal nobody acts on it any more. */
 const leaseMs = 15_000;
 /** How long the stopped leader is kept from its turn (ms). */
 const frozenMs = 60_000;
 
-let server: ApiServer;
-before(async () => {
-  server = await ApiServer.start();
-  await server.applyCrd();
-});
-after(() => server.stop());
+const server = await sharedServer();
 
 interface Pair {
   readonly stage: FailoverStage;
