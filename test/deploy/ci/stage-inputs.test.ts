@@ -67,19 +67,19 @@ test('a change to a checker hunts its mutants', () => {
 
 test('a change to a command or a chart runs only the stages that use it', () => {
   assert.deepEqual(stagesFor('controller/commands/cli/hold/hold-command.ts'), [
-    'cluster',
+    'kubernetes',
     'command-tests',
     'package',
   ]);
   assert.deepEqual(stagesFor('deploy/helm/understudy/values.yaml'), [
     'simulator',
-    'helm',
-    'manifests',
+    'kubernetes',
     'package',
+    'statefulset',
   ]);
   assert.deepEqual(stagesFor('deploy/helm/understudy-redis/values.yaml'), [
+    'kubernetes',
     'compat',
-    'manifests',
     'package',
     'deploy-tests',
     'statefulset',
