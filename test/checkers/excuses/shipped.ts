@@ -10,8 +10,8 @@ interface Bound {
   readonly seconds: number | 'failover';
 }
 
-/** Most faults last up to 20 minutes, and a second one may follow. */
-const twoFaults = 40 * 60;
+/** A controller is away for up to an hour, and a fault of up to 20 minutes may follow. */
+const twoFaults = 80 * 60;
 /** Work on a standby takes up to 3 hours, and it may have just been promoted. */
 const maintenance = 3 * 3_600 + twoFaults;
 

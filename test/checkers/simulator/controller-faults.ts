@@ -29,7 +29,12 @@ function withLeader(context: FaultContext, befall: (seat: ControllerSeat) => voi
   const seat = seats.find((candidate) => candidate.leads) ?? chance.pick(seats);
   if (seat === undefined || !seat.isUp) return;
   befall(seat);
-  context.lastingAbout(() => chance.scaled(10, 30_000)).mendLater(() => seat.start());
+  // A start during the exit does nothing. Varied seeds keep that, and then go on for hours without a controller.
+  const restart = (): void => {
+    if (context.isShipped && seat.isStopping) context.mendAfter(1_000, restart);
+    else seat.start();
+  };
+  context.lastingAbout(() => chance.scaled(10, 30_000)).mendLater(restart);
 }
 
 const freezeMs = ({ chance }: FaultContext): number => chance.scaled(200, 60_000);

@@ -76,6 +76,10 @@ export class FaultContext {
     return this.#terms.onNodes;
   }
 
+  get isShipped(): boolean {
+    return this.#terms.isShipped === true;
+  }
+
   get hasPods(): boolean {
     return this.#terms.hasPods === true;
   }

@@ -3,10 +3,8 @@ import { test } from 'node:test';
 import { read } from '../../docs/pages.ts';
 import type { Breach } from './bench.ts';
 import { judgedStage } from './judged-stage.ts';
-import type { ScenarioEvent } from './scenario.ts';
 import { shippedSetting, specOf } from './setting.ts';
 import { type Setup, setupOf, shippedSetups } from './setups.ts';
-import { type RunResult, Simulation } from './simulation.ts';
 
 test('three quarters of the seeds take the shipped set-ups in turn', () => {
   const setups = Array.from({ length: 28 }, (_, index) => setupOf(1_000 + index));
@@ -28,36 +26,6 @@ for (const [setup, row] of [
       .find((one) => one.startsWith(`| [${row}](`));
     assert.ok(line?.endsWith(`| ${lease} | ${failover.unreachableAfterSeconds} s |`), line);
   });
-
-async function play(setup: Setup, events: readonly ScenarioEvent[]): Promise<RunResult> {
-  const setting = { loadMs: 0, saveMs: 250, messageFaults: 0, writesPerSecond: 100, controllers: 1 };
-  const scenario = { name: setup, setting, minutes: 3, events };
-  const result = await new Simulation({ seed: 1, hours: scenario.minutes / 60, setup, scenario }).run();
-  assert.equal(result.verdict, 'ok', [...result.recent, result.why].join('\n'));
-  return result;
-}
-
-for (const setup of shippedSetups)
-  test(`${setup} needs no excuse to start, to replace a primary that shuts down, and to take it back`, async () => {
-    const { excuses, tally } = await play(setup, [{ at: 10, fault: 'shutDown', node: 'a', lasts: 30 }]);
-    assert.deepEqual([excuses, tally.switchovers, tally.lostBytes], [{}, 1, 0]);
-  });
-
-test('a pod that was cut off as the primary has its last writes preserved', async () => {
-  const { tally } = await play('pods', [{ at: 10, fault: 'unplug', node: 'a', lasts: 60 }]);
-  assert.deepEqual([tally.failovers, tally.copies], [1, 1]);
-});
-
-test('a group that begins with two primaries is not taken for one without the start hook', async () => {
-  const scenario = {
-    name: 'calm',
-    setting: { hasHosts: true, hooked: ['a', 'b', 'c'] },
-    minutes: 1,
-    events: [],
-  };
-  const { excuses } = await new Simulation({ seed: 6, hours: 1 / 60, scenario }).run();
-  assert.deepEqual(Object.keys(excuses), ['undecided-split-brain']);
-});
 
 function verdictOn(breach: Pick<Breach, 'excuse' | 'costMs'>): unknown {
   const { judge } = judgedStage({ ...shippedSetting(1, 'third-machine'), writesPerSecond: 100 });

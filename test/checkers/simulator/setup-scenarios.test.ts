@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ScenarioEvent } from './scenario.ts';
+import { type Setup, shippedSetups } from './setups.ts';
+import { type RunResult, Simulation } from './simulation.ts';
+
+async function play(setup: Setup, events: readonly ScenarioEvent[]): Promise<RunResult> {
+  const setting = { loadMs: 0, saveMs: 250, messageFaults: 0, writesPerSecond: 100, controllers: 1 };
+  const scenario = { name: setup, setting, minutes: 3, events };
+  const result = await new Simulation({ seed: 1, hours: scenario.minutes / 60, setup, scenario }).run();
+  assert.equal(result.verdict, 'ok', [...result.recent, result.why].join('\n'));
+  return result;
+}
+
+for (const setup of shippedSetups)
+  test(`${setup} needs no excuse to start, to replace a primary that shuts down, and to take it back`, async () => {
+    const { excuses, tally } = await play(setup, [{ at: 10, fault: 'shutDown', node: 'a', lasts: 30 }]);
+    assert.deepEqual([excuses, tally.switchovers, tally.lostBytes], [{}, 1, 0]);
+  });
+
+test('a pod that was cut off as the primary has its last writes preserved', async () => {
+  const { tally } = await play('pods', [{ at: 10, fault: 'unplug', node: 'a', lasts: 60 }]);
+  assert.deepEqual([tally.failovers, tally.copies], [1, 1]);
+});
+
+test('a controller that is slow to exit is started again', async () => {
+  const { tally } = await play('third-machine', [
+    { at: 10, fault: 'power', node: 'b', lasts: 20 },
+    { at: 11, fault: 'stepDown', lasts: 0.01 },
+    { at: 120, fault: 'crash', node: 'a', lasts: 10 },
+  ]);
+  assert.equal(tally.failovers, 1);
+});
+
+test('a group that begins with two primaries is not taken for one without the start hook', async () => {
+  const scenario = {
+    name: 'calm',
+    setting: { hasHosts: true, hooked: ['a', 'b', 'c'] },
+    minutes: 1,
+    events: [],
+  };
+  const { excuses } = await new Simulation({ seed: 6, hours: 1 / 60, scenario }).run();
+  assert.deepEqual(Object.keys(excuses), ['undecided-split-brain']);
+});
