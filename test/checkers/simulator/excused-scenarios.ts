@@ -247,7 +247,7 @@ const losses: readonly ExcusedScenario[] = [
   },
 ];
 
-/** Two nodes accept writes, run a program or have the virtual IP. */
+/** Two nodes accept writes, run a program or have the virtual IP, or a primary is replaced needlessly. */
 const overlaps: readonly ExcusedScenario[] = [
   {
     excuse: 'manual-promotion',
@@ -264,16 +264,6 @@ const overlaps: readonly ExcusedScenario[] = [
     events: [
       { at: 10, fault: 'kill', lasts: 30 },
       { at: 11, fault: 'promoteByHand', node: 'b' },
-    ],
-  },
-  {
-    excuse: 'undecided-split-brain',
-    name: 'the standby is promoted by hand while status is lost',
-    setting: plain,
-    minutes: 1,
-    events: [
-      { at: 10, fault: 'loseRecord' },
-      { at: 10.001, fault: 'promoteByHand', node: 'b' },
     ],
   },
   {
@@ -358,6 +348,26 @@ const overlaps: readonly ExcusedScenario[] = [
     events: [
       { at: 10, fault: 'fencing', lasts: 45 },
       { at: 15, fault: 'unplug', node: 'a', lasts: 30 },
+    ],
+  },
+  {
+    excuse: 'stale-command',
+    name: 'the controller freezes in a failover, and the partition heals meanwhile',
+    setting: { ...plain, leaseSeconds: 5 },
+    minutes: 2,
+    events: [
+      { at: 10, fault: 'unplug', node: 'a', lasts: 5.3 },
+      { at: 15.235, fault: 'freezeAtSend' },
+    ],
+  },
+  {
+    excuse: 'early-timeout',
+    name: 'the primary is restarted and stopped again between two probes',
+    setting: plain,
+    minutes: 1,
+    events: [
+      { at: 10, fault: 'stop', node: 'a', lasts: 1.05 },
+      { at: 11.06, fault: 'stop', node: 'a', lasts: 10 },
     ],
   },
   {
