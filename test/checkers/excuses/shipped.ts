@@ -30,6 +30,7 @@ const shippedExcuses: Readonly<Partial<Record<SimulatorExcuse, Bound>>> = {
   'resumed-primary': overlap,
   'opened-after-start': overlap,
   'best-effort-fencing': overlap,
+  'stale-command': { of: 'what a late command causes', seconds: 15 },
   'second-primary-out-of-reach': { ...overlap, seconds: twoFaults },
 
   'no-controller': { of: 'downtime', seconds: twoFaults },

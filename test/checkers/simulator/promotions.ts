@@ -100,7 +100,7 @@ export class Promotions {
       yield {
         rule: 'S4',
         words,
-        excuse: late ? 'stale-command' : this.#lagExcuse(server, past, { seen, old }),
+        excuse: this.#lagExcuse(server, past, { seen, old }) ?? (late ? 'stale-command' : undefined),
         costMs: writingMs(this.#bench.stage, lacking),
       };
     }

@@ -23,6 +23,15 @@ test('a pod that was cut off as the primary has its last writes preserved', asyn
   assert.deepEqual([tally.failovers, tally.copies], [1, 1]);
 });
 
+test('a promoted pod that restarts keeps its writes when the old primary returns', {
+  todo: 'it starts as a replica of the old primary, which still admits it',
+}, async () => {
+  await play('pods', [
+    { at: 60, fault: 'unplug', node: 'a', lasts: 40 },
+    { at: 85, fault: 'stop', node: 'b', lasts: 5 },
+  ]);
+});
+
 test('a controller that is slow to exit is started again', async () => {
   const { tally } = await play('third-machine', [
     { at: 10, fault: 'power', node: 'b', lasts: 20 },
