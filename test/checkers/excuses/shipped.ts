@@ -28,6 +28,7 @@ const shippedExcuses: Readonly<Partial<Record<SimulatorExcuse, Bound>>> = {
   'early-timeout': { of: 'a timeout that is cut short', seconds: 2 },
 
   'resumed-primary': overlap,
+  'former-primary': overlap,
   'opened-after-start': overlap,
   'best-effort-fencing': overlap,
   'stale-command': { of: 'what a late command causes', seconds: 15 },
