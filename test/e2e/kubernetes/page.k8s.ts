@@ -181,8 +181,11 @@ test('6: the first switchover, and back', async () => {
   assert.match(await follow(there), /quantshift/);
   await led('ct101');
   await botsOnlyOn('ct101');
-  const story = await desk.run(`kubectl -n ${group} describe fg ${group}`);
-  assert.match(story, /SwitchoverCompleted[^\n]*ct100 to ct101/);
+  // The Event is written after the status.
+  const story = await until('the Event of the switchover', async () => {
+    const described = await desk.run(`kubectl -n ${group} describe fg ${group}`);
+    return /SwitchoverCompleted[^\n]*ct100 → ct101/.test(described) && described;
+  });
   assert.match(story, /Last Transition:[\s\S]*Lost Bytes: +0/);
   await until('the Services have followed', async () => (await endpoints('primary')) === '10.92.3.28');
   assert.equal(await endpoints('replicas'), '10.92.3.27');
