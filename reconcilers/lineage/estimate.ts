@@ -49,6 +49,16 @@ export function restartsBehind(ledger: Ledger, history: History): Restart[] {
   );
 }
 
+/** Whether that replication ID had ended before the history began, by a promotion or by any number of restarts. */
+export function isEarlier(ledger: Ledger, replicationId: string, history: History): boolean {
+  const behind = new Set<History>([history]);
+  for (const one of behind) for (const restart of restartsBehind(ledger, one)) behind.add(restart);
+  return (
+    replicationId !== history.replicationId &&
+    [...behind].some((one) => everythingIn(ledger, one).has(replicationId))
+  );
+}
+
 /** PINGs are not data. One may lie between the last write and the probe that showed it. */
 function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
   if (offset === noOffset) return 0;

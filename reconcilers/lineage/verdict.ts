@@ -1,6 +1,6 @@
 import type { LastSeen } from '../../crd/status.ts';
 import { compare, extraBytesOf } from './compare.ts';
-import { missingBytes, restartsBehind } from './estimate.ts';
+import { isEarlier, missingBytes, restartsBehind } from './estimate.ts';
 import { branchOf, entryOf, type History, hasNoPosition, type Ledger, type Server } from './history.ts';
 import { allBytesOf, hasLostMostKeys } from './restart.ts';
 import type { Run } from './run.ts';
@@ -67,8 +67,9 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
     entryOf(ledger, replicationId)?.parent?.replicationId === lastSeen.replicationId
       ? extraBytesOf(compare(ledger, returned, successor))
       : 0;
+  // What the successor lacks of an earlier history was lost in an earlier event.
   const inRdb =
-    returned.previousReplicationId === undefined
+    returned.previousReplicationId === undefined || isEarlier(ledger, replicationId, lastSeen)
       ? asReplica
       : lacks({ replicationId, offset, keys: returned.keys });
   const ofBothProcesses = Math.max(lacks(lastSeen), inRdb) + writtenSinceStart(returned, run);

@@ -76,3 +76,14 @@ test('the offset 1 of a replica without replication state is no lost byte after 
   const promoted = { replicationId: 'new', offset: 0, previousReplicationId: 'old', previousEndOffset: 1 };
   assert.equal(verdictOn([], promoted, { ...old, offset: 1 }).bytes, 0);
 });
+
+for (const [event, entry] of [
+  ['a restart', { restart: { replicationId: 'first', offset: 900, lostBytes: 900, keys: 0 } }],
+  ['a failover', { parent: { replicationId: 'first', offset: 100 } }],
+] as const)
+  test(`what ${event} lost earlier is not counted again when the old primary returns with an RDB from before it`, () => {
+    const ledger = [{ replicationId: 'old', node: 'a', ...entry }];
+    const file = { previousReplicationId: 'first', previousEndOffset: 301, offset: 300, keys: 3 };
+    const returned: Server = { ...file, replicationId: 'back', runId: 'run', role: 'primary' };
+    assert.equal(lossOf(ledger, successor, { lastSeen: { ...old, time: '' }, returned }).bytes, 0);
+  });
