@@ -23,6 +23,7 @@ const givenUp: Bound = { of: 'writes that the operator gives up', seconds: twoFa
 const shippedExcuses: Readonly<Partial<Record<SimulatorExcuse, Bound>>> = {
   'unobserved-lag': { of: 'lost writes', seconds: 'failover' },
   'low-loss-estimate': { of: 'lost writes beyond the report', seconds: 'failover' },
+  'unsaved-promotion': { of: 'lost writes of the new primary', seconds: 1 },
 
   'primary-back-too-late': { of: 'service before the primary is replaced', seconds: 8 },
   'early-timeout': { of: 'a timeout that is cut short', seconds: 2 },

@@ -70,6 +70,9 @@ export const excuses = {
   // A server that started as a primary overlaps with another for at most 10 s (chaos: 5 s). Simulator: no start
   // hook has run there.
   'restarted-primary': { row: 'Redis starts from its own files', checkers: ['simulator', 'chaos'] },
+  // A promoted server restarts before its role is saved, and resyncs from the old primary. That begins at most 2 s after
+  // a controller has first reached the old one.
+  'unsaved-promotion': { row: 'Redis starts from its own files', checkers: ['simulator'] },
   // Two nodes overlap while the recorded primary, a third, is down, hung or loading, for at most 10 s.
   'split-brain-while-primary-down': { row: 'Redis starts from its own files', checkers: ['simulator'] },
   // A stable primary gets over 8 CONFIG REWRITEs in a minute. Since status was last lost, at most 8 of them

@@ -109,6 +109,18 @@ const losses: readonly ExcusedScenario[] = [
     ],
   },
   {
+    excuse: 'unsaved-promotion',
+    name: 'the new primary restarts from its old config file, and the old one returns while no controller runs',
+    setting: { ...plain, leaseSeconds: 5 },
+    minutes: 2,
+    events: [
+      { at: 5, fault: 'refuseConfig', node: 'b', lasts: 100 },
+      { at: 10, fault: 'unplug', node: 'a', lasts: 30 },
+      { at: 30, fault: 'kill', lasts: 30 },
+      { at: 32, fault: 'stop', node: 'b', lasts: 3 },
+    ],
+  },
+  {
     excuse: 'low-loss-estimate',
     name: 'the replica receives nothing for longer than the report allows for',
     setting: { ...plain, maxLagBytes: 10_000 },

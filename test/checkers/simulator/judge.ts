@@ -198,6 +198,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     if (server.role === 'primary') return;
     const late = this.#isLate(by);
     this.#overlaps.promoting(server, by, late);
+    this.#overwrites.promoting(server);
     this.#losses.promoting(server, by);
     this.#promotions.judge(server, by, late);
     this.#reigns.promoting(server, by, late);
@@ -213,6 +214,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     for (const { data } of servers.values()) this.sights.knows(data.segment);
     this.#promotions.settled();
     this.#overlaps.settled();
+    this.#overwrites.settled();
     this.#reigns.settled();
     this.confirmed.settled();
     this.#standstills.settled();

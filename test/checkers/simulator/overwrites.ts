@@ -7,14 +7,38 @@ import { isPlannedChange } from './transitions.ts';
 /** The time (ms) for a probe and the command that follows it. */
 const reactionMs = 2_000;
 
+interface Promotion {
+  readonly from: string | undefined;
+  readonly at: number;
+  readonly incarnation: number;
+  /** When a controller first heard the old primary afterwards, and could revoke its admissions. */
+  reachedAt?: number;
+  isSaved?: boolean;
+}
+
 /** S2, S3 and `wiped`: no demotion, resync or deleted snapshot destroys the only copy of a write. */
 export class Overwrites {
   readonly #bench: Bench;
   /** Every preserved snapshot, including those that their nodes have deleted. */
   readonly #everPreserved: Data[] = [];
+  /** The last of each node. */
+  readonly #promotions = new Map<string, Promotion>();
 
   constructor(bench: Bench) {
     this.#bench = bench;
+  }
+
+  promoting({ name, incarnation }: Server): void {
+    const { stage, store } = this.#bench;
+    this.#promotions.set(name, { from: store.status.transition?.from, at: stage.now, incarnation });
+  }
+
+  settled(): void {
+    const { stage, sights } = this.#bench;
+    for (const [name, promotion] of this.#promotions) {
+      if ((sights.heardAt.get(promotion.from ?? '') ?? 0) > promotion.at) promotion.reachedAt ??= stage.now;
+      promotion.isSaved ||= stage.server(name).savedRole.role === 'primary';
+    }
   }
 
   /** A controller sends REPLICAOF. `late`: it was frozen since it decided on that. */
@@ -89,7 +113,16 @@ export class Overwrites {
     const written = segment.id.startsWith(`${server.name}-aof`) ? segment.parent : segment;
     if (stage.unseenPromotions.has(written?.id ?? '')) return 'unseen-promotion-resync';
     const act = operator.firstActSince(stage.log.writtenAt(before));
-    return act === undefined ? undefined : afterAct[act];
+    if (act !== undefined) return afterAct[act];
+    return this.#hasRestartedUnsaved(server, source) ? 'unsaved-promotion' : undefined;
+  }
+
+  #hasRestartedUnsaved({ name, incarnation, syncDoneAt }: Server, source: string): boolean {
+    const { stage } = this.#bench;
+    const promotion = this.#promotions.get(name);
+    if (promotion?.from !== source || promotion.incarnation === incarnation || promotion.isSaved)
+      return false;
+    return syncDoneAt - stage.options.fullSyncMs <= (promotion.reachedAt ?? stage.now) + reactionMs;
   }
 
   /** A controller that dies right after a manual promotion may have seen it without revoking the node's admission. */
