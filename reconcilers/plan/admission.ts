@@ -20,7 +20,7 @@ function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping 
   return whatKeeps(group, node, source.name);
 }
 
-const comparing = (node: NodeFacts, source: NodeFacts): Finding => ({
+export const comparing = (node: NodeFacts, source: NodeFacts): Finding => ({
   reason: Reason.ComparingData,
   message: `The controller compares the keys of ${node.name} with those of ${source.name}, since their histories do not show whether ${node.name} has data of its own.`,
 });

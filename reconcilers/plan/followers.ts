@@ -8,7 +8,7 @@ import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { canRestoreGuard, heldBack } from './admission.ts';
+import { canRestoreGuard, comparing, heldBack } from './admission.ts';
 import { type Keeping, mayBePaused, whatKeeps } from './preserve.ts';
 
 interface Takeover {
@@ -66,6 +66,10 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
         actions.push({ kind: 'repoint', node: name, to: primary.name, wasPrimary: true });
       const held = heldBack(group, node, primary);
       if (held !== undefined) preserveFirst(name, held);
+      continue;
+    }
+    if (follows === name && node.content?.state === 'running') {
+      notFollowing[name] = comparing(node, primary);
       continue;
     }
     const source = extra.find((other) => isCopyOf(node, other));

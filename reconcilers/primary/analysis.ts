@@ -55,7 +55,7 @@ const noHost = ['silent', 'none'] as const;
 export const analysisTable: readonly Row[] = [
   {
     reason: Reason.PrimaryUnverified,
-    port: ['primary'],
+    port: ['primary', 'replica'],
     host: 'any',
     links: 'any',
     only: 'unverified',

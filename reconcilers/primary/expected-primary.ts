@@ -99,7 +99,7 @@ function isFulfilled(group: GroupFacts, transition: Transition): boolean {
  * a node that answers as a replica too is certainly not.
  */
 function followed(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): Expected {
-  // It was told to replicate from itself, so no other node can be its primary.
+  // It replicates from itself, as a pod does after a restart, so no other node can be its primary.
   if (recorded.follows === recorded.name) return { kind: 'node', node: recorded.name };
   const leader = leaderOf(group.nodes, recorded, demoted);
   if (leader === undefined)
@@ -178,7 +178,11 @@ function firstPrimary(group: GroupFacts): Expected {
   const answer = accepted(group);
   if (answer !== undefined && !isAnswerNeedless(group)) return answer;
   for (const node of nodes)
-    if (node.replica !== undefined && primaryOf(nodes, node, node.replica) === undefined)
+    if (
+      node.replica !== undefined &&
+      node.follows !== node.name &&
+      primaryOf(nodes, node, node.replica) === undefined
+    )
       return { kind: 'none', finding: followsUnknownServer(group, node.name, node.replica) };
   const silent = nodes.filter(({ data }) => data === undefined);
   if (silent.length > 0) return { kind: 'none', finding: awaitsAll(group, silent) };

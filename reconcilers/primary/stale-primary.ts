@@ -12,7 +12,7 @@ import { isStartPending } from '../facts/replication/node-journal.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
-import { endOfHistory } from '../lineage/history.ts';
+import { endOfHistory, hasOnlyItsDisk } from '../lineage/history.ts';
 import {
   hasBranchedOff,
   hasMoreKeys,
@@ -100,13 +100,21 @@ const standbyWaitSeconds = { lacksWrites: 90, unknown: 15, whole: 0 } as const;
 /** Why a primary that has just restarted is not used yet. Both waits count from the first answer of its new process. */
 export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | undefined {
   const { status } = group;
-  const { name, primary, memory } = node;
-  if (primary === undefined || memory.run === undefined || status.currentPrimary !== name) return undefined;
-  const { primaryReplicationId: own = primary.replicationId } = status;
-  if (own === primary.replicationId || status.transition !== undefined) return undefined;
-  if (isDataAccepted(group, name)) return undefined;
+  const { name, primary, replica, memory } = node;
+  if (memory.run === undefined || status.currentPrimary !== name) return undefined;
+  if (status.transition !== undefined || isDataAccepted(group, name)) return undefined;
   const waitedMs = watchedMs(group, memory.run.since);
   const others = othersThan(group.nodes, node);
+  // A pod starts so. A standby without a running Redis has only its disk, too.
+  if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica)) {
+    const silent = others.find(
+      (other) => other.redis.state !== 'refused' && isAwaited(group, other, replica),
+    );
+    return silent && waitFor(silent, group, { name, data: replica, waitedMs });
+  }
+  if (primary === undefined) return undefined;
+  const { primaryReplicationId: own = primary.replicationId } = status;
+  if (own === primary.replicationId) return undefined;
   // Without the guard, a replica that waits would resync.
   const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
   if (compared !== undefined && waitedMs < comparisonWaitMs)
@@ -118,12 +126,26 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (away === undefined || isStale(group, node)) return undefined;
   // Once clients write, waiting only puts more of their writes at risk.
   if (memory.run.hasChanged === true && !refusesAlone(primary)) return undefined;
-  const seconds = standbyWaitSeconds[verdictAtRestart(group, node, primary)];
+  return waitFor(away, group, { name, data: primary, waitedMs });
+}
+
+interface Restarted {
+  readonly name: string;
+  readonly data: ServerView;
+  readonly waitedMs: number;
+}
+
+function waitFor(
+  away: NodeFacts,
+  group: GroupFacts,
+  { name, data, waitedMs }: Restarted,
+): Advice | undefined {
+  const seconds = standbyWaitSeconds[verdictAtRestart(group, name, data)];
   if (waitedMs >= seconds * 1000) return undefined;
   return say`The controller waits up to ${String(seconds)} s for ${away.name}, which was in sync and may have newer data. To give that up and continue with ${name} now, run: ${acceptDataOf(group, name)}`;
 }
 
-function isAwaited(group: GroupFacts, node: NodeFacts, primary: PrimaryView): boolean {
+function isAwaited(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
   const { data, off, recorded, memory } = node;
   if (data !== undefined || off !== undefined || recorded?.inSync === undefined || isDrained(group, node))
     return false;
@@ -136,8 +158,8 @@ function isAwaited(group: GroupFacts, node: NodeFacts, primary: PrimaryView): bo
 /** The record may be hours old, so only a clean stop, or a controller that saw the history end, can show that nothing is missing. */
 function verdictAtRestart(
   group: GroupFacts,
-  { name }: NodeFacts,
-  primary: PrimaryView,
+  name: string,
+  primary: ServerView,
 ): keyof typeof standbyWaitSeconds {
   const [last] = endedHistories(group, name);
   const seen = last ?? sightOnRecord(group.status, name);

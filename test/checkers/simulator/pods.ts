@@ -10,13 +10,13 @@ import { isThere, type Server } from '../../support/node/server.ts';
 import type { Stage } from '../../support/node/stage.ts';
 import type { HostTerms } from './sim-host-port.ts';
 
-/** start.sh: the next Redis starts with the write fence and, once it is guarded, as a replica of another pod. */
-export function prepareStarts({ servers, options }: Stage): void {
+/** start.sh: the next Redis starts with the write fence and, once it is guarded, with a primary as a replica of itself. */
+export function prepareStarts({ servers }: Stage): void {
   for (const server of servers.values()) {
     if (isThere(server)) continue;
     server.savedConfig['min-replicas-to-write'] = fenceValues.fenced;
     if (server.savedGuard?.isOn === true && server.savedRole.role === 'primary')
-      server.savedRole = { role: 'replica', of: options.names.find((name) => name !== server.name) };
+      server.savedRole = { role: 'replica', of: server.name };
   }
 }
 

@@ -23,9 +23,7 @@ test('a pod that was cut off as the primary has its last writes preserved', asyn
   assert.deepEqual([tally.failovers, tally.copies], [1, 1]);
 });
 
-test('a promoted pod that restarts keeps its writes when the old primary returns', {
-  todo: 'it starts as a replica of the old primary, which still admits it',
-}, async () => {
+test('a promoted pod that restarts keeps its writes when the old primary returns', async () => {
   await play('pods', [
     { at: 60, fault: 'unplug', node: 'a', lasts: 40 },
     { at: 85, fault: 'stop', node: 'b', lasts: 5 },

@@ -91,6 +91,11 @@ export class PodNetwork {
     return new Pod(this, ordinal, pid, image);
   }
 
+  /** Connects a pod to the bridge, or cuts it off. */
+  plug(ordinal: number, state: 'up' | 'down'): void {
+    shell(`${this.enter.join(' ')} ip link set pod${ordinal} ${state}`);
+  }
+
   async #dispose(): Promise<void> {
     const running = this.#children.filter((child) => child.exitCode === null && child.signalCode === null);
     await Promise.all(running.map((child) => child.kill('SIGKILL') && once(child, 'exit')));

@@ -71,7 +71,7 @@ async function groupOfPods(t: TestContext, { primary, appendonly }: Terms, autho
       assert.fail(`${cause}\n${log}`),
     );
   await settled();
-  return { pods, apply, settled };
+  return { network, controller, pods, apply, settled, logged: () => log };
 }
 
 /** Each pod must be ready before the next is replaced. `beforeStop` runs between a pod's stop hook and its SIGTERM. */
@@ -114,3 +114,49 @@ for (const terms of cases)
     await settled();
     for (const pod of pods) assert.equal(await pod.cli('mget', 'first', 'last'), '1\n2');
   });
+
+const accepts = (pod: Pod, key: string): Promise<unknown> =>
+  until(`a write on ${pod.host}`, async () => (await pod.cli('set', key, '1')) === 'OK', slowly);
+
+test('a primary that was killed with an AOF returns without a snapshot, since it has nothing of its own', async (t) => {
+  const { pods, settled, logged } = await groupOfPods(t, { primary: 0, appendonly: 'yes' });
+  const [old = assert.fail(), successor = assert.fail()] = pods;
+  await accepts(old, 'first');
+  await until('the write on the standby', async () => (await successor.cli('get', 'first')) === '1');
+  process.kill(old.firstPid, 'SIGKILL');
+  await until('a promotion', async () => (await successor.cli('role')).startsWith('master'), slowly);
+  await old.start();
+  await until('the link', () => old.hook('ready'), slowly);
+  await settled();
+  assert.match(logged(), /"action":"repoint","node":"redis-0"/);
+  assert.doesNotMatch(logged(), /"action":"preserve"/);
+});
+
+test('a promoted pod that restarts keeps its writes when the old primary returns, and when both restart', async (t) => {
+  const { network, controller, pods, settled } = await groupOfPods(t, { primary: 0, appendonly: 'yes' });
+  const successor = pods[1] ?? assert.fail();
+  network.plug(0, 'down');
+  await accepts(successor, 'promoted');
+  const savedRole = () => String(readFileSync(successor.file('data/redis.conf')));
+  await until('the saved role', async () => !/^replicaof /m.test(savedRole()), slowly);
+  await successor.terminate();
+  // The old primary is back for its successor before the controller reaches it.
+  controller.kill('SIGSTOP');
+  network.plug(0, 'up');
+  successor.log = '';
+  successor.startSidecar();
+  await successor.start();
+  const hasTried = async () => /Unable to AUTH|Finished with success/.test(successor.log);
+  await until('an attempt to resync', hasTried, slowly);
+  assert.equal(await successor.cli('get', 'promoted'), '1');
+  controller.kill('SIGCONT');
+  await accepts(successor, 'restarted');
+  await settled();
+  for (const pod of pods) assert.equal(await pod.cli('mget', 'promoted', 'restarted'), '1\n1');
+
+  await Promise.all(pods.map((pod) => pod.terminate()));
+  for (const pod of pods) pod.startSidecar();
+  await Promise.all(pods.map((pod) => pod.start()));
+  await settled();
+  for (const pod of pods) assert.equal(await pod.cli('mget', 'promoted', 'restarted'), '1\n1');
+});

@@ -4,6 +4,7 @@ import type { Status } from '../../../crd/status.ts';
 import { withMemory } from '../../../reconcilers/facts/derive.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import { noteLook } from '../../../reconcilers/note-look.ts';
+import { makeReplicas } from '../../../reconcilers/plan/followers.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
@@ -40,6 +41,10 @@ const roles: Readonly<Record<string, (first: number, second: number) => GroupTer
     ct100: asReplica('ct101', loaded('id-2', first, false)),
     ct101: asPrimary(loaded('id-3', second, false)),
   }),
+  'as replicas of the old primary': (first, second) => ({
+    ct100: asReplica('ct100', loaded('id-2', first)),
+    ct101: asReplica('ct100', loaded('id-3', second)),
+  }),
   'as replicas of each other': (first, second) => ({
     ct100: asReplica('ct101', loaded('id-2', first)),
     ct101: asReplica('ct100', loaded('id-3', second)),
@@ -55,6 +60,24 @@ test('an emptied primary waits for a standby that stopped a moment before it', (
   const ct100 = asPrimary({ ...loaded('id-2', 0), keys: 0 });
   const ct101: NodeTerms = { redis: { state: 'refused' }, recorded: { inSync: false } };
   assert.equal(decided({ nodes: { ct100, ct101 } }).next, 'PrimaryUnverified');
+});
+
+test('a primary that restarts as a replica of itself waits for a silent standby, unless no Redis runs there', () => {
+  const ct100 = asReplica('ct100', { ...loaded('id-1', 3_900), offset: 4_900 });
+  const nextWith = (redis: NodeTerms['redis'] & {}) =>
+    decided({ nodes: { ct100, ct101: { redis, recorded: { inSync: true } } } }).next;
+  assert.equal(nextWith({ state: 'silent' }), 'PrimaryUnverified');
+  assert.equal(nextWith({ state: 'refused' }), 'ct100');
+});
+
+test('an old primary that restarts as a replica of itself gets no snapshot while its keys are compared', () => {
+  const old = asReplica('ct101', loaded('id-3', 4_000));
+  const ct100 = asPrimary({ guard: { isOn: true, admitted: [] } });
+  const before = groupOf({ status, nodes: { ct100, ct101: old } });
+  const content = { state: 'running', replica: 'ct101', primary: 'ct100' } as const;
+  const nodes = before.nodes.map((node) => (node.name === 'ct101' ? { ...node, content } : node));
+  const { actions, notFollowing } = makeReplicas({ ...before, nodes }, nodes[0] ?? assert.fail());
+  assert.deepEqual([actions, notFollowing.ct101?.reason], [[], 'ComparingData']);
 });
 
 test('a standby that restarts as an unguarded primary while the primary is down becomes a guarded replica', () => {

@@ -85,6 +85,11 @@ test('a primary that was told to replicate from itself is still the primary', ()
   assert.deepEqual(expected, { kind: 'node', node: 'a' });
 });
 
+test('with no record, a replica of itself follows no unknown server', () => {
+  const [a, b] = [replicaOf('a', { link: 'down' }), replicaOf('a', { link: 'down', offset: 50 })];
+  assert.deepEqual(expectedPrimary(situation(a, b)), { kind: 'node', node: 'a', adopted: 'first' });
+});
+
 test('of two that follow each other by old config files, with no record, the one with more data leads (seed 351117)', () => {
   const follows = (host: string, change: Partial<ReplicaView>) =>
     replicaOf(host, { link: 'down', ...change });

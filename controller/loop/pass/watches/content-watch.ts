@@ -124,10 +124,12 @@ export function pairOf(
   if (redis.state !== 'answers') return undefined;
   if (redis.role === 'primary') return promotedPair(name, redis, { seen, nodes, ledger });
   if (redis.link !== 'down') return undefined;
-  const source = seen.nodes.find((other) => {
+  const followed = seen.nodes.find((other) => {
     const endpoint = nodes.get(other.name)?.endpoint;
     return endpoint?.host === redis.of.host && endpoint.port === redis.of.port;
   });
+  // A former primary's pod starts as a replica of itself.
+  const source = followed?.name === name ? onlyPrimary(seen) : followed;
   if (source?.redis.state !== 'answers' || source.redis.role !== 'primary') return undefined;
   // A new, empty replica has nothing to compare. One that was emptied by its primary has.
   if (redis.keys === 0 && redis.linkDownSeconds === undefined) return undefined;
@@ -139,6 +141,11 @@ export function pairOf(
     primaryRunId: source.redis.runId,
     position: `${redis.replicationId}@${redis.offset}`,
   };
+}
+
+function onlyPrimary({ nodes }: Observation): NodeObservation | undefined {
+  const [only, second] = nodes.filter(({ redis }) => redis.state === 'answers' && redis.role === 'primary');
+  return second === undefined ? only : undefined;
 }
 
 /** A primary that has restarted from an AOF names no previous history, so its offset does not show whether it has run writes. */

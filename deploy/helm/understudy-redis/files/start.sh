@@ -25,10 +25,11 @@ run() { # COMMAND...
 run_redis() {
   # No pod accepts writes before the controller has compared its data.
   set -- --dir /data/ --replica-announce-ip "$(hostname -f)" --min-replicas-to-write 1
-  # A primary would expire keys while it loads, and so diverge from its successor. A guarded replica changes nothing.
-  # While TLS is turned on or off it has no successor, and the controller would wait for the pod that it follows.
+  # A primary would expire keys while it loads, and so diverge from its successor. A replica changes nothing.
+  # It follows itself: another pod may be an old primary that was cut off in a failover, and still admits this one.
+  # While TLS is turned on or off it has no successor.
   if is_guarded && ! grep -q '^replicaof ' "$config" && ! has_other_transport "$(other_pod)" 6379; then
-    set -- "$@" --replicaof "$(other_pod)" 6379
+    set -- "$@" --replicaof "$(hostname -f)" 6379
   fi
   run redis-server "$config" "$@"
 }
