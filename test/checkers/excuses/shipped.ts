@@ -37,6 +37,7 @@ const shippedExcuses: Readonly<Partial<Record<SimulatorExcuse, Bound>>> = {
 
   'no-controller': { of: 'downtime', seconds: twoFaults },
   'stopped-primary': { of: 'downtime', seconds: maintenance },
+  'standby-not-known-in-sync': { of: 'downtime', seconds: twoFaults },
   'operator-needed': { of: 'waiting for an answer', seconds: twoFaults },
   'failback-abandoned': { of: 'downtime', seconds: 0 },
 

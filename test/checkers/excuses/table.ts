@@ -134,7 +134,8 @@ export const excuses = {
   // this controller has not seen the primary with AOF.
   'primary-not-restarted': { row: 'The controller waits rather than risk data', checkers: ['simulator'] },
   // Downtime exceeds its bound, and a replica is within maxLagBytes. No controller has seen it in sync since it
-  // was a primary or loaded an AOF, or since status was lost.
+  // was a primary or loaded an AOF, or since status was lost. Or it was away for longer than a failover may lose, and
+  // the controller has never seen the primary.
   'standby-not-known-in-sync': { row: 'The controller waits rather than risk data', checkers: ['simulator'] },
   // Downtime exceeds its bound by at most two saves, and a server was saving meanwhile.
   'slow-preserve': { row: 'The controller waits rather than risk data', checkers: ['simulator'] },

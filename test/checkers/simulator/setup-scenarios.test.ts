@@ -49,3 +49,16 @@ test('a group that begins with two primaries is not taken for one without the st
   const { excuses } = await new Simulation({ seed: 6, hours: 1 / 60, scenario }).run();
   assert.deepEqual(Object.keys(excuses), ['undecided-split-brain']);
 });
+
+test('a new controller may wait for a loading primary whose standby was away for its last minutes', async () => {
+  const setting = { appendOnly: ['a'], loadMs: 900_000, messageFaults: 0, writesPerSecond: 2 };
+  const events: ScenarioEvent[] = [
+    { at: 10, fault: 'stop', node: 'b', lasts: 1 },
+    { at: 700, fault: 'kill', lasts: 2 },
+    { at: 701, fault: 'power', node: 'a', lasts: 0.1 },
+  ];
+  const scenario = { name: 'loading', setting, minutes: 28, events };
+  const run = new Simulation({ seed: 1, hours: scenario.minutes / 60, setup: 'third-machine', scenario });
+  const { verdict, why, excuses } = await run.run();
+  assert.deepEqual([verdict, excuses], ['ok', { 'standby-not-known-in-sync': 1 }], why);
+});

@@ -5,6 +5,7 @@ import { watchdogFence } from '../../support/node/watchdog.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
 import type { Witnesses } from './outages.ts';
+import { unreplicatedSeconds } from './promotions.ts';
 import { isPlanned } from './transitions.ts';
 
 /** What a failover takes at the most where nothing stands in its way (ms), on top of what the policy waits for. */
@@ -12,6 +13,9 @@ const workMs = 120_000;
 
 /** How long (ms) a way out must have been there before a question was needless. */
 const surelyMs = 20_000;
+
+/** The controller asks this much short of the bound on what a failover can lose. */
+const marginSeconds = 6;
 
 /** How writes could be accepted again, and the documented limit that keeps the controller from it. */
 interface Way {
@@ -40,6 +44,9 @@ export class Standstills {
   #fencing: string | undefined;
   /** By replica: the primary that it was last in sync with. A replica that never was may not be promoted (S4). */
   readonly #syncedWith = new Map<string, string>();
+  /** When (ms) each replica last had its link, and when a server last accepted writes. */
+  readonly #linkedAt = new Map<string, number>();
+  #writableAt = 0;
 
   constructor(bench: Bench, witnesses: () => Witnesses) {
     this.#bench = bench;
@@ -80,9 +87,11 @@ export class Standstills {
       const isUnknown = of === undefined || (appendOnly && process === 'loading');
       if (isUnknown) this.#syncedWith.delete(name);
       else if (link === 'up' && this.#isSeen(name, of)) this.#syncedWith.set(name, of);
+      if (link === 'up' && process === 'running') this.#linkedAt.set(name, now);
     }
     for (const server of servers.values())
       if (takesWrites(server, now)) {
+        this.#writableAt = now;
         this.#since = undefined;
         this.#anySince = undefined;
         return;
@@ -144,9 +153,7 @@ export class Standstills {
         : { words: `${primary} could`, excuse: this.#stoppedSuccessor(old) };
     if (!hostAnswers) return undefined;
     const heirs = [...stage.servers.values()].filter((other) => this.#couldLead(other, old, leader));
-    const heir = heirs.find(
-      (one) => this.#syncedWith.get(one.name) === primary || this.#hasHandedOver(one, old),
-    );
+    const heir = heirs.find((one) => this.#isKnownInSync(one, old, leader) || this.#hasHandedOver(one, old));
     if (heir !== undefined) return { words: `${heir.name} could, since ${primary} can be ended` };
     if (!isThere(old) && missingFrom(old.snapshot, old.data) === 0) {
       const words = `${primary} could be started with all that it had`;
@@ -156,6 +163,16 @@ export class Standstills {
     return heirs.length === 0
       ? undefined
       : { words: 'a replica has the data', excuse: 'standby-not-known-in-sync' };
+  }
+
+  /** A controller that has never seen the primary cannot tell how much that wrote while the replica was away. */
+  #isKnownInSync({ name }: Server, old: Server, leader: string): boolean {
+    const { store, sights } = this.#bench;
+    if (this.#syncedWith.get(name) !== old.name) return false;
+    const { unreachableAfterSeconds, leaseSeconds } = store.spec.failover;
+    const boundSeconds = unreplicatedSeconds - marginSeconds + unreachableAfterSeconds + leaseSeconds;
+    const aloneMs = this.#writableAt - (this.#linkedAt.get(name) ?? 0);
+    return aloneMs <= boundSeconds * 1000 || sights.of(leader, old.name) !== undefined;
   }
 
   /** A server runs, and no controller may or can make it accept writes. */
