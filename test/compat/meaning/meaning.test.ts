@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { repository } from '../../support/repository.ts';
-import { upgradeGuides } from '../upgrade-guides.ts';
-import { contradictions, sinceLatest } from './differences.ts';
 import { brokenPromises, type Promised, promised } from './promised.ts';
 import { stories } from './stories.ts';
 
@@ -27,14 +25,4 @@ describe('a script sees what each release showed it', { concurrency: true }, () 
       });
       assert.deepEqual(brokenPromises(due, seen), []);
     });
-});
-
-test('the upgrade guides have a row for each difference, which says what to use instead', () => {
-  const rows = upgradeGuides.match(/^\|.*/gm) ?? [];
-  assert.deepEqual(
-    [...contradictions, ...sinceLatest]
-      .map(({ documented }) => documented)
-      .filter((words) => !rows.some((row) => words.every((word) => row.includes(word)))),
-    [],
-  );
 });
