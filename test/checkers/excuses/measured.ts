@@ -60,6 +60,7 @@ export const measured: Readonly<Record<RunKind, Measurement>> = {
       'unguarded-start': { count: 1, cluster: 1, length: 20 },
       'unobserved-lag': { count: 32, cluster: 2 },
       'unseen-promotion-resync': { count: 4, cluster: 1 },
+      'unsaved-promotion': { count: 2, cluster: 1, length: 15 },
       'untraceable-loss': { count: 1, cluster: 1 },
       'writes-after-report': { count: 37, cluster: 5 },
     },
