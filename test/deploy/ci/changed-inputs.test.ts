@@ -61,8 +61,10 @@ test('prose runs nothing, and a block that tests run only the stages that list i
   assert.deepEqual(ran(), []);
   append('docs/guide.md', '```sh\n# on the controller\nunderstudy setup\n```\n');
   assert.deepEqual(ran(), ['lab']);
-  append('docs/guide.md', '```python\napp = Celery()\n```\n');
-  assert.deepEqual(ran(), ['lab']);
+  for (const text of ['```python\napp = Celery()\n```\n', '```sql\nSELECT 1;\n```\n', '### Celery\n']) {
+    append('docs/guide.md', text);
+    assert.deepEqual(ran(), ['lab'], text);
+  }
   append('docs/guide.md', '## Another section\n');
   assert.deepEqual(ran(), ['lab']);
 });

@@ -80,6 +80,13 @@ test('the wall time counts stages that ran side by side once, and leaves out the
   assert.match(run('--all').stdout, /Ran 0 of 3 stages .* took 750 s of wall time/);
 });
 
+test('an empty result, as a full disk leaves it, counts as none', (t) => {
+  const { root, run } = scratchCheckout(t, 'proof', rows);
+  run();
+  for (const file of globSync(join(root, '.cache/proof/lab.*'))) writeFileSync(file, '');
+  assert.deepEqual(run('--all').ran, ['lab']);
+});
+
 test('stages are chosen by name or kind, and an unknown name runs nothing', (t) => {
   const { run } = scratchCheckout(t, 'proof', rows);
   const wrong = run('lab', 'labs');

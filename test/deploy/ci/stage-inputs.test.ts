@@ -47,6 +47,11 @@ test('the programs that run on lab hosts are test code of their stage', () => {
   assert.ok(stagesFor('test/e2e/scenarios/shipped/bot.ts').includes('deb'));
 });
 
+test('a stage whose test code runs the blocks of guides depends on every guide', () => {
+  for (const { name, dependsOn } of stages)
+    if (dependsOn('test/e2e/lab/page-blocks.ts')) assert.ok(dependsOn('docs/two-hosts.md'), name);
+});
+
 test('a change to the planner is simulated and played on hosts, and hunts no mutants', () => {
   const chosen = stagesFor('reconcilers/plan/switchover.ts');
   for (const name of ['model', 'simulator', 'simulator-tests', 'properties', 'lab'])
@@ -73,6 +78,7 @@ test('a change to a command or a chart runs only the stages that use it', () => 
   ]);
   assert.deepEqual(stagesFor('deploy/helm/understudy/values.yaml'), [
     'simulator',
+    'simulator-tests',
     'kubernetes',
     'package',
     'statefulset',

@@ -11,13 +11,13 @@ export const commandOf = (stage: string): string => `${table}:${stage}`;
 
 /** What users get, and what it is built from. */
 export const isProduct = (path: string): boolean =>
-  !/^(test|docs|\.ci|\.github)\/|\.md$|^(\.gitignore|(biome|knip|tsconfig)\.json)$/.test(path);
+  !/^(test|docs|\.ci|\.github)\/|\.md$|^(\.gitignore|(biome|knip)\.json)$/.test(path);
 
 const git = (...args: readonly string[]): string => execFileSync('git', args, { encoding: 'utf8' });
 
 /** Tests run these blocks of the guides, and find them by heading. The rest of the docs is prose. */
 const blocksIn = (page: string): string =>
-  page.match(/^## .*|^```(?:yaml|haproxy|python|ruby|js\n|sh\n# on )[\s\S]*?^```/gm)?.join('\n') ?? '';
+  page.match(/^##+ .*|^```(?:yaml|haproxy|sql|python|ruby|js\n|sh\n# on )[\s\S]*?^```/gm)?.join('\n') ?? '';
 
 export function fingerprintsOf(tree: string): Fingerprints {
   const prints = new Map<string, string>();

@@ -12,6 +12,9 @@ export const imported = 'imported';
 /** In place of a folder: not even --all runs the stage unless one of its inputs has changed. */
 export const onlyIfChanged = 'only-if-changed';
 
+/** Test code reads the guides through this file. */
+const guideReader = 'test/e2e/lab/page-blocks.ts';
+
 const isTestCode = (path: string): boolean => path.startsWith('test/');
 const isIn = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
 
@@ -39,6 +42,7 @@ export class StageInputs {
     const followsSource = stage.inputs.includes(imported);
     for (const file of reached)
       for (const named of this.#namedIn(file)) if (followsSource || isTestCode(named)) reached.add(named);
+    if (reached.has(guideReader)) listed.push('docs');
     return (path) => reached.has(path) || isListed(path);
   }
 
