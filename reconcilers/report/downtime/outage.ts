@@ -121,12 +121,14 @@ const begun = ({ before, now, wall }: Pass, { cause, since }: Fault): Outage => 
 
 /** A program that exits in its trial or soon after its start, without a heartbeat, has not been working. */
 function begunOrContinued(pass: Pass, fault: Fault): Outage {
-  const { transition } = pass.before;
+  const { transition, currentPrimary } = pass.before;
   const outage = restamped(pass.before.outage, pass.wall);
   if (outage?.unitsStartTime === undefined || outage.heartbeatTime !== undefined) return begun(pass, fault);
   const { endTime: _ended, unitsStartTime, ...continued } = outage;
   const isSoon = transition !== undefined || fault.since - instantOf(pass.wall, unitsStartTime) < recoveryMs;
-  const hasFailed = fault.cause === Reason.PutBack || fault.cause === Reason.UnitsNotRunning;
+  // After a promotion by hand, the programs have not exited: they have yet to move.
+  const hasExited = fault.cause === Reason.UnitsNotRunning && currentPrimary === pass.verdict.current;
+  const hasFailed = fault.cause === Reason.PutBack || hasExited;
   return isSoon && hasFailed ? { ...continued, relapsed: true } : begun(pass, fault);
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeChange, outageDowntime } from '../../../reconcilers/report/change-lines.ts';
-import { endProcess, startProcess } from '../../support/node/server.ts';
+import { demote, endProcess, startProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop, runWithWrites, settledGroup } from '../../support/world/sim-steps.ts';
 
@@ -86,4 +86,21 @@ test('the downtime of writes ends with a promotion by hand, not when the control
   await runLoop(group, 10);
   assert.equal(group.status.currentPrimary, 'b');
   assert.match(outageDowntime(group.status).join(), /no writes for 2(\.\d+)? s/);
+});
+
+test('a promotion by hand soon after a failover does not continue the outage of that failover', async () => {
+  const group = await inUse();
+  const { world } = group;
+  endProcess(world.get('a'), 'crashed', world.now);
+  await runLoop(group, 12);
+  assert.deepEqual([moves(group), world.get('a').role], [['Failover a>b'], 'replica']);
+  const { endTime } = group.status.outage ?? {};
+  assert.ok(endTime !== undefined);
+  world.promote(world.get('a'));
+  demote(world.get('b'), 'a');
+  await runLoop(group, 5);
+  const { lastTransition, outage } = group.status;
+  assert.equal(lastTransition?.cause, 'PromotedByHand');
+  assert.ok(outage !== undefined && outage.startTime > endTime, JSON.stringify(outage));
+  assert.equal(outage.relapsed, undefined);
 });
