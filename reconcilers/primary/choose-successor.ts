@@ -1,5 +1,6 @@
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { pastOf } from '../facts/last-seen.ts';
+import { isDataAccepted } from '../facts/situation.ts';
 import { holdsMore } from '../lineage/ranking.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
@@ -24,7 +25,9 @@ export function chooseSuccessor(
   }
   const refusals = refused.map(({ finding }) => finding);
   const stale = refused.filter(({ finding }) => finding.reason === Reason.CandidateStalenessUnknown);
-  const current = allowed.filter((node) => !stale.some((other) => isBehind(group, node, other.node)));
+  const current = allowed.filter(
+    (node) => isDataAccepted(group, node.name) || !stale.some((other) => isBehind(group, node, other.node)),
+  );
   // The replica of a node that was promoted by hand has no more data than that node, and its promotion would be refused.
   const eligible = current.filter(
     ({ inSyncWith }) => !current.some(({ name, primary }) => primary && name === inSyncWith),

@@ -130,6 +130,24 @@ for (const kind of kinds) {
     assert.ok((group.status.lastTransition?.lostBytes ?? 0) > 0);
   });
 
+  test(`with ${kind}, the printed command also chooses the standby that has less than a third node`, async () => {
+    const group = await written(kind, { names: ['a', 'b', 'c'] });
+    group.stop('b');
+    await runWithWrites(group, 3_000);
+    await runLoop(group, 2);
+    group.stop('c');
+    await runLoop(group, 6);
+    await group.announce('a');
+    group.stop('a');
+    await runLoop(group, 2);
+    for (const name of ['b', 'c']) group.start(name);
+    await runLoop(group, 10);
+    group.assertWaits(/b lacks about \d+ bytes/);
+    group.annotations = { [acceptDataOfAnnotation]: `b@${group.status.epoch}` };
+    await runLoop(group, 10);
+    assert.equal(group.status.currentPrimary, 'b');
+  });
+
   test(`with ${kind}, a stopped primary whose standby was in sync is replaced after the grace period`, async () => {
     const group = await written(kind);
     await group.announce('b');
