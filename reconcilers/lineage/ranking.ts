@@ -18,7 +18,7 @@ import {
 import { hasLostMostKeys } from './restart.ts';
 import { holdsDeletions, mayLoseData } from './resync-risk.ts';
 import type { Run } from './run.ts';
-import { writtenSinceStart } from './verdict.ts';
+import { verdictOn, writtenSinceStart } from './verdict.ts';
 
 /** What the group knows of its past. */
 export interface Past {
@@ -212,6 +212,11 @@ function mayHaveWritten({ data, run, isFenced }: Incumbent, content: ContentResu
   return content?.state === 'different' ? !content.isPrimaryUnchanged : !isFenced;
 }
 
-/** Whether choosing `other` may cost writes that only `one` has. */
-export const mayHaveOwnWrites = ({ ledger }: Past, one: Server, other: Server): boolean =>
-  mayLoseData(ledger, one, other);
+/** Whether `one` has all the data of `other`, and may have more. */
+export const isAheadOf = ({ ledger }: Past, one: Server, other: Server): boolean =>
+  verdictOn(ledger, one, other).kind === 'whole' && mayLoseData(ledger, one, other);
+
+/** Whether the primary has evidently restarted with less than its replica has. It needs no record of what it had. */
+export const hasOutlasted = (past: Past, replica: Server, primary: Server): boolean =>
+  isAheadOf(past, replica, primary) ||
+  (lacksMostOf(past, primary, replica) && mayLoseData(past.ledger, replica, primary));

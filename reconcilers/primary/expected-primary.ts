@@ -12,7 +12,7 @@ import { journaledStart } from '../facts/replication/node-journal.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf, isDataAccepted } from '../facts/situation.ts';
 import { redisCure, redisTrouble } from '../facts/why-silent.ts';
-import { lacksMostOf, mayHaveOwnWrites, writersSince } from '../lineage/ranking.ts';
+import { hasOutlasted, isAheadOf, lacksMostOf, writersSince } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
@@ -227,9 +227,7 @@ function rememberedPrimary(group: GroupFacts, assigned: NodeFacts): NodeFacts | 
     // A node that does not answer may have replaced the assigned one, or have what that has lost in a restart.
     if (data === undefined)
       return own.keys === 0 || !(isUsed || (assignmentOf(node) !== undefined && hasKeptItsData(assigned)));
-    const hasMore =
-      verdictOn(ledgerOf(group), data, own).kind === 'whole' && mayHaveOwnWrites(pastOf(group), data, own);
-    return lacksMostOf(pastOf(group), own, data) || (hasMore && !isUsed);
+    return lacksMostOf(pastOf(group), own, data) || (isAheadOf(pastOf(group), data, own) && !isUsed);
   };
   return group.nodes.some((node) => !side.includes(node) && mayBeBetter(node)) ? undefined : choice;
 }
@@ -288,14 +286,9 @@ function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
 const isCopying = ({ follows, replica }: NodeFacts, { name, primary }: NodeFacts): boolean =>
   follows === name && (primary !== undefined || replica?.link !== 'down');
 
-/** The resync guard holds the replica back, and its primary has evidently restarted with less. */
+/** The resync guard holds the replica back from a primary that has restarted with less. */
 function hasWhatWasLost(group: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
   const [{ replica }, { primary }] = [node, source];
   if (replica === undefined || primary === undefined || !isGuarded(node)) return false;
-  if (admittedBy(source).includes(node.name) || !mayHaveOwnWrites(pastOf(group), replica, primary))
-    return false;
-  return (
-    verdictOn(ledgerOf(group), replica, primary).kind === 'whole' ||
-    lacksMostOf(pastOf(group), primary, replica)
-  );
+  return !admittedBy(source).includes(node.name) && hasOutlasted(pastOf(group), replica, primary);
 }
