@@ -8,7 +8,7 @@ import { acceptDataOf } from '../facts/operator-command.ts';
 import { copyHolding, isWithin } from '../facts/replication/kept-copies.ts';
 import { isStartPending } from '../facts/replication/node-journal.ts';
 import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
-import { isExpendable } from '../facts/replication/restoring.ts';
+import { isExpendable, isSidelined } from '../facts/replication/restoring.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
@@ -150,6 +150,8 @@ export function wouldBeWiped(group: GroupFacts, node: NodeFacts, to: NodeFacts):
 export function mayBePaused({ name, memory }: NodeFacts, status: Status): boolean {
   const { preserved, preserving } = memory;
   if (preserved !== undefined || preserving !== undefined) return true;
+  // A restore raises the epoch between the copy and the resync.
+  if (isSidelined(status, name)) return true;
   return status.preserved?.some((copy) => copy.node === name && copy.epoch === epochOf(status)) === true;
 }
 

@@ -12,10 +12,11 @@ export function loadBackup(
 ): Promise<Outcome> {
   return inOrder([
     () => redis.claim(epoch),
+    // Its writes were paused if a snapshot of it was preserved, and a paused replica applies nothing.
+    // It comes first, because nothing repeats this action once the node follows the source.
+    () => redis.resumeWrites(),
     () => redis.follow(source),
     () => redis.dropClients(),
-    // Its writes were paused if a snapshot of it was preserved, and a paused replica applies nothing.
-    () => redis.resumeWrites(),
   ]);
 }
 
