@@ -10,8 +10,11 @@ const start = (node: string): Effect => ({ kind: 'startRedis', node });
 const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
 
-/** Assigns each former primary whose Redis is down or has started closed, so that its host never opens it. */
-export function assignments({ nodes }: GroupFacts, primary: string): Effect[] {
+/**
+ * Assigns each former primary whose Redis is down or has started closed, so that its host never opens it. Without `primary`,
+ * no node may accept writes.
+ */
+export function assignments({ nodes }: Pick<GroupFacts, 'nodes'>, primary?: string): Effect[] {
   return nodes
     .filter(({ name, data }) => name !== primary && (data === undefined || isClosedSinceStart(data)))
     .filter(({ host }) => host.state === 'answers' && host.assignment?.role === 'primary')

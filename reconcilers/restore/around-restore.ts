@@ -6,6 +6,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { acceptDataOf, confirmOff } from '../facts/operator-command.ts';
 import { activeRestore, isLoadingAhead, isSidelined } from '../facts/replication/restoring.ts';
+import { withFields } from '../fields.ts';
 import type { Plan } from '../plan/plan.ts';
 import { planFor } from '../plan/plan-for.ts';
 import { decidePrimary, type PrimaryVerdict } from '../primary/decide-primary.ts';
@@ -60,7 +61,7 @@ export function planOf(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const others = withoutSidelined(group);
   const { name, primary } = nodeOf(group, open.original.node);
   const hasStandby = others.nodes.some(({ inSyncWith }) => inSyncWith === name);
-  const plan = planFor(hasStandby ? others : withoutReplicas(others), verdict);
+  const plan = withClosedRestart(group, planFor(hasStandby ? others : withoutReplicas(others), verdict));
   // The write fence must be lifted before the last replica leaves.
   const mayLeave = hasStandby || (primary !== undefined && !hasWriteFence(primary));
   return mayLeave ? { ...plan, actions: [...plan.actions, ...load(group, open)] } : plan;
@@ -71,22 +72,23 @@ const withoutReplicas = (group: GroupFacts): GroupFacts => ({
   nodes: group.nodes.map((node) => ({ ...node, primary: node.primary && { ...node.primary, replicas: [] } })),
 });
 
-/** The only copy of restored data was saved as closed to writes, and stays so until it has a replica: it may restart with older data. */
+/** The only copy may restart with older data. So it is opened in memory only, until it has a replica. */
 function withClosedRestart({ status }: GroupFacts, plan: Plan): Plan {
-  const { node: holder, upTo } = status.internal?.onlyCopy ?? {};
-  if (holder === undefined || upTo !== undefined) return plan;
+  const holder = status.internal?.onlyCopy?.node;
+  if (holder === undefined) return plan;
   const actions = plan.actions.flatMap((action): Effect[] => {
     if (action.kind === 'persistRole' && action.node === holder) return [];
     return action.kind === 'applyConfig' && action.node === holder && action.isTransient !== true
       ? [{ ...action, mayPass: true }]
       : [action];
   });
-  return { ...plan, actions };
+  return { ...withFields(plan, { lift: plan.lift && actions[0] }), actions };
 }
 
 /** Programs that a restore has stopped are no fault in the pass that starts them. */
-function withExpectedStart({ status: { outage } }: GroupFacts, plan: Plan): Plan {
-  const isStopped = outage?.cause === Reason.RestoreInProgress && outage.writesResumeTime === undefined;
+function withExpectedStart({ status: { outage, internal } }: GroupFacts, plan: Plan): Plan {
+  const isOfRestore = outage?.cause === Reason.RestoreInProgress || internal?.onlyCopy !== undefined;
+  const isStopped = isOfRestore && outage !== undefined && outage.writesResumeTime === undefined;
   if (!isStopped || plan.unitsBlocked !== undefined) return plan;
   if (!plan.actions.some(({ kind }) => kind === 'startUnits')) return plan;
   const message = 'The programs are starting after a restore.';

@@ -9,6 +9,7 @@ import { acceptDataOf } from '../facts/operator-command.ts';
 import type { Plan } from '../plan/plan.ts';
 import { whatKeeps } from '../plan/preserve.ts';
 import { endUnits } from '../plan/programs/unit-stop.ts';
+import { assignments } from '../plan/redis-starts.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { redisToStart } from '../primary/remedy.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -84,9 +85,12 @@ function snapshotOf(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   return action === undefined ? [] : [action];
 }
 
-/** Both data sets are in the store by then, so whatever a server starts with does no harm. */
+/** A server may start with old data. So its host is first told to keep it closed, even if the controller exits. */
 const starts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
-  nodes.flatMap((node) => redisToStart({ ...group, nodes: [node] }, node) ?? []);
+  nodes.flatMap((node) => {
+    const alone = { ...group, nodes: [node] };
+    return assignments(alone)[0] ?? redisToStart(alone, node) ?? [];
+  });
 
 function stepActions(group: GroupFacts, restore: Restore): Effect[] {
   const members = membersOf(group, restore);

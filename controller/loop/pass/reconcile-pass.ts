@@ -178,13 +178,15 @@ async function renewLate(
  * competes with a change of primary. Actions store the record themselves (execute/persist.ts).
  */
 export function updateStartRecords(nodes: ReadonlyMap<string, GroupNode>, situation: Situation): void {
-  const { currentPrimary, transition, epoch = 0 } = situation.status;
+  const { currentPrimary, transition, internal, epoch = 0 } = situation.status;
   if (currentPrimary === undefined || transition !== undefined) return;
   for (const { name, redis } of situation.observation.nodes) {
     const { host, startRecord } = nodes.get(name) ?? {};
     if (startRecord === undefined || redis.state !== 'answers' || redis.guard === undefined) continue;
     // Neither a second primary nor a primary that has restarted as a replica may keep that role.
     if ((redis.role === 'primary') !== (name === currentPrimary)) continue;
+    // It must restart closed, although it accepts writes now (docs/design/restore.md#the-only-copy).
+    if (name === internal?.onlyCopy?.node) continue;
     void host?.recordStart?.(startRecord(redis), epoch);
   }
 }

@@ -12,7 +12,7 @@ import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { neededBackups } from '../../../reconcilers/findings/backed-up-writes.ts';
 import { offeredReplicas, routesOf } from '../../../reconcilers/routing/routes.ts';
 import { continued, isPart } from '../../support/node/history.ts';
-import { endProcess, raise, takesWrites } from '../../support/node/server.ts';
+import { endProcess, isThere, raise, startProcess, takesWrites } from '../../support/node/server.ts';
 import { RequestRun } from './request-run.ts';
 import { question, requestRestore, restorePoints, restoreUpTo } from './restore-run.ts';
 import type { Setting } from './setting.ts';
@@ -105,6 +105,37 @@ test("a standby that has not dropped today's data yet keeps it from a primary th
     assert.match(question(run) ?? '', /The snapshot \S+ has the data that b had received/);
     assert.equal(await finish(), 'Asked');
   }));
+
+for (const [starter, name, given] of [
+  ['the controller', 'a start hook', { hooked: ['a', 'b'], leaseSeconds: 0, units: [] }],
+  ['systemd', 'a start hook', { hooked: ['a', 'b'], leaseSeconds: 0, units: [] }],
+  ['the controller', 'a write fence', {}],
+  ['systemd', 'a write fence', {}],
+] as const)
+  test(`with ${name}, a lost primary that ${starter} starts stays closed when the controller is cut off`, () =>
+    play(given, async (run) => {
+      const { stage } = run;
+      const server = stage.server('a');
+      await restoreUpTo(run, 'mid-load');
+      await run.until(
+        'the loss of the standby',
+        () => stage.server('b').data.segment !== server.data.segment,
+      );
+      if (name === 'a write fence') {
+        // A lift of that fence is saved once it has lasted 30 s.
+        stage.power('b', false);
+        await run.wait(90_000);
+      }
+      crash(run, 'a');
+      if (starter === 'systemd') startProcess(server, stage.now);
+      await run.until('the start', () => isThere(server));
+      // Without a write fence, only the controller can tell the host.
+      if (starter === 'systemd' && name === 'a start hook') await run.wait(2_000);
+      stage.cut('a', '@1', true);
+      const end = stage.now + 30_000;
+      await run.until('a write', () => takesWrites(server, stage.now) || stage.now >= end);
+      assert.equal(takesWrites(server, stage.now), false);
+    }));
 
 test('a primary that comes back from its AOF carries on without a question', () =>
   play({ appendOnly: ['a', 'b'] }, async (run) => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { restoreSteps } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import { nodeNames } from '../../checkers/crash-points/crash-stage.ts';
@@ -88,6 +89,29 @@ describe("a restore ends with the backup's data or today's, and programs start o
         if (victim !== 'the command') assert.equal(code === 0, failure === undefined, err);
       });
     }
+});
+
+test('a lost primary that the controller has started accepts no write after that controller has exited', async (context) => {
+  const { stage, controller, runController, start, untilStatus, endsWith } = await restoreStage(context);
+  const pid = await stage.pidOf('a');
+  const command = start('restore', 'latest', '--yes');
+  await untilStatus('the load', ({ restores }) => restores?.open?.step === 'Load');
+  await stage.until('the standby to leave', async () => (await stage.a.info('connected_slaves')) === '0');
+  process.kill(pid, 'SIGKILL');
+  await untilStatus('the question', (status) => /It is back/.test(JSON.stringify(status.conditions)));
+  await command.ended;
+  await controller.stop();
+  // A host opens a primary that no controller has probed for 3 to 6 s.
+  await delay(8_000);
+  await assert.rejects(
+    stage.a.withClient((admin) => admin.set('lost', 1)),
+    /NOREPLICAS/,
+  );
+  const next = runController();
+  await stage.until('its successor', () => next.log.includes('RestoreInProgress'));
+  const undone = await start('restore', '--undo', '--yes').ended;
+  assert.equal(undone.code, 0, undone.err);
+  await endsWith(sizes.today);
 });
 
 test('a command that dies while it supplies the backup stops no program', {
