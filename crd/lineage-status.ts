@@ -36,6 +36,9 @@ export const lastSeenSchema = z
   })
   .describe('Last observation of the old primary; lost bytes are counted from it');
 
+export const positionSchema = lastSeenSchema.pick({ replicationId: true, offset: true });
+export type StoredPosition = z.infer<typeof positionSchema>;
+
 const restartSchema = z
   .strictObject({
     replicationId: z.string().describe('The replication ID that the node had before'),

@@ -65,7 +65,7 @@ const holderSchema = z.strictObject({
   replicationId: z.string().describe('Replication ID of the data'),
 });
 
-const upToSchema = lastSeenSchema
+export const upToSchema = lastSeenSchema
   .pick({
     replicationId: true,
     offset: true,

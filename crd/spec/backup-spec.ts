@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { absolutePath, utcTime as time, wholeSeconds } from '../field-formats.ts';
+import { positionSchema } from '../lineage-status.ts';
 import { checkAcross, exactlyOneFaults, exactlyOneRule } from '../partial-check.ts';
 import { scheduleFields } from './schedule-spec.ts';
 import { secretSource } from './secret-source.ts';
@@ -75,13 +76,7 @@ export const backupsStatus = z
         id: z.string().optional().describe('ID for understudy restore; absent if no backup was written'),
         bytes: z.int().min(0).optional().describe('Size of the file'),
         keys: z.int().min(0).optional().describe('Number of keys found during verification'),
-        upTo: z
-          .strictObject({
-            replicationId: z.string().describe('Replication ID of the data'),
-            offset: z.int().min(0).describe('Its replication offset'),
-          })
-          .optional()
-          .describe('How far the backup reaches'),
+        upTo: positionSchema.optional().describe('How far the backup reaches'),
         problem: z.string().optional().describe('Why the backup or its verification failed'),
       })
       .optional()

@@ -1,4 +1,5 @@
 import type { SourceStatus } from '../../crd/git-source.ts';
+import type { StoredPosition } from '../../crd/lineage-status.ts';
 import type { RestoreJob } from '../../crd/requests/restore-request.ts';
 import type { ContentComparison, SnapshotReport } from '../lineage/content.ts';
 import type { Server } from '../lineage/history.ts';
@@ -454,7 +455,7 @@ export interface BackupReport {
   readonly id?: string;
   readonly bytes?: number;
   readonly keys?: number;
-  readonly upTo?: { readonly replicationId: string; readonly offset: number };
+  readonly upTo?: StoredPosition;
   readonly problem?: string;
 }
 

@@ -1,8 +1,8 @@
 /** The process that holds data of which a restore has left no replica (docs/design/restore.md#the-only-copy). */
-import type { OnlyCopy, Restore, UpTo } from '../../crd/requests/restore-request.ts';
+import { type OnlyCopy, type Restore, type UpTo, upToSchema } from '../../crd/requests/restore-request.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
-import { isSidelined } from '../facts/replication/restoring.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { isOriginal, isSidelined } from '../facts/replication/restoring.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 import { hasReached } from '../lineage/compare.ts';
 import { branchOf, endOfHistory, entryOf, hasOnlyItsDisk } from '../lineage/history.ts';
@@ -27,22 +27,19 @@ export function onlyCopyDuring(group: GroupFacts, restore: Restore): OnlyCopy | 
   return { ...original, backup, before: backup, upTo, ...(directory !== undefined && { directory }) };
 }
 
-const upToOf = ({ replicationId, offset, keys, persistentKeys, aofBytes, idleFrom }: UpTo): UpTo => ({
-  replicationId,
-  offset,
-  ...(keys !== undefined && { keys }),
-  ...(persistentKeys !== undefined && { persistentKeys }),
-  ...(aofBytes !== undefined && { aofBytes }),
-  ...(idleFrom !== undefined && { idleFrom }),
-});
+const upToOf = (probe: UpTo): UpTo =>
+  Object.fromEntries(
+    Object.entries(probe).filter(([name, value]) => name in upToSchema.shape && value !== undefined),
+  ) as UpTo;
 
 /** Whether the node answers with the data. Restored data is trusted only in its process: any disk may hold the replaced data. */
-export function isIntact(group: GroupFacts, { node, runId, upTo }: OnlyCopy): boolean {
-  const { data } = nodeOf(group, node);
+export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
+  const { data } = nodeOf(group, copy.node);
   if (data === undefined) return false;
   // A pod starts as a replica of itself.
-  if (data.runId === runId && (data.role === 'primary' || hasOnlyItsDisk(data))) return true;
-  if (upTo === undefined) return false;
+  if (data.runId === copy.runId && (data.role === 'primary' || hasOnlyItsDisk(data))) return true;
+  if (!isOriginal(copy)) return false;
+  const { upTo } = copy;
   const { kind } = verdictOn(ledgerOf(group), data, upTo);
   // An AOF names no history, so only its size and the keys can show a loss.
   const hasItsAof = upTo.aofBytes !== undefined && data.aofBytes !== undefined;
@@ -62,9 +59,8 @@ function canTakeOver({ status, spec }: GroupFacts, { name, data, replica }: Node
 export function lostCopy(group: GroupFacts): OnlyCopy | undefined {
   const copy = group.status.internal?.onlyCopy;
   if (copy === undefined || isIntact(group, copy)) return undefined;
-  const { upTo } = copy;
   const node = nodeOf(group, copy.node);
-  if (upTo && group.nodes.some((other) => other.name !== node.name && canTakeOver(group, other, upTo)))
+  if (isOriginal(copy) && othersThan(group.nodes, node).some((other) => canTakeOver(group, other, copy.upTo)))
     return undefined;
   const hasExited = node.data !== undefined || ['refused', 'loading'].includes(node.redis.state);
   return hasExited || proofOfFence(node, group.now) !== undefined ? copy : undefined;

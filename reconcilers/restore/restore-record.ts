@@ -4,7 +4,7 @@ import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
-import { isCommitted } from '../facts/replication/restoring.ts';
+import { isCommitted, isOriginal } from '../facts/replication/restoring.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
@@ -64,7 +64,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
     ...(before === undefined ? {} : { before }),
     // A backup from SaveCurrent takes its place.
     ...(ahead !== undefined && before === undefined && { ahead }),
-    ...(onlyCopy?.upTo !== undefined && { upTo: onlyCopy.upTo }),
+    ...(isOriginal(onlyCopy) && { upTo: onlyCopy.upTo }),
     ...(directory === undefined ? {} : { directory }),
     ...(failure === undefined ? {} : { failure }),
   };

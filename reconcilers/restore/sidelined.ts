@@ -5,7 +5,7 @@ import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { withInternal } from '../facts/internal.ts';
-import { activeRestore, isLoadingAhead, isSidelined } from '../facts/replication/restoring.ts';
+import { activeRestore, isLoadingAhead, isOriginal, isSidelined } from '../facts/replication/restoring.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { holderAt } from './holders.ts';
 import { isIntact, lostCopy } from './only-copy.ts';
@@ -29,11 +29,10 @@ export function withReleasedNodes(group: GroupFacts): Status {
   if ((sidelined ?? onlyCopy) === undefined) return status;
   if (activeRestore(status) !== undefined || isLoadingAhead(status.restores?.open)) return status;
   const primary = nodeOf(group, status.currentPrimary ?? '');
-  const isOriginal = onlyCopy?.upTo !== undefined;
   const isLost = lostCopy(group) !== undefined;
   // A replica takes the ID only with all the data. After a failed resync it keeps its own, which the new one never was.
   const hasData = ({ replica, inSyncWith }: NodeFacts): boolean =>
-    onlyCopy === undefined || isOriginal
+    onlyCopy === undefined || isOriginal(onlyCopy)
       ? inSyncWith === primary.name && !isLost
       : replica?.replicationId === onlyCopy.replicationId && replica.link !== 'syncing';
   const isChosen = ({ name, data }: NodeFacts): boolean =>
@@ -48,7 +47,7 @@ export function withReleasedNodes(group: GroupFacts): Status {
       : { ...entry, keeps: node.primary.replicationId };
   });
   const isAccepted = primary.data !== undefined && isDataAccepted(group, primary.name);
-  const isGivenUp = isOriginal && isLost && isAccepted;
+  const isGivenUp = isOriginal(onlyCopy) && isLost && isAccepted;
   const isOver =
     onlyCopy?.node !== primary.name ||
     isGivenUp ||

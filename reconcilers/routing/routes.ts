@@ -2,6 +2,7 @@ import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { isSame } from '../facts/is-same.ts';
+import { isOriginal } from '../facts/replication/restoring.ts';
 import { epochOf } from '../facts/situation.ts';
 import { lacksWrites } from '../report/downtime/outage.ts';
 import { recordedRival } from '../report/unconnected.ts';
@@ -70,7 +71,7 @@ function hasLostOnlyCopy(
 ): boolean {
   const copy = internal?.onlyCopy;
   // A third node has taken over.
-  if (copy?.upTo !== undefined && primary !== copy.node) return false;
+  if (isOriginal(copy) && primary !== copy.node) return false;
   return roles.some(
     ({ name, view }) => name === copy?.node && view !== undefined && view.runId !== copy.runId,
   );

@@ -1,4 +1,4 @@
-import type { Restore, RestoreJob } from '../../../crd/requests/restore-request.ts';
+import type { OnlyCopy, Restore, RestoreJob, UpTo } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import { Reason } from '../../reasons.ts';
 import { isClosedToWrites } from '../closed-to-writes.ts';
@@ -22,6 +22,14 @@ export function activeRestore(status: Status): Restore | undefined {
   if (open === undefined || open.step === 'Prepare' || isLoadingAhead(open)) return undefined;
   return isCommitted(status, open) ? undefined : open;
 }
+
+/** Whether the only copy is the primary from before the restore. Otherwise it has the restored data. */
+export const isOriginal = (copy: OnlyCopy | undefined): copy is OnlyCopy & { readonly upTo: UpTo } =>
+  copy?.upTo !== undefined;
+
+/** Whether the restore replaces the lost only copy of an earlier one. It then takes no backup. */
+export const isSecondAttempt = ({ internal }: Status, { ahead, original }: Restore): boolean =>
+  ahead === undefined && original.runId === internal?.onlyCopy?.runId;
 
 /** Whether a restore has left other data than the group's on the node. It neither takes over nor serves readers. */
 export const isSidelined = ({ internal }: Status, name: string): boolean =>
