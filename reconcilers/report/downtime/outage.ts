@@ -145,14 +145,19 @@ function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const restore = activeRestore(pass.status);
   if (restore !== undefined)
     return { cause: Reason.RestoreInProgress, since: instantOf(pass.wall, restore.stepTime) };
-  if (lostCopy(pass) !== undefined)
-    return { cause: Reason.RestoreInProgress, since: lastAliveAt(pass, primary) };
+  if (lostCopy(pass) !== undefined) return { cause: whyLost(primary), since: lastAliveAt(pass, primary) };
   if (analysis !== undefined && analysis.verdict !== 'alive' && !unproven.includes(analysis.reason))
     return { cause: analysis.reason, since: lastAliveAt(pass, primary) };
   const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefSeconds);
   if (block === undefined) return undefined;
   const cause = block === 'pause' || block === 'failover' ? Reason.WritesPaused : Reason.PrimaryRefusesWrites;
   return { cause, since: primary.memory.writeBlock?.since ?? pass.now };
+}
+
+/** A group that has lost its only copy has no analysis. */
+function whyLost({ data, host }: NodeFacts): string {
+  if (data !== undefined) return Reason.PrimaryRestartedStale;
+  return host.state === 'silent' ? Reason.PrimaryHostDown : Reason.PrimaryProcessDead;
 }
 
 /** A replica dates its last contact in whole seconds, so that counts only where it differs by more than this (ms). */

@@ -137,6 +137,24 @@ for (const [starter, name, given] of [
       assert.equal(takesWrites(server, stage.now), false);
     }));
 
+for (const [point, victim] of [
+  ['mid-load', 'a'],
+  ['the resync', 'b'],
+] as const)
+  test(`the cause of an outage that begins with a crash of the only copy at ${point} is that crash`, () =>
+    play({}, async (run) => {
+      const { store } = run;
+      await restoreUpTo(run, point);
+      await run.until(
+        'a serving group',
+        () => !store.status.outage || store.status.outage.endTime !== undefined,
+      );
+      crash(run, victim);
+      await run.until('the question', () => question(run) !== undefined);
+      const { cause, node } = store.status.outage ?? {};
+      assert.deepEqual([cause, node], ['PrimaryProcessDead', victim]);
+    }));
+
 test('a primary that comes back from its AOF carries on without a question', () =>
   play({ appendOnly: ['a', 'b'] }, async (run) => {
     const finish = await restoreUpTo(run, 'StopPrograms');
