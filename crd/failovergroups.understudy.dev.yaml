@@ -3198,7 +3198,7 @@ spec:
                             - offset
                           properties:
                             replicationId:
-                              description: Replication ID of the data
+                              description: Its replication ID
                               type: string
                             offset:
                               description: Its replication offset
