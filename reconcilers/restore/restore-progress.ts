@@ -20,6 +20,7 @@ import { onlyCopyDuring } from './only-copy.ts';
 import { mayRunPrograms, placement } from './open-restore.ts';
 import { closeRestore, commitRestore } from './restore-record.ts';
 import { sidelinedIn, withSidelined } from './sidelined.ts';
+import { supplierFault } from './supplier-fault.ts';
 
 const prepareSeconds = 3_600;
 const stepSeconds = 120;
@@ -95,28 +96,31 @@ const abort = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): Mov
 const failedAfterLoad = ({ to, loaded }: Restore): RestoreFailure =>
   failed(`Redis on ${loaded?.node ?? to} failed after it had loaded the backup.`);
 
-/** A lost primary has returned with its data during Prepare, or the supplying command is of an earlier release. */
-const notSavedAhead: RestoreFailure = {
+const primaryIsBack: RestoreFailure = {
   kind: 'Refused',
-  message:
-    "The primary's data was not backed up first. Check that this command has the controller's version, and that you still want the restore.",
+  message: 'The primary is back with its data. If you still want the restore, run the command again.',
 };
 
-const prepare: Step = (group, { before: _, ...restore }) => {
-  const { backup, ahead } = jobOf(group, restore) ?? {};
-  if (backup === undefined) return undefined;
+const prepare: Step = (group, asked) => {
+  const { before, ...restore } = asked;
+  const job = jobOf(group, restore);
+  const { backup, ahead } = job ?? {};
+  if (job === undefined || backup === undefined) return undefined;
   const placed = placement(group, restore.to);
   if ('kind' in placed) return hasRecentTimeout(group) ? undefined : abort(restore, placed);
-  if (placed.before === undefined && ahead === undefined) return abort(restore, notSavedAhead);
+  const hasPrimary = placed.before === undefined;
+  const failure = hasPrimary && before !== undefined ? primaryIsBack : supplierFault(group, asked, job);
+  if (failure !== undefined) return abort(restore, failure);
   const bytes = Math.max(placed.bytes, backup.memoryBytes);
   return {
     next: {
       ...restore,
       ...placed,
-      ...(placed.before === undefined && { ahead }),
+      ...(hasPrimary && ahead !== undefined && { ahead }),
       bytes,
       backup: backup.id,
-      step: 'Load',
+      // A supplying command of an earlier release backs up the current data only in SaveCurrent, so the load comes after that.
+      step: hasPrimary && ahead === undefined ? 'StopPrograms' : 'Load',
     },
   };
 };
@@ -160,7 +164,6 @@ const saveCurrent: Step = (group, restore) => {
   if (failure !== undefined) return abort(restore, failure);
   const before = jobOf(group, restore)?.backup?.id;
   if (before === undefined) return undefined;
-  // Up to 0.3.0, the load came after this step.
   return { next: { ...restore, before, step: restore.loaded === undefined ? 'Load' : 'Replicate' } };
 };
 

@@ -79,7 +79,7 @@ const slow: readonly string[] = [
   'properties/{clock-steps,drain,failover-ready,good-order,lease,notices,ordinary-days,release,reworded-report,skipped-passes,steady-state,switchover,views}',
   'checkers/{fields/found,simulator/main}',
   'reconcilers/{primary/hung-programs,report/primary-sight,requests/exclusions,rollout/rollout}',
-  'compat/{chart,meaning/meaning,requests,scripts,stored/{git,journal,parts}}',
+  'compat/{chart,meaning/meaning,released-restore,requests,scripts,stored/{git,journal,parts}}',
   'checkers/{advice/on-redis,crash-points/crash-points}',
   'controller/{access/postgres-commands,git/{follower,run-git},serve/page/page,tasks/other-user,traffic/traffic}',
   'controller/{backup/{join-parts,keys},conformance/postgres,daemon/{file-faults,held-ports,setting-findings,store-logins}}',
