@@ -61,7 +61,6 @@ export async function findCopy(sources: Sources, status: Status, wanted: string 
 
 async function undoBackup(sources: Sources, status: Status): Promise<Backup> {
   const undo = undoOf(sources, status);
-  if (undo !== undefined && 'refusal' in undo) throw new UnderstudyError('BadUsage', undo.refusal);
   const { backups } = await knownBackups(sources);
   // The store's own marker counts only if status has no record, and only that of its last restore.
   const backup = backups.find((one) =>

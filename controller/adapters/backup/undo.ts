@@ -4,16 +4,18 @@ import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { storeCommand, type Target } from '../../../reconcilers/facts/operator-command.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { failedRestore } from '../../../reconcilers/restore/undo.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 /** Whether a restore keeps the group closed. Once it has ended, that lasts until an operator chooses the data. */
 export const isClosedByRestore = (status: Status): boolean =>
   conditionOf(status, 'PrimaryAvailable')?.reason === Reason.RestoreInProgress;
 
-type Undo =
-  | { readonly backup: string; readonly directory?: string | undefined }
-  | { readonly refusal: string };
+interface Undo {
+  readonly backup: string;
+  readonly directory?: string | undefined;
+}
 
-/** undefined: status knows of no restore. */
+/** undefined: status knows of no restore. Throws UnderstudyError if the last one left nothing to undo. */
 export function undoOf(target: Target, status: Status): Undo | undefined {
   const { restores, internal: { onlyCopy } = {} } = status;
   const isLost =
@@ -30,5 +32,5 @@ export function undoOf(target: Target, status: Status): Undo | undefined {
       : [`The data from before an earlier restore is in ${restores.undo.backup}.`]),
     `To list the backups, run: ${storeCommand(target, directory, 'backups')}`,
   ];
-  return { refusal: lines.join(' ') };
+  throw new UnderstudyError('BadUsage', lines.join(' '));
 }

@@ -12,6 +12,12 @@ test('a full restore through a fixed address, without a temporary directory', as
   const setOnStandby = (name: string, value: string) =>
     stage.b.withClient((admin) => admin.config('SET', name, value));
 
+  await context.test('cannot be undone before the first one, and says only that', async () => {
+    const { code, err } = await restore('--undo').ended;
+    assert.match(err, /^[^\n]*Nothing was restored lately[^\n]*\n$/);
+    assert.equal(code, 2);
+  });
+
   await context.test('is rolled back by Ctrl-C, and leaves nothing to undo', async () => {
     await setOnStandby('key-load-delay', '8000');
     const starts = await seen();

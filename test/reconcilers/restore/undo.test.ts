@@ -31,11 +31,7 @@ for (const [later, isUndone] of [
       last: results.success,
       undo,
     });
-    const answer = undoOf({}, { restores });
-    if (isUndone) assert.deepEqual(answer, undo);
-    else
-      assert.match(
-        JSON.stringify(answer),
-        /nothing to undo.*earlier restore is in january.*understudy backups/,
-      );
+    const answer = () => undoOf({}, { restores });
+    if (isUndone) assert.deepEqual(answer(), undo);
+    else assert.throws(answer, /nothing to undo.*earlier restore is in january.*understudy backups/);
   });

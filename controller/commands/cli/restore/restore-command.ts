@@ -144,12 +144,20 @@ async function agreedRequest(
 /** A line that says how old the data is that an undo brings back. Throws UnderstudyError if there is nothing to undo. */
 async function undoAge(access: GroupAccess, status: Status, to: string | undefined): Promise<string> {
   const { group, secrets } = access;
-  const undo = undoOf(access, status);
-  if (undo !== undefined && 'refusal' in undo) throw new UnderstudyError('BadUsage', undo.refusal);
-  // The store may be readable only for the controller.
+  const isOutOfReach =
+    to === undefined &&
+    group.spec.backup?.to.directory !== undefined &&
+    (access.isRemote === true || access.hasPeers === true);
   const id =
-    undo?.backup ??
-    (await findCopy({ group, secrets, nodes: [], to }, status, undefined).catch(() => undefined))?.id;
+    undoOf(access, status)?.backup ??
+    (await findCopy({ group, secrets, nodes: [], to }, status, undefined).then(
+      (copy) => copy.id,
+      (cause: unknown) => {
+        if (cause instanceof UnderstudyError && cause.code === 'BadUsage' && !isOutOfReach) throw cause;
+        // Only the controller can read the store, and may find a restore there.
+        return undefined;
+      },
+    ));
   const time = id && timeOf(id);
   return time
     ? `The undo brings back the data of ${time}, which is ${formatAge(time, Date.now())} old (${id}). It replaces everything that was written since.\n`
@@ -221,14 +229,16 @@ async function outcomeOf(
     throw new UnderstudyError('BackupFailed', `The backup was not restored. ${failure.message}${rest}`);
   }
   const { currentPrimary: primary = '' } = status;
-  const saved = `${result.isSecondAttempt ? 'The data from before the first attempt' : "Today's data"} is in ${before}.`;
+  const replaced = result.isSecondAttempt ? 'The data from before the first attempt' : "Today's data";
+  // A recovery has just loaded the data from before the restore.
+  const saved = before === id ? undefined : `${replaced} is in ${before}.`;
   if (!isTrue(status, 'PrimaryAvailable')) {
-    const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}\n${saved}`;
+    const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}${saved === undefined ? '' : `\n${saved}`}`;
     return { code: ExitCode.failed, text: message, document: { outcome: 'notSettled', id, before, message } };
   }
   const undo = storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo');
-  const text = `${primary} is primary with the data of ${id}. ${saved} To bring it back, run: ${undo}`;
-  return done(text, { id, primary, before });
+  const hint = saved === undefined ? '' : ` ${saved} To bring it back, run: ${undo}`;
+  return done(`${primary} is primary with the data of ${id}.${hint}`, { id, primary, before });
 }
 
 /** The result is recorded just before the primary is opened. A config file that cannot be written stays listed. */
