@@ -7,7 +7,7 @@ import { copyHolding, keptId } from '../facts/replication/kept-copies.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
 import { optionsOf } from '../facts/shell-word.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
-import { howToStart } from '../primary/remedy.ts';
+import { redisToStart, wayBack } from '../primary/remedy.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 
 /** Every choice gives up some writes, or may. So an operator makes it. */
@@ -44,7 +44,9 @@ function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy):
     const kept = data && copyHolding(group, data);
     return kept === undefined ? [] : ` The snapshot ${keptId(kept)} has the data that ${name} had received.`;
   });
-  const start = howToStart(holder);
+  // As in `restorePlan`, its start does not depend on the other nodes.
+  const alone = { ...group, nodes: [holder] };
+  const start = wayBack(alone, holder, redisToStart(alone, holder)) ?? '';
   const lastResorts = others
     .filter(({ name }) => holder.off !== undefined && isSidelined(group.status, name))
     .map(
@@ -54,8 +56,7 @@ function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy):
   const isUnreachable =
     holder.data === undefined && holder.host.state === 'silent' && holder.off === undefined;
   const lines = [
-    `Redis on ${node} was lost while a restore had taken its standby. ${state} The backup ${backup} has the data from before the restore, but may lack the last writes.${snapshots.join('')}`,
-    ...(start === undefined ? [] : [start]),
+    say`Redis on ${node} was lost while a restore had taken its standby. ${state} The backup ${backup} has the data from before the restore, but may lack the last writes.${snapshots.join('')}${start}`,
     say`To load that backup, run: ${load(group, backup, directory)}`,
     say`To continue with whatever ${node} loads from its disk, which may be much older, run: ${acceptDataOf(group, node)}`,
     ...(isUnreachable
