@@ -8,16 +8,13 @@ export const hasShrunk = (older: Backup, newer: Backup): boolean =>
   (older.keys ?? 0) > 2 * (newer.keys ?? Number.POSITIVE_INFINITY) ||
   older.rdbBytes > 2 * newer.rdbBytes + smallBytes;
 
-const kindOf = (backup: Backup): string =>
-  backup.before !== undefined
-    ? backup.canUndo === true
-      ? 'undo'
-      : 'unused undo'
-    : isGood(backup)
-      ? 'verified'
-      : isRestorable(backup)
-        ? 'unverified'
-        : 'damaged';
+function kindOf(backup: Backup): string {
+  if (backup.canUndo === true) return 'undo';
+  if (!isRestorable(backup)) return 'damaged';
+  if (backup.isFirstPart === true) return 'first part';
+  if (backup.before !== undefined) return 'unused undo';
+  return isGood(backup) ? 'verified' : 'unverified';
+}
 
 /**
  * The backups to delete, from a list with the newest first. Each kind has its own allowance of `keep`, so the store is bounded

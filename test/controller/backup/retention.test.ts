@@ -12,6 +12,9 @@ const kinds: Readonly<Record<string, Partial<Backup>>> = {
   unverified: { rdbBytes: 500_000, problem: 'This machine has no redis-server to load it with.' },
   damaged: { ...full, problem: 'Wrong checksum.', damaged: true },
   undo: { ...full, before: 'another', canUndo: true },
+  unused: { ...full, before: 'another' },
+  part: { ...full, before: 'another', isFirstPart: true },
+  broken: { ...full, before: 'another', problem: 'Wrong checksum.', damaged: true },
 };
 
 /** The backups in the order in which they are made, and the positions of those that remain with `keep: 2`. */
@@ -33,6 +36,8 @@ const cases: readonly (readonly [name: string, made: string, left: readonly numb
     [0, 2, 3],
   ],
   ['a backup made before a restore does not count', 'good undo good', [0, 1, 2]],
+  ['first parts are bounded, and displace no whole backup', 'good unused part part part', [0, 1, 3, 4]],
+  ['damaged backups from before a restore displace no usable one', 'unused broken broken', [0, 1, 2]],
   ['other kinds age out with the verified ones', 'undo damaged unverified good good', [3, 4]],
 ];
 
