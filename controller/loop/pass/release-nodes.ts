@@ -60,7 +60,7 @@ export async function restoreSettings(
   return (await Promise.all(left)).flat();
 }
 
-/** A host that is unreachable may have one. */
+/** A host that is unreachable may have one. It is asked only once the write fence is lifted, which must not wait for it. */
 async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
   if (host === undefined) return false;
   const view = await host.observe();
