@@ -31,6 +31,7 @@ const findingSchema = z
       .describe('REASON/SUBJECT of the finding that it follows from, which has the advice'),
     condition: z.string().optional().describe('The condition that it keeps from being True'),
     until: utcTime.optional().describe('For a past event: ignore it after this time'),
+    backup: z.string().optional().describe('The backup that it offers, which is retained meanwhile'),
     acknowledged: z.boolean().optional().describe('It matches an entry of spec.acknowledge'),
   })
   .describe('A finding. Reason and subject identify it');

@@ -1,5 +1,4 @@
 /** Backups that may have writes which the primary has lost. */
-import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
@@ -34,10 +33,6 @@ const hasLostPartOf = ({ lastSeen, lostBytes = 0 }: TransitionRecord, upTo: Posi
   lostBytes > 0 &&
   isShortOf({ ...lastSeen, offset: lastSeen.offset - lostBytes }, upTo);
 
-/** A preserved snapshot is listed until it is dismissed, so it has no `until`. */
-const isOfBackup = ({ reason, until }: ReportedFinding): boolean =>
-  reason === Reason.DataPreserved && until !== undefined;
-
 export function backedUpWrites(group: GroupFacts): Found[] {
   const { status, now, wall } = group;
   const reason = Reason.DataPreserved;
@@ -52,6 +47,7 @@ export function backedUpWrites(group: GroupFacts): Found[] {
         reason,
         severity: 'warning',
         subject: `${loss.to}/${id}`,
+        backup: id,
         until: stampSecond(wall, until),
         ...advice,
       },
@@ -59,13 +55,13 @@ export function backedUpWrites(group: GroupFacts): Found[] {
   });
   // Status names only the newest backups.
   const earlier = recordedFindings(status, now, wall)
-    .filter(isOfBackup)
+    .filter(({ backup }) => backup !== undefined)
     .map((one) => ({ ...one, reason }));
   return [...earlier, ...found.filter((one) => !earlier.some((known) => isSameFinding(known, one)))];
 }
 
 /** The IDs of the backups that status offers as a way back. Retention spares them. */
 export function neededBackups({ findings = [], internal: { onlyCopy } = {} }: Status): string[] {
-  const listed = findings.filter(isOfBackup).flatMap(({ subject }) => subject.split('/').slice(1));
+  const listed = findings.flatMap(({ backup }) => backup ?? []);
   return onlyCopy === undefined ? listed : [...listed, onlyCopy.backup, onlyCopy.before];
 }

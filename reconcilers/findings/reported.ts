@@ -19,7 +19,7 @@ export interface Pass {
 }
 
 /** A finding on its way into the list. */
-export interface Found extends Finding, Pick<ReportedFinding, 'cause' | 'condition' | 'until'> {
+export interface Found extends Finding, Pick<ReportedFinding, 'cause' | 'condition' | 'until' | 'backup'> {
   /** It makes its condition Unknown instead of False. */
   readonly isUncertain?: boolean;
   /** Ready names it even if the primary is down. */
@@ -55,7 +55,7 @@ export const isAcknowledged = (
 
 /** A finding as status records it. */
 export function reported(spec: Acknowledging, found: Found): ReportedFinding {
-  const { reason, subject = wholeGroup, cause, condition, until } = found;
+  const { reason, subject = wholeGroup, cause, condition, until, backup } = found;
   const { message, remedies } = found.summary ?? found;
   const severity = severityOf(found);
   return {
@@ -67,6 +67,7 @@ export function reported(spec: Acknowledging, found: Found): ReportedFinding {
     ...(cause === undefined ? {} : { cause }),
     ...(condition === undefined ? {} : { condition }),
     ...(until === undefined ? {} : { until }),
+    ...(backup === undefined ? {} : { backup }),
     ...(isAcknowledged(spec, { reason, subject, severity }) ? { acknowledged: true } : {}),
   };
 }

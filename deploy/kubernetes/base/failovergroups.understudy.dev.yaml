@@ -4003,6 +4003,9 @@ spec:
                       until:
                         description: "For a past event: ignore it after this time"
                         type: string
+                      backup:
+                        description: The backup that it offers, which is retained meanwhile
+                        type: string
                       acknowledged:
                         description: It matches an entry of spec.acknowledge
                         type: boolean
