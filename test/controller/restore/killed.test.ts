@@ -79,10 +79,12 @@ describe("a restore ends with the backup's data or today's, and programs start o
           const question = new RegExp(`run: understudy restore ${internal.onlyCopy.before}`);
           const { out, err } = await command.ended;
           assert.match(out + err, question);
+          assert.doesNotMatch(out + err, /run: rm /);
           await untilStatus('the question', (status) => /It is back/.test(JSON.stringify(status.conditions)));
           await assert.rejects(stage.a.withClient((admin) => admin.set('lost', 1)));
           const undone = await start('restore', '--undo', '--yes').ended;
           assert.equal(undone.code, 0, undone.err);
+          assert.match(undone.out, /^\w is primary with the data of \S+\n$/);
         }
         await endsWith(failure === undefined ? sizes.backup : sizes.today);
         const { code, err } = await command.ended;
