@@ -4,7 +4,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { acceptDataOf, confirmOff, understudy } from '../facts/operator-command.ts';
 import { copyHolding, keptId } from '../facts/replication/kept-copies.ts';
-import { isSidelined } from '../facts/replication/restoring.ts';
+import { isOriginal, isSidelined } from '../facts/replication/restoring.ts';
 import { optionsOf } from '../facts/shell-word.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { redisToStart, wayBack } from '../primary/remedy.ts';
@@ -12,7 +12,7 @@ import { type Advice, type Finding, Reason } from '../reasons.ts';
 
 /** Every choice gives up some writes, or may. So an operator makes it. */
 export function lostCopyVerdict(group: GroupFacts, copy: OnlyCopy): PrimaryVerdict {
-  const advice = copy.upTo === undefined ? afterCommit(group, copy) : beforeCommit(group, copy);
+  const advice = isOriginal(copy) ? beforeCommit(group, copy) : afterCommit(group, copy);
   const blocked: Finding = {
     reason: Reason.RestoreInProgress,
     severity: 'critical',

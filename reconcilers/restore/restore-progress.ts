@@ -3,7 +3,12 @@ import type { Status } from '../../crd/status.ts';
 import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { isCommitted, isLoadingAhead, transferSeconds } from '../facts/replication/restoring.ts';
+import {
+  isCommitted,
+  isLoadingAhead,
+  isSecondAttempt,
+  transferSeconds,
+} from '../facts/replication/restoring.ts';
 import { instantOf, stamp } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { hasReached } from '../lineage/compare.ts';
@@ -202,8 +207,7 @@ const promote: Step = (group, restore) => {
   const { node, state } = holderOf(group, restore);
   if (restore.loaded === undefined) {
     // The replaced data must not return because a second attempt at its successor has failed.
-    const isSecondAttempt = restore.ahead === undefined && group.status.internal?.onlyCopy !== undefined;
-    if (state === 'intact' || isSecondAttempt) return { end: restore };
+    if (state === 'intact' || isSecondAttempt(group.status, restore)) return { end: restore };
     return state === 'lost' ? reload(group, restore) : undefined;
   }
   const isLate = timedOut(group, restore) !== undefined;

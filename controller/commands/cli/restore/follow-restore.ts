@@ -8,6 +8,7 @@ import {
 } from '../../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
+import { isSecondAttempt } from '../../../../reconcilers/facts/replication/restoring.ts';
 import { restoreStepText } from '../../../../reconcilers/restore/restore-plan.ts';
 import { restoreEnded } from '../../../adapters/restore/restore-work.ts';
 import { monotonicClock } from '../../../adapters/time/monotonic-clock.ts';
@@ -83,20 +84,19 @@ async function resultOf(
   let result: RestoreResult | undefined;
   let running: Restore | undefined;
   let isOpen = false;
-  let isSecondAttempt = false;
+  let isSecond = false;
   let shown = 0;
   const isOver = (status: Status): boolean => {
     const { open, last, refused } = status.restores ?? {};
     isOpen = open?.request === time;
     if (open !== undefined && isOpen) {
       running = open;
-      isSecondAttempt ||=
-        open.ahead === undefined && open.original.runId === status.internal?.onlyCopy?.runId;
+      isSecond ||= isSecondAttempt(status, open);
       onOpen(status);
       const at = restoreSteps.indexOf(open.step);
       // Short steps pass between two reads.
       for (const step of restoreSteps.slice(open.failure === undefined ? shown : at, at + 1))
-        if (!isSecondAttempt || (step !== 'StopPrograms' && step !== 'SaveCurrent'))
+        if (!isSecond || (step !== 'StopPrograms' && step !== 'SaveCurrent'))
           say(restoreStepText({ ...open, step }));
       shown = at;
     }
@@ -121,7 +121,7 @@ async function resultOf(
     if (!isRunning) say('waiting for a controller');
     wasRunning = isRunning;
   }
-  return result && { ...result, running, isSecondAttempt };
+  return result && { ...result, running, isSecondAttempt: isSecond };
 }
 
 const heartbeatMs = 5_000;

@@ -3,7 +3,7 @@ import type { RestoreRequest } from '../../../../crd/requests/restore-request.ts
 import type { Status } from '../../../../crd/status.ts';
 import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
-import { transferSeconds } from '../../../../reconcilers/facts/replication/restoring.ts';
+import { isOriginal, transferSeconds } from '../../../../reconcilers/facts/replication/restoring.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { formatAge } from '../../../../reconcilers/report/quantities.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
@@ -105,7 +105,7 @@ function consequences(status: Status, undo: string): string {
   const lost = isClosedByRestore(status) ? status.internal?.onlyCopy : undefined;
   return lost === undefined
     ? `${windows}\nToday's data will be backed up first. To bring it back afterwards, run: ${undo}`
-    : `The group stays closed until the backup is loaded, and no new backup is taken. The writes ${lost.upTo === undefined ? 'since the last restore' : `that ${lost.backup} lacks`} are lost, unless ${lost.node} has them on its disk.`;
+    : `The group stays closed until the backup is loaded, and no new backup is taken. The writes ${isOriginal(lost) ? `that ${lost.backup} lacks` : 'since the last restore'} are lost, unless ${lost.node} has them on its disk.`;
 }
 
 async function agreedRequest(
