@@ -290,6 +290,8 @@ export interface LeaseView {
   readonly killAfterSeconds?: number;
   /** The watchdog has a connection to Redis, over which it can wake a dormant write fence. */
   readonly wakesFence?: boolean;
+  /** The watchdog stops a primary that it cannot close. Absent: an older script, which leaves it open. */
+  readonly stopsRedis?: boolean;
 }
 
 /** A copy of a node's data on its host's disk. */
@@ -342,6 +344,8 @@ export type HostView =
       readonly journal?: Journal;
       /** How long ago (s) that watch last stopped units that ran. */
       readonly stoppedByWatchSeconds?: number;
+      /** The watchdog has stopped Redis, which it could not close, and no Redis has started since. */
+      readonly redisStoppedByWatchdog?: boolean;
     }
   | { readonly state: 'silent' }
   | {

@@ -17,6 +17,11 @@ export const leaseTimes = {
   stopDeadlineMs: 3_000,
   killMs: 1_000,
   /**
+   * A Redis that cannot be closed has its SIGTERM this long after the end of the lease, if every command before that times
+   * out. If Redis turns the watchdog away, it takes little more than a second.
+   */
+  redisStopMs: 10_000,
+  /**
    * A renewal keeps a dormant write fence from being woken for this long. The last such renewal is sent at most
    * `longestUnseenMs` after Redis counts as down, so with `slackMs` the fence is awake within the 5 s that a failover waits.
    */
