@@ -259,6 +259,8 @@ export type Outcome =
       readonly detail?: Readonly<Record<string, string | number>>;
       /** The history of the primary that the action has promoted. */
       readonly promoted?: History;
+      /** Of a power-off. true: it found the machine on and switched it off. false: it was off already. Absent: the fence cannot tell. */
+      readonly switchedOff?: boolean;
     }
   | {
       readonly kind: 'refused';

@@ -4,6 +4,7 @@ import type { Outcome } from '../../reconcilers/action.ts';
 export interface FencePort {
   /**
    * Sends one order to switch the node off, and waits for the confirmation. done: the device says that the node is off.
+   * `switchedOff` tells whether that is this order's doing: a VM that was saved is off too, and a start resumes it.
    * refused: the order will not act, because it was never sent or the device turned it down. unknown: it may have been sent,
    * and may yet act. Safe to repeat. Sends no order once `leftMs` has reached 0. That is a function, since a leader's
    * term is renewed while a slow device is logged in to.

@@ -9,6 +9,7 @@ import type { SecretsPort } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { CappedDeadline, Deadline } from '../../redis/transport/deadline.ts';
 import { remoteText } from '../ssh/remote-text.ts';
+import { orderResult } from './order-result.ts';
 import { type AgentRun, findAgent, notInstalled, runAgent } from './run-agent.ts';
 
 export interface AgentFenceOptions {
@@ -62,18 +63,29 @@ export class AgentFence implements FencePort {
     const { agent, limitMs } = this.#options;
     const call = await this.#prepare();
     if ('kind' in call) return call;
-    // A failed `off` does not tell whether the order was sent. After a failed `status`, none has been.
-    const before = await this.#status(call);
-    if (before.kind === 'done') return done;
-    if (before.reason !== 'FenceNotConfirmed') return unusable(before.message);
     // The agent may send the order at any moment, so it must not outlive the term.
     const sending = new CappedDeadline(call.deadline, leftMs);
-    if (sending.left === 0) return unusable(`${agent.name} status: it answered too late to send the order.`);
+    if (sending.left === 0) return unusable(`${agent.name} off: no time was left to send the order.`);
     const run = await this.#run(call, 'off', sending);
+    if (run.kind === 'killed') {
+      const said = complaintIn(run.stderr, call.secrets);
+      return unknown(`${agent.name} off: not confirmed within ${limitMs / 1_000} s${said && `: ${said}`}.`);
+    }
     if (run.kind === 'unstarted') return unusable(this.#failure(call, 'off', run));
-    if (run.kind === 'exited') return run.code === 0 ? done : unknown(this.#failure(call, 'off', run));
-    const said = complaintIn(run.stderr, call.secrets);
-    return unknown(`${agent.name} off: not confirmed within ${limitMs / 1_000} s${said && `: ${said}`}.`);
+    switch (orderResult(agent.name, run)) {
+      case 'switchedOff':
+        return { kind: 'done', switchedOff: true };
+      case 'alreadyOff':
+        return { kind: 'done', switchedOff: false };
+      case 'unsent':
+        return unusable(this.#failure(call, 'off', run));
+      case 'failed':
+        return unknown(this.#failure(call, 'off', run));
+      case 'unconfirmed': {
+        const after = await this.#status(call);
+        return after.kind === 'done' ? done : unknown(`${agent.name} off is not confirmed: ${after.message}`);
+      }
+    }
   }
 
   async isOff(): Promise<Outcome> {

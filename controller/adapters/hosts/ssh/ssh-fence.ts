@@ -18,6 +18,8 @@ export interface SshFenceOptions {
   readonly powerOn?: readonly string[];
   /** Each call ends within this (ms). */
   readonly limitMs: number;
+  /** An order waits at most this long (ms) for the state before it. A later "on" still counts, and a later "off" tells nothing. */
+  readonly headStartMs?: number;
   /** Routine checks log in again after this long (ms), so that a revoked key is found. */
   readonly keepMs?: number;
 }
@@ -33,6 +35,8 @@ interface Call {
   readonly deadline: Deadline;
   session: SshSession;
   isOver: boolean;
+  /** What the confirming command has reported last. */
+  lastState?: Answer['state'];
 }
 
 /** The connection of the routine checks. */
@@ -44,6 +48,7 @@ interface Kept {
 
 const pauseMs = 200;
 const defaultKeepMs = 360_000;
+const defaultHeadStartMs = 500;
 /** A power-off command that still runs after this long (ms) is confirmed alongside. */
 const slowCommandMs = 500;
 const done: Outcome = { kind: 'done' };
@@ -68,21 +73,35 @@ export class SshFence implements FencePort {
   }
 
   async powerOff(leftMs?: () => number): Promise<Outcome> {
-    const { command, limitMs } = this.#options;
+    const { command, limitMs, headStartMs = defaultHeadStartMs } = this.#options;
     const deadline = new Deadline(limitMs);
     const sending = new CappedDeadline(deadline, leftMs);
     const session = await this.#logIn(sending);
     if (!(session instanceof SshSession)) return unsent(session);
     const call: Call = { deadline, session, isOver: false };
+    let before: Answer['state'] | undefined;
+    const asking = this.#ask(call).then(({ state }) => {
+      before = state;
+    });
+    await new CappedDeadline(new Deadline(headStartMs), () => sending.left).race(asking, undefined);
+    if (sending.left <= 1 || !session.isOpen) {
+      session.close();
+      return unsent({ state: 'silent', detail: `${this.#name}: the order could not be sent in time.` });
+    }
+    const wasOff = before === 'off';
+    // The order goes to a machine that is off too, since the command may also keep a cluster manager from restarting it.
     const started = Promise.withResolvers<boolean>();
     // A host that is slow to open the channel would otherwise get the command late.
     void sending.race(started.promise, false).then((isInTime) => isInTime || session.close());
-    let isRunning = true;
+    let [isRunning, hasFailed] = [true, false];
     const ordering = this.#run(call, command, () => started.resolve(true)).finally(() => {
       started.resolve(true);
       isRunning = false;
     });
-    const concluded = ordering.then((ordered) => this.#conclude(call, ordered));
+    const concluded = ordering.then((ordered) => {
+      hasFailed = isFailure(ordered);
+      return call.lastState === 'off' ? done : this.#conclude(call, ordered);
+    });
     const alongside = delay(slowCommandMs, undefined, { ref: false })
       .then(() => this.#poll(call, () => isRunning && session.isOpen))
       .then((answer) => (answer?.state === 'off' ? done : concluded));
@@ -90,7 +109,9 @@ export class SshFence implements FencePort {
     call.isOver = true;
     // The command may still be cleaning up, and must not lose its output meanwhile.
     void concluded.then(() => call.session.close());
-    return outcome;
+    if (outcome.kind !== 'done') return outcome;
+    if (wasOff) return { kind: 'done', switchedOff: false };
+    return before === 'on' && !hasFailed ? { kind: 'done', switchedOff: true } : done;
   }
 
   isOff(purpose?: 'routine'): Promise<Outcome> {
@@ -158,7 +179,7 @@ export class SshFence implements FencePort {
   /** A command that fails is not the end: the node may be off already, and the confirmation tells. */
   async #conclude(call: Call, ordered: Ran): Promise<Outcome> {
     const { command, limitMs } = this.#options;
-    const hasFailed = ordered.kind === 'ended' && ordered.code !== 0;
+    const hasFailed = isFailure(ordered);
     const answer = await this.#poll(call, (last) => !hasFailed || (last?.state ?? 'silent') === 'silent');
     if (answer?.state === 'off') return done;
     const order =
@@ -183,6 +204,12 @@ export class SshFence implements FencePort {
   }
 
   async #ask(call: Call): Promise<Answer> {
+    const answer = await this.#confirm(call);
+    call.lastState = answer.state;
+    return answer;
+  }
+
+  async #confirm(call: Call): Promise<Answer> {
     const { command, stdout } = this.#options.confirm;
     if (!call.session.isOpen) {
       const session = await this.#logIn(call.deadline);
@@ -232,6 +259,8 @@ export class SshFence implements FencePort {
 
 const unsent = ({ state, detail }: Unreached): Outcome =>
   refused(state === 'unusable' ? 'HostUnusable' : 'FenceUnusable', detail);
+
+const isFailure = (ran: Ran): boolean => ran.kind === 'ended' && ran.code !== 0;
 
 function failureOf(argv: readonly string[], ran: Ran): string {
   const why =

@@ -15,6 +15,7 @@ import { until } from '../../../support/redis/until.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const isOn = 'echo "Status: ON"';
+const poweredOff = 'echo "Success: Powered OFF"';
 const hangs = 'sleep 600 & echo $! >pid.new; mv pid.new pid; wait';
 const unusable = (message: string) => refused('FenceUnusable', message);
 
@@ -90,16 +91,33 @@ test("a message has the agent's words, without the secret and without what chang
   assert.deepEqual(await stage(t, { status }).fence.isOff(), unusable(message));
 });
 
-test('an order is refused only if it was never sent', async (t) => {
-  const unreachable = stage(t, { status: 'exit 1' });
-  assert.equal((await unreachable.fence.powerOff()).kind, 'refused');
-  assert.equal(unreachable.read('actions'), 'status\n');
-  const failing = stage(t, { status: isOn, off: 'echo "Connection lost" >&2; exit 1' });
-  assert.deepEqual(await failing.fence.powerOff(), unknown('fence_test off: Connection lost.'));
+test('an order runs the agent once, and tells whether it has switched the machine off', async (t) => {
+  const answers = [
+    [poweredOff, { kind: 'done', switchedOff: true }],
+    ['echo "Success: Already OFF"', { kind: 'done', switchedOff: false }],
+    [`${poweredOff}; exit 1`, unknown('fence_test off: no usable answer (exit code 1).')],
+  ] as const;
+  for (const [off, outcome] of answers) {
+    const { fence, read } = stage(t, { off });
+    assert.deepEqual([await fence.powerOff(), read('actions')], [outcome, 'off\n']);
+  }
+});
+
+test('a success in unknown words counts only if the status confirms it, and is not our power-off', async (t) => {
+  const confirmed = stage(t, { off: 'echo Done', status: 'echo "Status: OFF"; exit 2' });
+  assert.deepEqual(await confirmed.fence.powerOff(), { kind: 'done' });
+  for (const status of [isOn, 'echo Done'])
+    assert.equal((await stage(t, { off: 'echo Done', status }).fence.powerOff()).kind, 'unknown');
+});
+
+test('the order of an agent that may log in again after sending it is not taken for refused', async (t) => {
+  const said = 'Unable to connect/login to fencing device';
+  const { fence } = stage(t, { off: `echo "${said}" >&2; exit 1` });
+  assert.deepEqual(await fence.powerOff(), unknown(`fence_test off: ${said}.`));
 });
 
 test('an agent that hangs is killed with its children at the timeout', async (t) => {
-  const { fence, childExits } = stage(t, { status: isOn, off: hangs }, { limitMs: 2_000 });
+  const { fence, childExits } = stage(t, { off: hangs }, { limitMs: 2_000 });
   assert.deepEqual(await fence.powerOff(), unknown('fence_test off: not confirmed within 2 s.'));
   await childExits();
 });
@@ -107,25 +125,25 @@ test('an agent that hangs is killed with its children at the timeout', async (t)
 test('closing the fence kills the agent with its children, and starts no other', {
   timeout: 30_000,
 }, async (t) => {
-  const { fence, read, childExits } = stage(t, { status: hangs });
+  const { fence, read, childExits } = stage(t, { off: hangs });
   const ordered = fence.powerOff();
   await until('the agent to start', async () => read('pid') !== '');
   fence.close();
-  assert.equal((await ordered).kind, 'refused');
+  assert.equal((await ordered).kind, 'unknown');
   await childExits();
   await fence.isOff();
-  assert.equal(read('actions'), 'status\n');
+  assert.equal(read('actions'), 'off\n');
 });
 
 test('an agent runs for as long as the term is renewed, and no longer', { timeout: 30_000 }, async (t) => {
-  const slow = stage(t, { status: isOn, off: 'sleep 0.2' });
-  assert.deepEqual(await slow.fence.powerOff(() => 50), { kind: 'done' });
-  const deposed = stage(t, { status: isOn, off: hangs });
+  const slow = stage(t, { off: `sleep 0.2; ${poweredOff}` });
+  assert.deepEqual(await slow.fence.powerOff(() => 50), { kind: 'done', switchedOff: true });
+  const deposed = stage(t, { off: hangs });
   assert.equal((await deposed.fence.powerOff(() => (deposed.read('pid') === '' ? 50 : 0))).kind, 'unknown');
   await deposed.childExits();
-  const late = stage(t, { status: isOn });
+  const late = stage(t, { off: poweredOff });
   assert.equal((await late.fence.powerOff(() => 0)).kind, 'refused');
-  assert.equal(late.read('actions'), 'status\n');
+  assert.equal(late.read('actions'), '');
 });
 
 test('an agent that cannot be started is a refusal', async (t) => {
@@ -133,7 +151,7 @@ test('an agent that cannot be started is a refusal', async (t) => {
   chmodSync(file('fence_test'), 0o644);
   assert.deepEqual(
     await fence.powerOff(),
-    unusable('fence_test status: the agent cannot be started (EACCES).'),
+    unusable('fence_test off: the agent cannot be started (EACCES).'),
   );
 });
 

@@ -11,6 +11,8 @@ import { ProxmoxApi } from '../../../support/fences/proxmox-api.ts';
 import { SimulatedBmc } from '../../../support/fences/simulated-bmc.ts';
 
 const done = { kind: 'done' };
+const switchedOff = { kind: 'done', switchedOff: true };
+const alreadyOff = { kind: 'done', switchedOff: false };
 const isOn = (name: string) => refused('FenceNotConfirmed', `${name} reports that the machine is on.`);
 
 function fenceOf(t: TestContext, name: string, parameters: object, password: string): AgentFence {
@@ -38,8 +40,9 @@ async function proxmox(t: TestContext, changes: object = {}) {
 
 test('fence_pve finds a container on any member, and powers only that one off and on', async (t) => {
   const { api, ct100, ct101, fence } = await proxmox(t);
-  assert.deepEqual(await fence.powerOff(), done);
+  assert.deepEqual(await fence.powerOff(), switchedOff);
   api.member = 'pve1';
+  assert.deepEqual(await fence.powerOff(), alreadyOff);
   assert.deepEqual(await fence.isOff(), done);
   assert.deepEqual(await fence.powerOn(), done);
   assert.deepEqual(await fence.isOff(), isOn('fence_pve'));
@@ -48,14 +51,15 @@ test('fence_pve finds a container on any member, and powers only that one off an
 
 test('a container that Proxmox does not know is not off', async (t) => {
   const { fence } = await proxmox(t, { plug: 999 });
-  const message = 'fence_pve status: Failed: Unable to obtain correct plug status or plug is not available.';
-  assert.deepEqual(await fence.isOff(), refused('FenceUnusable', message));
+  const said = 'Failed: Unable to obtain correct plug status or plug is not available.';
+  assert.deepEqual(await fence.isOff(), refused('FenceUnusable', `fence_pve status: ${said}`));
+  assert.deepEqual(await fence.powerOff(), refused('FenceUnusable', `fence_pve off: ${said}`));
 });
 
 test('a password that Proxmox rejects is a refusal in the words of the agent', async (t) => {
   const { api, fence } = await proxmox(t);
   api.password = 'another';
-  const message = 'fence_pve status: Unable to connect/login to fencing device.';
+  const message = 'fence_pve off: Unable to connect/login to fencing device.';
   assert.deepEqual(await fence.powerOff(), refused('FenceUnusable', message));
 });
 
@@ -77,12 +81,13 @@ test('fence_ipmilan powers a machine off and on, and a wrong password is no answ
   t.after(() => bmc.stop());
   const parameters = { ...bmc.parameters, ipport: bmc.port };
   const fence = fenceOf(t, 'fence_ipmilan', parameters, password);
-  assert.deepEqual(await fence.powerOff(), done);
+  assert.deepEqual(await fence.powerOff(), switchedOff);
+  assert.deepEqual(await fence.powerOff(), alreadyOff);
   assert.deepEqual(await fence.isOff(), done);
   const message =
-    'fence_ipmilan status: Failed: Unable to obtain correct plug status or plug is not available.';
+    'fence_ipmilan off: Failed: Unable to obtain correct plug status or plug is not available.';
   const stranger = fenceOf(t, 'fence_ipmilan', parameters, 'another');
-  assert.deepEqual(await stranger.isOff(), refused('FenceUnusable', message));
+  assert.deepEqual(await stranger.powerOff(), refused('FenceUnusable', message));
   assert.deepEqual(await fence.powerOn(), done);
   assert.deepEqual(await fence.isOff(), isOn('fence_ipmilan'));
   assert.deepEqual(power.orders, ['off', 'on']);

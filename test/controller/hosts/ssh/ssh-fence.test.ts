@@ -11,6 +11,8 @@ import { startServer } from './ssh-stage.ts';
 
 const stop = "'pct' 'stop' '100'";
 const ask = "'pct' 'status' '100'";
+const switchedOff = { kind: 'done', switchedOff: true };
+const alreadyOff = { kind: 'done', switchedOff: false };
 const start = "'pct' 'start' '100'";
 
 function fenceAt(
@@ -18,6 +20,7 @@ function fenceAt(
   server: SshServer,
   knownHosts = server.knownHosts,
   limitMs = 60_000,
+  headStartMs = limitMs / 4,
 ): SshFence {
   const fence = new SshFence({
     login: server.login({ knownHosts }),
@@ -25,6 +28,7 @@ function fenceAt(
     confirm: { command: ['pct', 'status', '100'], stdout: 'status: stopped' },
     powerOn: ['pct', 'start', '100'],
     limitMs,
+    headStartMs,
   });
   context.after(() => fence.close());
   return fence;
@@ -43,7 +47,7 @@ function hypervisor(questions: number, code = 0) {
 
 test('a command that fails is not the end: the node may be off already', async (context) => {
   const server = await startServer(context, { answer: hypervisor(0, 255) });
-  assert.deepEqual(await fenceAt(context, server).powerOff(), { kind: 'done' });
+  assert.deepEqual(await fenceAt(context, server).powerOff(), alreadyOff);
 });
 
 test('whether the node is off is asked without switching anything', async (context) => {
@@ -67,11 +71,9 @@ test('a node is switched on by its own command, and what that says when it fails
 
 test('a connection that is lost after the command is made again to ask', async (context) => {
   const server = await startServer(context);
-  server.answer = () => {
-    server.answer = hypervisor(0);
-    server.cut();
-  };
-  assert.deepEqual(await fenceAt(context, server).powerOff(), { kind: 'done' });
+  const device = hypervisor(1);
+  server.answer = (arrival) => (arrival.command === stop ? server.cut() : device(arrival));
+  assert.deepEqual(await fenceAt(context, server).powerOff(), switchedOff);
   assert.equal(server.logins, 2);
 });
 
@@ -89,10 +91,38 @@ const running = 'pct status 100 says "status: running", not "status: stopped"';
 const ordersAt = (server: SshServer): number => server.commands.filter((one) => one === stop).length;
 
 test('the node counts as off when the confirmation says so, and not before', async (context) => {
-  const server = await startServer(context, { answer: hypervisor(2) });
-  assert.deepEqual(await fenceAt(context, server).powerOff(), { kind: 'done' });
-  assert.deepEqual(server.commands.slice(0, 4), [stop, ask, ask, ask]);
+  const server = await startServer(context, { answer: hypervisor(3) });
+  assert.deepEqual(await fenceAt(context, server).powerOff(), switchedOff);
+  assert.deepEqual(server.commands.slice(0, 5), [ask, stop, ask, ask, ask]);
   assert.equal(ordersAt(server), 1);
+});
+
+test('a machine that is off already is reported as such, and still gets the command', async (context) => {
+  const server = await startServer(context, { answer: hypervisor(0) });
+  assert.deepEqual(await fenceAt(context, server).powerOff(), alreadyOff);
+  assert.deepEqual(server.commands.slice(0, 2), [ask, stop]);
+});
+
+test('a machine that goes off although the command fails is not reported as switched off', async (context) => {
+  const server = await startServer(context, { answer: hypervisor(1, 255) });
+  assert.deepEqual(await fenceAt(context, server).powerOff(), { kind: 'done' });
+});
+
+test('a first question that hangs or fails holds up no order, and claims no power-off', {
+  timeout: 30_000,
+}, async (context) => {
+  for (const first of [() => undefined, ({ channel }: Arrival) => say(channel, '', 2, 'try again\n')]) {
+    const server = await startServer(context);
+    server.answer = (arrival) => (server.commands.length === 1 ? first : hypervisor(0))(arrival);
+    const fence = fenceAt(context, server, server.knownHosts, 60_000, 100);
+    assert.deepEqual([await fence.powerOff(), ordersAt(server)], [{ kind: 'done' }, 1]);
+  }
+});
+
+test('no order is sent after the term has ended during the first question', async (context) => {
+  const server = await startServer(context, { answer: hypervisor(1) });
+  const outcome = await fenceAt(context, server).powerOff(() => (server.commands.length === 0 ? 5_000 : 0));
+  assert.deepEqual([outcome.kind, server.commands], ['refused', [ask]]);
 });
 
 test('an order that the device turns down is refused in its words, without waiting', {
@@ -120,7 +150,7 @@ test('a slow command does not delay a confirmation', { timeout: 30_000 }, async 
   const server = await startServer(context, {
     answer: (arrival) => (arrival.command === stop ? undefined : hypervisor(0)(arrival)),
   });
-  assert.deepEqual(await fenceAt(context, server).powerOff(), { kind: 'done' });
+  assert.deepEqual(await fenceAt(context, server).powerOff(), alreadyOff);
 });
 
 test('more than what was to be said is not off', async (context) => {
@@ -156,7 +186,7 @@ test('a connection that died silently after a check does not fail the order', as
   const fence = fenceAt(context, server);
   await fence.isOff();
   server.freeze();
-  assert.deepEqual(await fence.powerOff(), { kind: 'done' });
+  assert.deepEqual(await fence.powerOff(), alreadyOff);
   assert.deepEqual([ordersAt(server), server.logins], [1, 2]);
 });
 
@@ -169,14 +199,14 @@ test('no order is sent after the term has ended during the login', async (contex
 
 test('the end of the term does not end the wait for a confirmation', async (context) => {
   const server = await startServer(context, { answer: hypervisor(3) });
-  const outcome = await fenceAt(context, server).powerOff(() => (server.commands.length < 2 ? 5_000 : 0));
-  assert.deepEqual(outcome, { kind: 'done' });
+  const outcome = await fenceAt(context, server).powerOff(() => (server.commands.length < 3 ? 5_000 : 0));
+  assert.deepEqual(outcome, switchedOff);
 });
 
 test('closing the fence ends an order that waits', { timeout: 30_000 }, async (context) => {
   const server = await startServer(context);
   const fence = fenceAt(context, server);
-  server.answer = () => fence.close();
+  server.answer = (arrival) => (arrival.command === stop ? fence.close() : hypervisor(1)(arrival));
   assert.equal((await fence.powerOff()).kind, 'unknown');
 });
 
@@ -205,7 +235,7 @@ test('a kept connection that has died carries no order, and fails no check', asy
   await untilKept(fence, server);
   const { logins } = server;
   server.freeze();
-  assert.deepEqual([await fence.powerOff(), await fence.isOff()], [{ kind: 'done' }, { kind: 'done' }]);
+  assert.deepEqual([await fence.powerOff(), await fence.isOff()], [alreadyOff, { kind: 'done' }]);
   assert.deepEqual([ordersAt(server), server.logins], [1, logins + 2]);
   assert.deepEqual(await fence.isOff('routine'), { kind: 'done' });
   await untilKept(fence, server);
@@ -264,5 +294,5 @@ test('no connection is kept to a host that allows only one', async (context) => 
     assert.deepEqual(await fence.isOff('routine'), { kind: 'done' });
     await until('the connection to close', async () => open === 0);
   }
-  assert.deepEqual([await fence.powerOff(), turnedAway], [{ kind: 'done' }, 1]);
+  assert.deepEqual([(await fence.powerOff()).kind, turnedAway], ['done', 1]);
 });

@@ -1,0 +1,31 @@
+/* What an agent's `off` has done. ClusterLabs' fencing library logs in, reads the state, and switches only a machine that is on. */
+
+import type { AgentRun } from './run-agent.ts';
+
+/** `unconfirmed`: it exited with 0, in words that are not the library's. `failed`: the order may have been sent. */
+export type OrderResult = 'switchedOff' | 'alreadyOff' | 'unconfirmed' | 'unsent' | 'failed';
+
+/** Errors of the library, each with the agents that raise it only before they send the order. Others do so after it too. */
+const earlyErrors: readonly { readonly error: RegExp; readonly agents: RegExp }[] = [
+  {
+    error: /Unable to connect\/login to fencing device$/m,
+    agents:
+      /^fence_(apc|hetzner_cloud|ilo2?|ilo\d?_ssh|nutanix_ahv|pve|vbox|virsh|vmware_(rest|soap|vcloud)|wti)$/,
+  },
+  {
+    error: /Failed: Unable to obtain correct plug status or plug is not available$/m,
+    agents: /^fence_(idrac|ilo[345]|imm|ipmilan(plus)?|pve)$/,
+  },
+];
+
+export function orderResult(
+  agent: string,
+  { code, stdout, stderr }: Extract<AgentRun, { kind: 'exited' }>,
+): OrderResult {
+  if (code !== 0)
+    return earlyErrors.some(({ error, agents }) => agents.test(agent) && error.test(stderr))
+      ? 'unsent'
+      : 'failed';
+  if (/^Success: Already OFF$/m.test(stdout)) return 'alreadyOff';
+  return /^Success: Powered OFF$/m.test(stdout) ? 'switchedOff' : 'unconfirmed';
+}
