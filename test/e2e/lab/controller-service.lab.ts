@@ -189,8 +189,8 @@ test('the controller is lost, and the standby too: the page has the way out', as
   await sees(converged);
 });
 
-test('docs/power-fencing.md: setup reports the refused key, and doctor is content once it is authorized', async () => {
-  assert.match(await fenceOfThePage(), /The fence of ct100 does not work.*cannot count on the fences yet/s);
+test('docs/power-fencing.md: the key is authorized first, so setup and doctor find working fences', async () => {
+  assert.doesNotMatch(await fenceOfThePage(), /The fence of \w+ does not work|cannot count on the fences/);
   assert.doesNotMatch((await understudy('doctor')).stdout, /fence/i);
   await sees('ct100: works; no power-off drill passed');
   await sees('ct101: works; no power-off drill passed');
@@ -221,8 +221,12 @@ test('fencing from outside: a host that is frozen is switched off, and stays off
   await does('failback');
 });
 
-/** Each node gets the page's fence, with its own number; then all that the section has one run. */
+/** Follows the section in its order, with each node's own number in its fence. Returns what setup says. */
 async function fenceOfThePage(): Promise<string> {
+  const [script, authorization, setup] = blocksOf(fencing, 'Over SSH');
+  assert.ok(script && authorization && setup);
+  await on('n2', script.script);
+  await on(controller, authorization.script);
   const fence = yamlOf(fencing, 'fence:\n        ssh:');
   const group = await on(controller, `cat ${folder}/quantshift.yaml`);
   const fenced = group
@@ -230,7 +234,7 @@ async function fenceOfThePage(): Promise<string> {
     .replace(/( +ssh: \{host: 10\.92\.3\.28.*\n)/, `$1${fence.replaceAll('"100"', '"101"')}`);
   assert.equal(fenced.split('confirm:').length, 3);
   await on(controller, `cat >${folder}/quantshift.yaml`, `${fenced}\n`);
-  const seen = await follow('Over SSH', fencing);
+  const seen = await on(controller, unattended(setup.script));
   assert.match(await on(controller, `cd ${folder} && understudy --file quantshift.yaml validate`), /: valid/);
   const more =
     'ssh -i /etc/understudy/ssh-key -o UserKnownHostsFile=/etc/understudy/known-hosts root@10.92.3.2';

@@ -4,9 +4,9 @@ import { shellCommand } from '../../../../reconcilers/facts/shell-word.ts';
 import type { FencePort } from '../../../ports/fence.ts';
 import { CappedDeadline, Deadline } from '../../redis/transport/deadline.ts';
 import { RoundTrip } from '../../redis/transport/round-trip.ts';
+import { LoginBackoff, type LoginPurpose } from './login-backoff.ts';
 import { lastLine, remoteText } from './remote-text.ts';
 import { openSession } from './transport/open-session.ts';
-import { refusedMs } from './transport/ssh-connection.ts';
 import { loginName, type SshLogin, type Unreached } from './transport/ssh-login.ts';
 import { type Ran, SshSession } from './transport/ssh-session.ts';
 
@@ -22,6 +22,8 @@ export interface SshFenceOptions {
   readonly headStartMs?: number;
   /** Routine checks log in again after this long (ms), so that a revoked key is found. */
   readonly keepMs?: number;
+  /** Shared by the fences with the same login. */
+  readonly backoff?: LoginBackoff;
 }
 
 /** What the confirming command reports. `unusable`: it failed. `silent`: it did not end, or was never sent. */
@@ -63,20 +65,21 @@ export class SshFence implements FencePort {
   readonly #name: string;
   readonly #roundTrip = new RoundTrip();
   readonly #sessions = new Set<SshSession>();
-  #refusal: { readonly unreached: Unreached; readonly until: Deadline } | undefined;
+  readonly #backoff: LoginBackoff;
   #kept: Kept | undefined;
   #isClosed = false;
 
   constructor(options: SshFenceOptions) {
     this.#options = options;
     this.#name = loginName(options.login);
+    this.#backoff = options.backoff ?? new LoginBackoff();
   }
 
   async powerOff(leftMs?: () => number): Promise<Outcome> {
     const { command, limitMs, headStartMs = defaultHeadStartMs } = this.#options;
     const deadline = new Deadline(limitMs);
     const sending = new CappedDeadline(deadline, leftMs);
-    const session = await this.#logIn(sending);
+    const session = await this.#logIn(sending, 'order');
     if (!(session instanceof SshSession)) return unsent(session);
     const call: Call = { deadline, session, isOver: false };
     let before: Answer['state'] | undefined;
@@ -147,12 +150,12 @@ export class SshFence implements FencePort {
     const deadline = new Deadline(this.#options.limitMs);
     if (this.#kept !== undefined && this.#kept.until.left > 0) {
       const { session } = this.#kept;
-      if (session === undefined) return this.isOff();
+      if (session === undefined) return this.#call((call) => this.#check(call), 'routine');
       const outcome = session.isOpen ? await this.#check({ deadline, session, isOver: false }) : undefined;
       if (outcome !== undefined && (outcome.kind !== 'unknown' || deadline.left <= 1)) return outcome;
     }
     const previous = this.#kept?.session;
-    const session = await this.#logIn(deadline);
+    const session = await this.#logIn(deadline, 'routine');
     const isBeside = previous?.isOpen === true;
     previous?.close();
     this.#kept = undefined;
@@ -169,7 +172,7 @@ export class SshFence implements FencePort {
     const { limitMs, keepMs = defaultKeepMs } = this.#options;
     const kept: Kept = { until: new Deadline(keepMs) };
     this.#kept = kept;
-    const second = hasRoom ? session : await this.#logIn(new Deadline(limitMs));
+    const second = hasRoom ? session : await this.#logIn(new Deadline(limitMs), 'routine');
     if (second !== session) session.close();
     if (!(second instanceof SshSession)) return;
     if (this.#kept === kept) kept.session = second;
@@ -226,9 +229,9 @@ export class SshFence implements FencePort {
     return { state: 'on', text: `${command.join(' ')} says ${said}, not ${wanted}` };
   }
 
-  async #call(work: (call: Call) => Promise<Outcome>): Promise<Outcome> {
+  async #call(work: (call: Call) => Promise<Outcome>, purpose?: LoginPurpose): Promise<Outcome> {
     const deadline = new Deadline(this.#options.limitMs);
-    const session = await this.#logIn(deadline);
+    const session = await this.#logIn(deadline, purpose);
     if (!(session instanceof SshSession)) return unsent(session);
     const call: Call = { deadline, session, isOver: false };
     return work(call).finally(() => call.session.close());
@@ -239,11 +242,12 @@ export class SshFence implements FencePort {
     return deadline.race(session.run({ command: shellCommand(argv), limitMs: deadline.left, onStart }), late);
   }
 
-  async #logIn(deadline: Deadline): Promise<SshSession | Unreached> {
+  async #logIn(deadline: Deadline, purpose: LoginPurpose = 'question'): Promise<SshSession | Unreached> {
     const silent: Unreached = { state: 'silent', detail: `${this.#name} did not answer in time` };
-    if (this.#refusal !== undefined && this.#refusal.until.left > 0) return this.#refusal.unreached;
     if (this.#isClosed || deadline.left === 0) return silent;
-    const opening = openSession(this.#options.login, undefined, this.#roundTrip);
+    const opening = this.#backoff.logIn(purpose, () =>
+      openSession(this.#options.login, undefined, this.#roundTrip),
+    );
     const opened = await deadline.race(opening, silent);
     if (opened instanceof SshSession && deadline.left > 0 && !this.#isClosed) {
       this.#sessions.add(opened);
@@ -251,9 +255,7 @@ export class SshFence implements FencePort {
       return opened;
     }
     void opening.then((unused) => unused instanceof SshSession && unused.close());
-    if (opened instanceof SshSession) return silent;
-    if (opened.refusesKey === true) this.#refusal = { unreached: opened, until: new Deadline(refusedMs) };
-    return opened;
+    return opened instanceof SshSession ? silent : opened;
   }
 }
 

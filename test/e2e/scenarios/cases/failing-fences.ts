@@ -6,7 +6,6 @@ import { Reason } from '../../../../reconcilers/reasons.ts';
 import { until } from '../../../support/redis/until.ts';
 import { monotonicMs } from '../../lab/bot-log.ts';
 import { findNode } from '../../lab/lab-nodes.ts';
-import { isDebian13 } from '../../lab/root-file-system.ts';
 import { groupName, otherThan } from '../group-document.ts';
 import { longestPauseMs } from '../longest-pause.ts';
 import type { Scenario } from '../scenario.ts';
@@ -28,10 +27,6 @@ const untilNoLease = (site: Site) =>
     nodes.every(({ lease }) => lease === undefined || lease.state === 'absent'),
   );
 
-/** OpenSSH 10 turns away an address whose logins it has refused, also once its key is accepted again. */
-const exemptFromPenalties = ({ lab }: Site): string =>
-  `echo PerSourcePenaltyExemptList ${lab.address('ct102')} >/etc/ssh/sshd_config.d/controller.conf; systemctl reload ssh`;
-
 export const refusedKey: Scenario<'deb'> = {
   name: 'refused key',
   family: 'fences',
@@ -40,7 +35,6 @@ export const refusedKey: Scenario<'deb'> = {
   on: ['deb'],
   async run(site, start) {
     const { lab } = site;
-    if (isDebian13) await site.on('hypervisor', exemptFromPenalties(site));
     await site.on('hypervisor', "sed -i '/understudy-fence/s/^/#/' .ssh/authorized_keys");
     // The routine checks would log in again by themselves only after six minutes.
     await lab.disconnect('hypervisor');

@@ -6,6 +6,7 @@ import type { SecretsPort } from '../../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import type { HostNames } from '../../../redis/transport/host-names.ts';
 import type { LeaseOptions, RedisAccess } from '../lease-order.ts';
+import { LoginBackoff } from '../login-backoff.ts';
 import { NodeCommands } from '../node-commands.ts';
 import { NodeScript } from '../node-script.ts';
 import { SshFence } from '../ssh-fence.ts';
@@ -52,12 +53,19 @@ export async function reachBySsh(
   redisLogin: RedisLogin,
   secrets: Pick<SecretsPort, 'read'>,
   names?: HostNames,
+  backoffs: Map<string, LoginBackoff> = new Map(),
 ): Promise<SshReach> {
   const { metadata, spec } = group;
   const login = (target: SshTarget): SshLogin => ({
     ...sshLogins(group, secrets)(target),
     lookup: names?.lookup,
   });
+  const loginId = (target: SshTarget): string => JSON.stringify([target, spec.ssh, metadata.namespace]);
+  const backoffOf = (target: SshTarget): LoginBackoff => {
+    const backoff = backoffs.get(loginId(target)) ?? new LoginBackoff();
+    backoffs.set(loginId(target), backoff);
+    return backoff;
+  };
   // A fence is first needed in a failure, which may have taken the name server with it.
   for (const { fence } of spec.nodes)
     if (fence?.ssh) names?.addressesOf(fence.ssh.host).catch(() => undefined);
@@ -84,7 +92,7 @@ export async function reachBySsh(
     newLogin: ({ ssh }) =>
       ssh && {
         attempt: () => tryLogin(login(ssh), script),
-        id: JSON.stringify([ssh, spec.ssh, metadata.namespace]),
+        id: loginId(ssh),
         server: `${ssh.host}:${ssh.port}`,
       },
     fence: ({ fence }) =>
@@ -93,6 +101,7 @@ export async function reachBySsh(
       fence.confirm &&
       new SshFence({
         login: login(fence.ssh),
+        backoff: backoffOf(fence.ssh),
         command: fence.command,
         confirm: fence.confirm,
         limitMs: fenceLimitMs(fence),

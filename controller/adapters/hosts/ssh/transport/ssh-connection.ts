@@ -6,7 +6,7 @@ import { loginName } from './ssh-login.ts';
 import { SshSession } from './ssh-session.ts';
 
 /** After a refusal by the host itself the next attempt waits (ms): hosts ban who tries a wrong key every second. */
-export const refusedMs = 5_000;
+const refusedMs = 5_000;
 /** The round trips from the TCP handshake to the first reply of the node script. */
 const loginTrips = 16;
 
