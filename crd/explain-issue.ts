@@ -22,6 +22,15 @@ interface Subject {
 /** More than any field of the spec takes. No message shows what comes later, so that needs no masking. */
 export const maskedCharacters = 4_200;
 
+/** How the names of secrets end, also in the settings of other programs. */
+const secretWord = /(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|community|auth|key|_kg)/.source;
+const secretName = new RegExp(`${secretWord}(?![a-z])`, 'i');
+const namedSecret = new RegExp(`(${secretWord}["']? ?[:=] ?)(?!\\[redacted\\]).+`, 'is');
+
+/** A text of the document as a message may show it. A mistake in the syntax can put a whole `name:secret` into it. */
+export const maskTyped = (text: string): string =>
+  maskValue(text.slice(0, maskedCharacters)).replace(namedSecret, `$1${redacted}`);
+
 const typeNames: Readonly<Record<string, string>> = {
   string: 'text',
   number: 'a number',
@@ -48,22 +57,31 @@ function shown(path: Path, subject: Subject): string {
   const what =
     typeof value === 'string' ? 'the text' : typeof value === 'number' ? 'the number' : 'the value';
   if (isForSecret(path, subject)) return `${what.replace('the', 'a')} that may be a secret (not shown)`;
-  const text =
-    typeof value === 'string' ? JSON.stringify(maskValue(value.slice(0, maskedCharacters))) : String(value);
+  const text = typeof value === 'string' ? JSON.stringify(maskTyped(value)) : String(value);
   return `${what} ${shortened(text, 60)}`;
 }
 
-/** A path as a message may show it. A key can be a secret too, or the rest of a URL that YAML has split at a comma. */
+/** A path as a message may show it. A key can be a secret too, or the rest of one that YAML has split at a comma. */
 export const maskPath = (path: Path, subject: Subject): Path =>
   path.map((key, at) => {
-    if (typeof key !== 'string' || schemaFieldAt(subject.schema, path.slice(0, at))?.names.includes(key))
-      return key;
-    const isLiteral =
-      isForSecret(path.slice(0, at), subject) && isDistinctive(key) && !/^[A-Za-z-]+$/.test(key);
-    return isLiteral || key.includes('@')
-      ? redacted
-      : shortened(maskValue(key.slice(0, maskedCharacters)), 100);
+    const parent = path.slice(0, at);
+    if (typeof key !== 'string' || schemaFieldAt(subject.schema, parent)?.names.includes(key)) return key;
+    const isLiteral = isForSecret(parent, subject) && isDistinctive(key) && !/^[A-Za-z-]+$/.test(key);
+    if (isLiteral || key.includes('@') || isRestOfSecret(key, valueAt(subject.document, ...parent)))
+      return redacted;
+    // Without a colon and a space, YAML takes a name and its value for one key.
+    const [, name = '', value] = /^([^:=\s]*[:=\s]+)(.+)/s.exec(key) ?? [];
+    const hidesValue =
+      secretName.test(name) ||
+      parent.includes('agent') ||
+      (/[:=]/.test(name) && isForSecret(parent, subject));
+    return shortened(value !== undefined && hidesValue ? `${name}${redacted}` : maskTyped(key), 100);
   });
+
+/** In `{password: ab,cd}`, the end of the password is a key without a value. */
+const isRestOfSecret = (key: string, map: unknown): boolean =>
+  valueAt(map, key) === null &&
+  Object.keys(map as object).some((other) => other !== key && secretName.test(other));
 
 function exampleText(field: SchemaField | undefined): string {
   if (field?.example === undefined) return '';

@@ -1,15 +1,16 @@
 import type { z } from 'zod';
 import { annotationFaults } from './annotations.ts';
-import { type Explanation, explainIssue, maskedCharacters, maskPath } from './explain-issue.ts';
+import { type Explanation, explainIssue, maskedCharacters, maskPath, maskTyped } from './explain-issue.ts';
 import { type FailoverGroup, failoverGroupSchema } from './failover-group.ts';
 import { withoutFormerNames } from './former-names.ts';
-import { mapStrings, maskText, maskValue } from './mask.ts';
+import { mapStrings, maskText } from './mask.ts';
 import { listAt, valueAt } from './partial-check.ts';
 import { formatPath, formatProblem, type Path, type Problem, sortProblems } from './problem.ts';
 import { addressUnit } from './spec/address-spec.ts';
 import { misleadingTimes } from './spec/schedule-spec.ts';
 import { withinBounds } from './spec/schema-fields.ts';
 import { namesOf } from './spec/spec-checks.ts';
+import { numbersForNames } from './yaml/written-numbers.ts';
 import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
 
 export { formatProblem };
@@ -89,8 +90,11 @@ function parseText(text: string, file: string): ParsedGroup {
       ok: false,
       problems: sortProblems(reading.faults.map((fault) => ({ file, path: '', ...fault }))),
     };
-  const { value, locate } = reading.source;
-  return parseValue(value, checkAsInFile, (path) => ({ file, ...locate(path) }));
+  const { value, unquoted, locate } = reading.source;
+  const message =
+    'goes to the agent as it is written, but kubectl and Understudy 0.4 read it as a number: put it in quotes';
+  const doubts = unquoted.map((path) => ({ path, message }));
+  return parseValue(value, checkAsInFile, (path) => ({ file, ...locate(path) }), doubts);
 }
 
 /** A file may have quoted values and empty sections, and its annotations are checked too. */
@@ -108,24 +112,30 @@ const explanationsOf = (checked: Checked): readonly Explanation[] => (checked.ok
  * The code that reads them reports the problem. Never throws.
  */
 export const validateFailoverGroup = (value: unknown): ParsedGroup =>
-  parseValue(value, check, () => ({ file: '', line: 0, column: 0 }));
+  parseValue(value, check, () => ({ file: '', line: 0, column: 0 }), roundedNumbers(value));
+
+const roundedNumbers = (document: unknown): Explanation[] =>
+  numbersForNames(document)
+    .filter((path) => !Number.isSafeInteger(valueAt(document, ...path)))
+    .map((path) => ({ path, message: 'may have lost digits as a number: put it in quotes' }));
 
 /** The messages come from checking a masked copy, so no check can repeat a secret, however it cuts or splits the value. */
 function parseValue(
   document: unknown,
   checkOf: (document: unknown) => Checked,
   placeOf: (path: Path) => Pick<Problem, 'file' | 'line' | 'column'>,
+  doubts: readonly Explanation[],
 ): ParsedGroup {
   const checked = checkOf(document);
   if (checked.ok) {
-    const warnings = misleadingTimes(checked.group.spec).map(({ path, message }) => ({
+    const warnings = [...misleadingTimes(checked.group.spec), ...doubts].map(({ path, message }) => ({
       ...placeOf(path),
       path: formatPath(path),
       message,
     }));
     return warnings.length === 0 ? checked : { ...checked, warnings };
   }
-  const copy = mapStrings(document, (text) => maskValue(text.slice(0, maskedCharacters)));
+  const copy = mapStrings(document, (text) => maskTyped(text));
   const byPath = (result: Checked) => Map.groupBy(explanationsOf(result), ({ path }) => formatPath(path));
   const masked = byPath(copy === document ? checked : checkOf(copy));
   const problems = [...byPath(checked)]

@@ -16,24 +16,31 @@ export const noPowerFences = words(`
 /** Agents take these as true whenever they are given, even with the value 0. */
 export const switches = words(`
   baremetalsolution disable_http_filter disable_ssl force inet4_only inet6_only load_on_activate msi notls pve_node_auto
-  skip_os_shutdown ssh ssl ssl_insecure ssl_secure tls1.0`);
+  skip_race_check ssh ssl ssl_insecure ssl_secure tls1.0`);
 
 /** Agents quote these, so they may contain any character. */
-const passwords = words('apikey community password secret_key snmp_priv_passwd token');
+const passwords = words('api_token apikey community password secret_key snmp_priv_passwd token');
 
 export const secretParameters: readonly string[] = [...passwords, 'hexadecimal_kg'];
 
 export const plainParameters: readonly string[] = [
   ...switches,
   ...words(`
-    access_key api_path api_type api_version apitimeout apiversion auth auth_url boot_option cipher cloud connect_retries
+    access_key api_path api_type api_url api_version apitimeout apiversion auth auth_url boot_option cipher cloud connect_retries
     connect_timeout crn drac_version hmc_version host_os instance ip ipmitool_timeout ipport lanplus limit login_timeout
-    managed namespace operation_timeout page plug plugzonemap power_timeout power_wait privlvl project
+    managed metadata_endpoint namespace operation_timeout page plug plugzonemap power_timeout power_wait privlvl project
     project_domain_name project_name proxy proxyhost proxyport pve_node ram_role read_retries read_timeout redfish_uri
-    region resourceGroup retries retry_on retrysleep ribcl_version session_url shell_timeout snmp_auth_prot
-    snmp_priv_prot snmp_sec_level snmp_version stonith_status_sleep suborg subscriptionId switch systems_uri target
+    region resourceGroup retries retry_on retrysleep ribcl_version session_url shell_timeout skip_os_shutdown snmp_auth_prot
+    snmp_priv_prot snmp_sec_level snmp_version stonith_status_sleep suborg subscriptionId sw_id switch systems_uri target
     tenantId tenant_name user_domain_name username vmtype vmware_datacenter vmware_type zone`),
 ];
+
+/** Agents read these as numbers or truth values. Any other parameter is a name, in which 1.10 is not 1.1. */
+export const isQuantity = (name: string): boolean =>
+  switches.includes(name) ||
+  /(timeout|wait|sleep|retries|port)$|^(cipher|(drac|hmc|snmp)_version|lanplus|limit|page|retry_on|skip_os_shutdown|target)$/.test(
+    name,
+  );
 
 const allowed: readonly string[] = [...plainParameters, ...secretParameters];
 
@@ -55,7 +62,7 @@ const refusals: readonly (readonly [RegExp, string])[] = [
     "it runs a program on the controller's machine",
   ],
   [
-    /file$|^(debug|cacert|tls(ca)?cert|tlskey|kubeconfig|openrc|serviceaccount|use_cookies)$/,
+    /file$|^(debug|cacert|tls(ca)?cert|tlskey|unix_socket|kubeconfig|openrc|serviceaccount|use_cookies)$/,
     "it reads or writes a file on the controller's machine",
   ],
   [
@@ -69,6 +76,8 @@ const refusals: readonly (readonly [RegExp, string])[] = [
 /** Why a spec may not set this parameter. undefined: it may. */
 export function nameFault(name: string): { message: string; suggestion?: string } | undefined {
   if (allowed.includes(name)) return undefined;
+  if (/[:=\s]/.test(name))
+    return { message: 'is not among the parameters: write a colon and a space between a name and its value' };
   const spelled = name.replaceAll('-', '_');
   if (allowed.includes(spelled)) return { message: 'must be written with underscores', suggestion: spelled };
   const current = Object.hasOwn(formerNames, spelled) ? formerNames[spelled] : undefined;

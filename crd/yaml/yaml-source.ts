@@ -16,6 +16,7 @@ import { didYouMean } from '../nearest-name.ts';
 import { valueAt } from '../partial-check.ts';
 import type { Path } from '../problem.ts';
 import { exceededExpansion, exceededLimit, type Violation } from './limits.ts';
+import { restoreWrittenNumbers } from './written-numbers.ts';
 
 interface Position {
   readonly line: number;
@@ -30,6 +31,8 @@ interface YamlFault extends Position {
 /** One YAML document. `locate` finds the place of a path in the text. */
 interface YamlSource {
   readonly value: unknown;
+  /** The places where `value` has a text as it is written, and YAML has a number. */
+  readonly unquoted: readonly Path[];
   /** The place of a field's name or list entry. If it is missing: the place of its nearest existing parent. */
   locate(path: Path): Position;
 }
@@ -136,7 +139,11 @@ function readDocument(text: string, document: Document.Parsed, counter: LineCoun
   if (!isMap(document.getIn(root, true))) {
     return fault('must be a map with apiVersion, kind, metadata and spec', locate([]));
   }
-  return { ok: true, source: { value: valueAt(value, ...root), locate } };
+  const group = valueAt(value, ...root);
+  return {
+    ok: true,
+    source: { value: group, unquoted: restoreWrittenNumbers(group, document, root), locate },
+  };
 }
 
 /** For a text that is invalid: a cause that would otherwise be reported as some unrelated mistake. */

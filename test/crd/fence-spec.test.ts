@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseFailoverGroup } from '../../crd/parse.ts';
+import { parse } from 'yaml';
+import { storedCopy } from '../../controller/commands/git/commit-groups.ts';
+import type { Origin } from '../../crd/git-source.ts';
+import { parseFailoverGroup, validateFailoverGroup, warningsOf } from '../../crd/parse.ts';
 import { secretSourcesIn } from '../../crd/spec/secret-source.ts';
 
-const parsed = (fence: string) =>
-  parseFailoverGroup(
-    `apiVersion: understudy.dev/v1alpha1
+const textOf = (fence: string): string => `apiVersion: understudy.dev/v1alpha1
 kind: FailoverGroup
 metadata: {name: bots}
 spec:
@@ -13,9 +14,8 @@ spec:
   nodes:
     - {name: a, redis: {host: a}, fence: ${fence}}
     - {name: b, redis: {host: b}}
-`,
-    'group.yaml',
-  );
+`;
+const parsed = (fence: string) => parseFailoverGroup(textOf(fence), 'group.yaml');
 
 function problemsOf(fence: string): string {
   const result = parsed(fence);
@@ -103,7 +103,7 @@ test('a value cannot add a line or an argument', () => {
 });
 
 test('a password in parameters is pointed to parametersFrom, and never repeated', () => {
-  for (const name of ['password', 'secret_key', 'token']) {
+  for (const name of ['password', 'secret_key', 'token', 'api_token']) {
     assert.match(
       problemsOf(agent(`${name}: hunter2`)),
       new RegExp(`is a secret: .* parametersFrom: \\{${name}: \\{file`),
@@ -118,4 +118,70 @@ test('a parameter has one source', () => {
     problemsOf(agent('username: a', ', parametersFrom: {username: {env: X}}')),
     /in parametersFrom as well/,
   );
+});
+
+test('the agents of AWS and Hetzner get what they need', () => {
+  const needs = agent(
+    'skip_race_check: 1, api_url: "https://api.example.com/v1"',
+    ', parametersFrom: {api_token: {file: /t}}',
+  );
+  assert.equal(problemsOf(needs), '');
+});
+
+test('a secret with a typo beside it is not repeated', () => {
+  const typos = [
+    ...['password:plum', 'password=plum', 'password plum', 'pw:plum', '-p plum', '--password=plum'],
+    ...['password, plum', 'password: tree,plum', 'password:tree,plum', 'secret_key=plum', '"password":plum'],
+  ];
+  for (const typo of typos) assert.match(problemsOf(agent(typo)), /^agent\.parameters/, typo);
+  for (const typo of typos)
+    for (const fence of [agent(typo), agent('', `, ${typo}`), agent('', `, parametersFrom: {${typo}}`)]) {
+      assert.doesNotMatch(problemsOf(fence), /plum/, fence);
+    }
+  const line = '{agent: {name: fence_apc_snmp, parameters: ip=a community=plum}}';
+  assert.match(problemsOf(line), /must be a map, but is the text "ip=a community=\[redacted\]"/);
+  assert.match(problemsOf(agent('password:plum')), /"password:\[redacted\]"\] .* a colon and a space/);
+});
+
+function parametersOf(fence: string) {
+  const result = parsed(fence);
+  assert.ok(result.ok, problemsOf(fence));
+  return { ...result.group.spec.nodes[0]?.fence?.agent?.parameters, warnings: warningsOf(result).length };
+}
+
+test('a name that looks like a number goes to the agent as it is written, with a warning', () => {
+  for (const plug of ['1.10', '1.0', '010', '0x10', '0o17', '1e3', '1e999', '4567890123456789012345'])
+    assert.deepEqual(parametersOf(agent(`plug: ${plug}`)), { plug, warnings: 1 });
+  for (const plug of ['100', '1.1', '"1.10"'])
+    assert.deepEqual(parametersOf(agent(`plug: ${plug}`)), { plug: plug.replaceAll('"', ''), warnings: 0 });
+  assert.deepEqual(parametersOf(agent('<<: {plug: &id 007}, username: *id')), {
+    plug: '007',
+    username: '007',
+    warnings: 2,
+  });
+});
+
+test('a quantity keeps its value, however it is written', () => {
+  assert.deepEqual(parametersOf(agent('power_wait: 1.0, ipport: 0x10, ssl_insecure: 00, plug: +5')), {
+    power_wait: '1',
+    ipport: '16',
+    ssl_insecure: '0',
+    plug: '5',
+    warnings: 0,
+  });
+});
+
+test('an API server that delivers a number too long to be exact gets a warning', () => {
+  const warnings = (plug: string) => warningsOf(validateFailoverGroup(parse(textOf(agent(`plug: ${plug}`)))));
+  assert.match(warnings('4567890123456789012').join(), /parameters\.plug: may have lost digits/);
+  assert.deepEqual(warnings('100'), []);
+});
+
+test('the stored copy of a commit keeps such a name', () => {
+  const text = textOf(agent('plug: 1.10'));
+  const result = parseFailoverGroup(text, 'group.yaml');
+  assert.ok(result.ok);
+  const origin = { file: 'group.yaml', url: 'git.example.com' } as Origin;
+  const copy = parse(storedCopy({ group: result.group, text, origin }, undefined));
+  assert.equal(copy.spec.nodes[0].fence.agent.parameters.plug, '1.10');
 });

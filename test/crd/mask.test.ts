@@ -114,3 +114,15 @@ test('ordinary text stays as it is', () => {
   ])
     assert.equal(maskText(text), text);
 });
+
+test('no problem repeats a secret whose name lacks the space after its colon, as the value or a key of any field', () => {
+  for (const field of fields)
+    for (const value of [
+      'password:plum-tree',
+      { 'api_token:plum-tree': null },
+      { 'passwd plum-tree': null },
+    ]) {
+      const parsed = validateFailoverGroup(withValue(base, field.split('.'), value));
+      assert.doesNotMatch(linesOf(parsed), /plum/, field);
+    }
+});
