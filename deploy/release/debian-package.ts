@@ -136,7 +136,7 @@ Maintainer: ${maintainer()}
 Installed-Size: ${kibibytes}
 Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 8), openssh-client
 Recommends: ca-certificates, git, libnss-systemd, redis-tools
-Suggests: fence-agents, gpg, ipmitool
+Suggests: fence-agents-ipmilan | fence-agents, fence-agents-pve | fence-agents, gpg, ipmitool
 Section: database
 Priority: optional
 Description: Redis failover controller for programs that must run once

@@ -33,6 +33,8 @@ export class ProxmoxApi {
   /** The member that holds the containers. */
   member = 'pve2';
   password: string;
+  /** The cluster's own authority in PEM, as in /etc/pve/pve-root-ca.pem. */
+  authority = '';
   readonly #containers: ProxmoxOptions['containers'];
   readonly #server: Server;
   readonly #ticket = `PVE:${username}:${randomUUID()}`;
@@ -55,6 +57,7 @@ export class ProxmoxApi {
     const authority = await TlsAuthority.create();
     const { keyFile, certificateFile } = await authority.issue('IP:127.0.0.1');
     const api = new ProxmoxApi(options, await readFile(keyFile), await readFile(certificateFile));
+    api.authority = await authority.pem();
     await authority.remove();
     await once(api.#server.listen(0, '127.0.0.1'), 'listening');
     return api;

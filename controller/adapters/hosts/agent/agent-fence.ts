@@ -9,6 +9,7 @@ import type { SecretsPort } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { CappedDeadline, Deadline } from '../../redis/transport/deadline.ts';
 import { remoteText } from '../ssh/remote-text.ts';
+import { connectionTrouble } from './connection-trouble.ts';
 import { orderResult } from './order-result.ts';
 import { type AgentRun, findAgent, notInstalled, runAgent } from './run-agent.ts';
 
@@ -22,6 +23,8 @@ export interface AgentFenceOptions {
   readonly limitMs: number;
   /** Absent: the system's folders. */
   readonly folders?: readonly string[];
+  /** The authorities that the agent trusts. Absent: the system's. */
+  readonly trustStore?: string;
 }
 
 /** What one call gives to the agent. */
@@ -33,6 +36,7 @@ interface Call {
 }
 
 const done: Outcome = { kind: 'done' };
+const handshakeMs = 2_000;
 const unusable = (message: string): Failure => refused('FenceUnusable', message);
 
 /** The fence of a node that names an agent. Nothing is read or started before its first call. */
@@ -113,7 +117,21 @@ export class AgentFence implements FencePort {
     if (run.kind === 'exited' && run.code === 0 && /^Status: ON$/m.test(run.stdout))
       return refused('FenceNotConfirmed', `${this.#options.agent.name} reports that the machine is on.`);
     const message = this.#failure(call, 'status', run);
-    return run.kind === 'killed' ? unknown(message) : unusable(message);
+    if (run.kind === 'killed') return unknown(message);
+    const isVague = run.kind === 'exited' && /Connection failed$/m.test(run.stderr);
+    return unusable(isVague ? await this.#withCause(message, call) : message);
+  }
+
+  /** fence_pve says "Connection failed" for a bad certificate, a closed port and a hung API alike. */
+  async #withCause(message: string, { deadline }: Call): Promise<string> {
+    const { agent, trustStore } = this.#options;
+    const { ip, ipport = '8006', ssl_insecure: insecure = '0' } = agent.parameters ?? {};
+    const port = Number(ipport);
+    const isPort = Number.isInteger(port) && port > 0 && port < 65_536;
+    if (agent.name !== 'fence_pve' || ip === undefined || !isPort || deadline.left < handshakeMs)
+      return message;
+    const api = { host: ip.replace(/^\[|\]$/g, ''), port, verifies: isFalse(insecure), trustStore };
+    return `${message} ${await connectionTrouble(api, new Deadline(handshakeMs))}`;
   }
 
   #run({ path, lines, deadline }: Call, action: string, limit = deadline): Promise<AgentRun> {
@@ -158,8 +176,10 @@ export class AgentFence implements FencePort {
   }
 }
 
+const isFalse = (value: string): boolean => /^(0|no|off|false)$/i.test(value);
+
 function lineOf([name, value]: readonly [string, string]): string[] {
-  if (switches.includes(name) && /^(0|no|off|false)$/i.test(value)) return [];
+  if (switches.includes(name) && isFalse(value)) return [];
   // Agents strip white space and one pair of quotes.
   return [/^["\s]|\s$/.test(value) ? `${name}="${value}"` : `${name}=${value}`];
 }

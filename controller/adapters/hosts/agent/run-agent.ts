@@ -21,8 +21,23 @@ export type AgentRun =
 export const findAgent = (name: string, folders = agentFolders): string | undefined =>
   folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
 
-export const notInstalled = (name: string): string =>
-  `${name} is not installed on the controller's machine. Check the name, or run there: apt-get install fence-agents`;
+/** Debian 13 has a package for each agent, and its `fence-agents` brings hundreds more. These are not named after the agent. */
+const otherPackages: readonly (readonly [RegExp, string])[] = [
+  [/^fence_(idrac|ilo[345]|imm|ipmilanplus)$/, 'fence-agents-ipmilan'],
+  [/^fence_ilo\d_ssh$/, 'fence-agents-ilo-ssh'],
+  [/^fence_ilo$/, 'fence-agents-ilo2'],
+  [/^fence_epsr2$/, 'fence-agents-eps'],
+  [/^fence_lindypdu$/, 'fence-agents-lindy-pdu'],
+  [/^fence_tripplite_snmp$/, 'fence-agents-apc-snmp'],
+  [/^fence_zvmip$/, 'fence-agents-zvm'],
+  [/^fence_(virt|xvm)$/, 'fence-virt'],
+];
+
+export function notInstalled(name: string, machine = "the controller's machine"): string {
+  const own = name.replace('fence_', 'fence-agents-').replaceAll('_', '-');
+  const [, debianPackage = own] = otherPackages.find(([agents]) => agents.test(name)) ?? [];
+  return `${name} is not installed on ${machine}. Check the name, or install it. Before Debian 13 it is in fence-agents; from then on, run there: apt install ${debianPackage}`;
+}
 
 /** Runs an agent without arguments. No process of its group outlives the call. Never rejects. */
 export async function runAgent(

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
-import { agentFolders } from '../../../adapters/hosts/agent/run-agent.ts';
+import { agentFolders, notInstalled } from '../../../adapters/hosts/agent/run-agent.ts';
 import { serviceOf } from '../../../adapters/secrets/secret-path.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { Machine } from './database/machines.ts';
@@ -36,10 +36,7 @@ async function missingAgents(
       const found = await machine.run(
         `ls ${agentFolders.map((folder) => shellWord(`${folder}/${name}`)).join(' ')} 2>/dev/null || :`,
       );
-      if (found.trim() === '')
-        problems.push(
-          `${name} is not installed on ${machine.name}. Check the name, or run there: apt install fence-agents`,
-        );
+      if (found.trim() === '') problems.push(notInstalled(name, machine.name));
     }
   return problems;
 }

@@ -7,6 +7,7 @@ import {
   type AgentFenceOptions,
   agentFenceOf,
 } from '../../../../controller/adapters/hosts/agent/agent-fence.ts';
+import { notInstalled } from '../../../../controller/adapters/hosts/agent/run-agent.ts';
 import { livingProcess, processStat } from '../../../../controller/adapters/hosts/local/process-stat.ts';
 import { resolveSecret } from '../../../../controller/adapters/secrets/resolve-secret.ts';
 import type { FailoverGroup, NodeSpec } from '../../../../crd/failover-group.ts';
@@ -149,10 +150,7 @@ test('an agent runs for as long as the term is renewed, and no longer', { timeou
 test('an agent that cannot be started is a refusal', async (t) => {
   const { fence, file } = stage(t, {});
   chmodSync(file('fence_test'), 0o644);
-  assert.deepEqual(
-    await fence.powerOff(),
-    unusable('fence_test off: the agent cannot be started (EACCES).'),
-  );
+  assert.deepEqual(await fence.powerOff(), unusable('fence_test off: the agent cannot be started (EACCES).'));
 });
 
 test('a missing agent does not fail the connection, and its outcome names the package', async () => {
@@ -163,5 +161,9 @@ test('a missing agent does not fail the connection, and its outcome names the pa
     read: () => assert.fail('a secret was read'),
   })?.powerOff();
   assert.ok(outcome?.kind === 'refused');
-  assert.match(outcome.message, /^fence_absent is not installed .*: apt-get install fence-agents$/);
+  assert.match(outcome.message, /^fence_absent is not installed .*: apt install fence-agents-absent$/);
+});
+
+test('an agent that shares its package is pointed to that one', () => {
+  assert.match(notInstalled('fence_idrac'), / apt install fence-agents-ipmilan$/);
 });
