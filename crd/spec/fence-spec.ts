@@ -5,6 +5,7 @@ import { fenceAgentSpec } from './fence-agent-spec.ts';
 import { sshTarget } from './ssh-target.ts';
 
 const defaultFenceTimeoutSeconds = 15;
+export const longestFenceTimeoutSeconds = 600;
 
 const command = z
   .array(plainLine)
@@ -39,7 +40,7 @@ const fenceFields = z.strictObject({
   timeoutSeconds: z
     .int()
     .min(1)
-    .max(600)
+    .max(longestFenceTimeoutSeconds)
     .optional()
     .describe(
       `How long a power-off may take until it is confirmed. Default: ${defaultFenceTimeoutSeconds}. The failover does not wait for it if the lease proves the same sooner.`,

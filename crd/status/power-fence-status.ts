@@ -25,6 +25,7 @@ export const powerFenceSchema = z
         'Failing: it is refused or unreachable, but still tried. Not used are Wrong: it called the running node off; Misdirected: it switches another node; Identical: another node has the same fence',
       ),
     message: z.string().optional().describe('Why it is Failing'),
+    slowSeconds: z.int().optional().describe('How long a check took, if that is too slow for its timeout'),
     hit: z
       .strictObject({
         node: z.string().describe('Name of the node'),

@@ -149,6 +149,8 @@ export interface FenceMemory extends PowerFence {
   readonly off?: OffProof | undefined;
   /** Its last answer to the monitor. */
   readonly answer?: 'on' | 'off' | 'none' | undefined;
+  /** Its last usable answer was too slow for an order. */
+  readonly wasSlow?: true | undefined;
   /** Since when (ms) every answer was "on". */
   readonly onSince?: number | undefined;
   /** Since when (ms) every answer was "off", and when the node was first seen alive after that. */

@@ -7,12 +7,13 @@ import type { FenceAnswer } from '../facts/observation.ts';
 import { isInUse, showsLife } from '../facts/power-fence.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { claimOf, withoutOrder } from './fence-orders.ts';
+import { withSpeed } from './fence-speed.ts';
 
 type Step = (fence: FenceMemory, node: NodeFacts, group: GroupFacts) => FenceMemory;
 
 /** What is known of the node's fence after this probe. */
 export function fenceNow(group: GroupFacts, node: NodeFacts): FenceMemory | undefined {
-  const steps: readonly Step[] = [withLife, withAnswer, withVictim, withProof, withHitReviewed];
+  const steps: readonly Step[] = [withLife, withAnswer, withSpeed, withVictim, withProof, withHitReviewed];
   return node.powerFence && steps.reduce((fence, step) => step(fence, node, group), node.powerFence);
 }
 

@@ -127,7 +127,7 @@ export function fencesOnRecord({ nodes }: Pick<GroupFacts, 'nodes'>): PowerFence
     const message = state === 'Failing' ? powerFence.message : undefined;
     return withFields<PowerFence>(
       { node, id, state },
-      { message, hit, order, failure, powerOnFailure, drillTime },
+      { message, slowSeconds: powerFence.slowSeconds, hit, order, failure, powerOnFailure, drillTime },
     );
   });
 }

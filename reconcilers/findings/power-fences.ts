@@ -3,6 +3,7 @@ import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { isInUse, showsLife, twinsOf } from '../facts/power-fence.ts';
+import { slowFence } from '../fencing/fence-speed.ts';
 import { powerOnAdvice, powerOnText, switchedOffBy } from '../plan/switched-off.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -11,8 +12,8 @@ export const fenceFindings = (group: GroupFacts): Finding[] =>
   group.nodes.flatMap((node) =>
     node.powerFence === undefined
       ? []
-      : [wrongNodeOff(group, node), failedOrder(node), fenceFault(group, node)].flatMap((finding) =>
-          finding === undefined ? [] : { subject: node.name, ...finding },
+      : [wrongNodeOff(group, node), failedOrder(node), fenceFault(group, node), slowFence(node)].flatMap(
+          (finding) => (finding === undefined ? [] : { subject: node.name, ...finding }),
         ),
   );
 

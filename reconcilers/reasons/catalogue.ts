@@ -45,6 +45,7 @@ export const catalogue = {
   "NodeSwitchedOff": {"advice":"safe"},
   "CandidateDataIncomplete": {"advice":"judgement"},
   "FenceFailing": {"title":"A fence does not work","advice":"safe"},
+  "FenceSlow": {"title":"A fence is too slow for its timeout"},
   "FenceWrong": {"title":"A fence calls a running node off"},
   "FenceMisdirected": {"title":"A fence points at another node"},
   "FencesIdentical": {"title":"Two nodes have the same fence"},

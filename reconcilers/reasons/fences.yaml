@@ -6,6 +6,11 @@ reasons:
     remedy: Fix what the message names, such as a key, a password or an address.
     advice: safe
     repaired: { ground: reach }
+  FenceSlow:
+    title: A fence is too slow for its timeout
+    meaning: Two checks in a row took more than a third of `fence.timeoutSeconds`, so a power-off may not be confirmed in time. The fence is still used.
+    remedy: Raise `fence.timeoutSeconds`, or find out what slows the device.
+    repaired: { ground: choice, detail: how long a power-off may take }
   FenceWrong:
     title: A fence calls a running node off
     meaning: The fence said that its node is off while that node answered. It gets no order and gives no proof until it calls the running node on.

@@ -1,9 +1,10 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
-import { canPowerOn } from '../../../crd/spec/fence-spec.ts';
+import { canPowerOn, fenceLimitMs } from '../../../crd/spec/fence-spec.ts';
 import type { FenceState, PowerFence } from '../../../crd/status/power-fence-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { say } from '../../../reconcilers/facts/advice.ts';
 import { type Target, understudy } from '../../../reconcilers/facts/operator-command.ts';
+import { isSlow } from '../../../reconcilers/fencing/fence-speed.ts';
 import type { Advice } from '../../../reconcilers/reasons.ts';
 import { formatTime } from '../../../reconcilers/report/quantities.ts';
 import type { Look } from './look.ts';
@@ -41,8 +42,14 @@ const states: Readonly<Record<FenceState, string>> = {
   Identical: 'not used, because another node has the same fence',
 };
 
-const stateText = ({ state }: PowerFence, { controllerRunning }: FenceView): string =>
-  state === 'Working' && !controllerRunning ? 'worked when it was last checked' : states[state];
+function stateText(record: PowerFence, { controllerRunning, spec }: FenceView): string {
+  if (record.state !== 'Working') return states[record.state];
+  if (!controllerRunning) return 'worked when it was last checked';
+  const fence = spec?.nodes.find(({ name }) => name === record.node)?.fence;
+  return isSlow(record, fenceLimitMs(fence ?? {}))
+    ? 'answers, but too slowly for its timeout'
+    : states.Working;
+}
 
 function drillText({ node, state, drillTime }: PowerFence, view: FenceView): Advice | string {
   if (drillTime !== undefined) return `passed a power-off drill on ${formatTime(drillTime)}`;

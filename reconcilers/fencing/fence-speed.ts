@@ -1,0 +1,39 @@
+/** A fence that answers its checks in time may still be too slow for an order. */
+
+import { fenceLimitMs, longestFenceTimeoutSeconds } from '../../crd/spec/fence-spec.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { FenceMemory } from '../facts/memory.ts';
+import { type Finding, Reason } from '../reasons.ts';
+
+/** An order reads the state, switches, and reads again. On a BMC, each of these takes as long as a check. */
+const callsPerOrder = 3;
+/** A timeout of so many checks ends the finding. It is more than the above, so that the finding does not come and go. */
+const ampleCalls = 4;
+
+const limitOf = ({ spec }: NodeFacts): number => fenceLimitMs(spec?.fence ?? {});
+
+/** Takes in how long a usable answer of the monitor took. Only two slow ones in a row count. */
+export function withSpeed(fence: FenceMemory, node: NodeFacts, group: GroupFacts): FenceMemory {
+  const given = group.reports.fences?.[node.name];
+  if (given === undefined || fence.answer === 'none') return fence;
+  const [tookMs, limitMs] = [given.answeredAt - given.askedAt, limitOf(node)];
+  if (callsPerOrder * tookMs <= limitMs) {
+    const slowSeconds = ampleCalls * tookMs <= limitMs ? undefined : fence.slowSeconds;
+    return { ...fence, wasSlow: undefined, slowSeconds };
+  }
+  if (fence.wasSlow !== true) return { ...fence, wasSlow: true };
+  return isSlow(fence, limitMs) ? fence : { ...fence, slowSeconds: Math.ceil(tookMs / 1_000) };
+}
+
+/** Whether the recorded checks are too slow for this timeout, which may have been raised since. */
+export const isSlow = ({ slowSeconds = 0 }: Pick<FenceMemory, 'slowSeconds'>, limitMs: number): boolean =>
+  callsPerOrder * slowSeconds * 1_000 > limitMs;
+
+export function slowFence(node: NodeFacts): Finding | undefined {
+  const { name, powerFence } = node;
+  const limitMs = limitOf(node);
+  if (powerFence?.state !== 'Working' || !isSlow(powerFence, limitMs)) return undefined;
+  const { slowSeconds = 0 } = powerFence;
+  const message = `The fence of ${name} takes about ${slowSeconds} s to report the power state. A power-off can take ${callsPerOrder} times as long, and is given up after ${limitMs / 1_000} s. Find out what slows the device, or set its fence.timeoutSeconds to ${Math.min(ampleCalls * slowSeconds, longestFenceTimeoutSeconds)}.`;
+  return { reason: Reason.FenceSlow, message };
+}
