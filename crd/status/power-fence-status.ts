@@ -13,6 +13,10 @@ const orderSchema = z.strictObject({
     .optional()
     .describe('The run IDs of their Redis, by node'),
   until: time.optional(),
+  wasOn: z
+    .boolean()
+    .optional()
+    .describe('Whether the machine was still on, so that this order can be what powers it off'),
 });
 
 export const powerFenceSchema = z
@@ -41,6 +45,12 @@ export const powerFenceSchema = z
       .optional()
       .describe('A power-off that was sent and not confirmed. It is expected to act until the given time'),
     failure: z.string().optional().describe('Why the last power-off was not confirmed'),
+    offByOrder: z
+      .boolean()
+      .optional()
+      .describe(
+        'Set while the machine is off. true: the controller has powered it off. false: it was found off, and is not powered on',
+      ),
     powerOnFailure: z.string().optional().describe('Why the last power-on failed'),
     drillTime: time.optional(),
   })

@@ -133,7 +133,7 @@ export interface Setbacks {
   readonly fullResyncs: number | undefined;
 }
 
-/** A power-off is ours, or a person's. */
+/** A fence has said "off" after our order, or without one. */
 type OffProof = 'PoweredOff' | 'OperatorConfirmed';
 
 export interface FenceMemory extends PowerFence {
@@ -153,6 +153,10 @@ export interface FenceMemory extends PowerFence {
   readonly wasSlow?: true | undefined;
   /** Since when (ms) every answer was "on". */
   readonly onSince?: number | undefined;
+  /** When (ms) the first probe began that found no life on the node. */
+  readonly silentSince?: number | undefined;
+  /** The last answer was "on", and its question came after that. */
+  readonly isOnInSilence?: boolean | undefined;
   /** Since when (ms) every answer was "off", and when the node was first seen alive after that. */
   readonly offSince?: number | undefined;
   readonly beliedAt?: number | undefined;

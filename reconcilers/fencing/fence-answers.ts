@@ -6,14 +6,22 @@ import type { FenceMemory } from '../facts/memory.ts';
 import type { FenceAnswer } from '../facts/observation.ts';
 import { isInUse, showsLife } from '../facts/power-fence.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
-import { claimOf, withoutOrder } from './fence-orders.ts';
+import { claimOf, hasOrderActed, withoutOrder, withPowerSeen } from './fence-orders.ts';
 import { withSpeed } from './fence-speed.ts';
 
 type Step = (fence: FenceMemory, node: NodeFacts, group: GroupFacts) => FenceMemory;
 
 /** What is known of the node's fence after this probe. */
 export function fenceNow(group: GroupFacts, node: NodeFacts): FenceMemory | undefined {
-  const steps: readonly Step[] = [withLife, withAnswer, withSpeed, withVictim, withProof, withHitReviewed];
+  const steps: readonly Step[] = [
+    withLife,
+    withAnswer,
+    withSpeed,
+    withPowerState,
+    withVictim,
+    withProof,
+    withHitReviewed,
+  ];
   return node.powerFence && steps.reduce((fence, step) => step(fence, node, group), node.powerFence);
 }
 
@@ -36,18 +44,27 @@ function aliveAt(group: GroupFacts, node: NodeFacts): number {
   return group.begunAt - Math.min(...heard) - hearsayMs;
 }
 
+/** Without a host, a new Redis process stands for a boot, unless the fence has watched the machine stay on. */
+function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall }: GroupFacts): boolean {
+  if (host.state !== 'none')
+    return host.state === 'answers' && host.bootId !== (memory.bootId ?? host.bootId);
+  const { order, claim, onSince = Number.POSITIVE_INFINITY } = fence;
+  if (order === undefined || data === undefined) return false;
+  const hasStayedOn = claim === undefined && onSince <= instantOf(wall, order.time);
+  return !hasStayedOn && data.runId !== (memory.run?.runId ?? data.runId);
+}
+
 /** Ends what a sign of life disproves, and an order that can no longer act. */
 const withLife: Step = (fence, node, group) => {
-  const { host, memory } = node;
   const { order, offSince } = fence;
-  const hasBooted = host.state === 'answers' && host.bootId !== (memory.bootId ?? host.bootId);
-  const isOver = hasBooted || (order?.until !== undefined && group.now >= instantOf(group.wall, order.until));
-  const kept = isOver ? withoutOrder(fence) : fence;
+  const isLost = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
+  const kept = isLost || hasBooted(fence, node, group) ? withoutOrder(fence) : fence;
   const belied = offSince !== undefined && aliveAt(group, node) >= offSince;
   const doubted = belied ? { ...kept, beliedAt: fence.beliedAt ?? group.begunAt } : kept;
-  if (!showsLife(node)) return doubted;
+  if (!showsLife(node)) return { ...doubted, silentSince: fence.silentSince ?? group.begunAt };
   const powerOnFailure = fence.hit?.byOrder === true ? fence.powerOnFailure : undefined;
-  return { ...doubted, off: undefined, failure: kept.order && kept.failure, powerOnFailure };
+  const back = { off: undefined, offByOrder: undefined, silentSince: undefined, isOnInSilence: undefined };
+  return { ...doubted, ...back, failure: kept.order && kept.failure, powerOnFailure };
 };
 
 /** Takes in an answer of the monitor. Nothing is concluded from a single one that is bad. */
@@ -65,6 +82,19 @@ const withAnswer: Step = (fence, node, group) => {
   return isFailing && outcome.kind !== 'done'
     ? { ...noted, state: 'Failing', message: outcome.message }
     : noted;
+};
+
+/** Follows the power of a silent node's machine, before and after an order. */
+const withPowerState: Step = (fence, node, { reports }) => {
+  const given = reports.fences?.[node.name];
+  const { answer, order, silentSince, endedAt = 0 } = fence;
+  if (given === undefined || silentSince === undefined) return withPowerSeen(fence, node);
+  const noted = { ...fence, isOnInSilence: answer === 'on' && given.askedAt >= silentSince };
+  if (order !== undefined) return withPowerSeen(noted, node);
+  // It has been powered on since. If it goes off again, that is no longer our doing.
+  if (answer === 'on' && given.askedAt >= endedAt) return { ...noted, offByOrder: undefined };
+  const isOff = answer === 'off' && node.off !== undefined && isInUse(node);
+  return isOff ? { ...noted, offByOrder: fence.offByOrder ?? false } : noted;
 };
 
 const working = (fence: FenceMemory): FenceMemory => ({ ...fence, state: 'Working', message: undefined });
@@ -105,8 +135,9 @@ function asWrong(fence: FenceMemory, node: NodeFacts, { nodes }: GroupFacts): Fe
   return { ...withoutOrder(fence), state: 'Wrong', message: undefined, off: undefined, failure };
 }
 
-function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, byOrder: boolean): FenceMemory {
+function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, isAfterOrder: boolean): FenceMemory {
   const runId = memory.run?.runId;
+  const byOrder = isAfterOrder && hasOrderActed(fence);
   return {
     ...withoutOrder(fence),
     state: 'Misdirected',
@@ -115,13 +146,14 @@ function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, byOrder: b
     message: undefined,
     claim: undefined,
     off: undefined,
+    offByOrder: byOrder || undefined,
   };
 }
 
 /** Another node went dark after our order, and a fence says that something is off: the ordered one, or that node's own. */
 const withVictim: Step = (fence, node, { nodes, wall }) => {
-  const { order, claim, isInDoubt } = fence;
-  if (order === undefined) return fence;
+  const { order, claim, isInDoubt, off } = fence;
+  if (order === undefined || off !== undefined) return fence;
   const timeoutMs = fenceLimitMs(node.spec?.fence ?? {});
   const isOffByItsOwn = (other: NodeFacts): boolean =>
     other.powerFence?.answer === 'off' &&
@@ -147,7 +179,10 @@ const withProof: Step = ({ claim, ...fence }, node, group) => {
   // safeguard: off-but-alive
   if (!isBelieved || fence.beliedAt !== undefined || aliveAt(group, node) >= claim.at) return fence;
   if (listenersOf(group, node).length > 0) return { ...fence, claim };
-  return { ...withoutOrder(fence), off: claim.proof, failure: undefined };
+  const proved = { ...fence, off: claim.proof, failure: undefined };
+  // The proof waits for nothing, but only the order's outcome tells who has powered the machine off.
+  if (fence.isSending === true) return proved;
+  return { ...withoutOrder(proved), offByOrder: fence.offByOrder === true || hasOrderActed(fence) };
 };
 
 /** The node that was hit is back. If its Redis has run all the time, it was only out of reach. */

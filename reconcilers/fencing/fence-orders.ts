@@ -22,6 +22,19 @@ export const isPowerOff = (action: Action): action is PowerOff =>
 export const withoutOrder = (fence: FenceMemory): FenceMemory =>
   withFields(fence, { order: undefined, isSending: undefined, isInDoubt: undefined });
 
+/** Whether our order explains that the machine is off. A saved VM is off too, and would resume its programs if powered on. */
+export const hasOrderActed = ({ order, isSending, isInDoubt }: FenceMemory): boolean =>
+  (isSending === true || isInDoubt === true) && order?.wasOn === true /* safeguard: order-found-on */;
+
+/** Notes in the order that the machine has outlasted the failure. That counts if the order's outcome gets lost. */
+export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory {
+  const { order, isOnInSilence } = fence;
+  if (order === undefined || order.wasOn !== undefined) return fence;
+  // safeguard: on-in-silence
+  const wasOn = showsLife(node) || isOnInSilence === true;
+  return wasOn ? { ...fence, order: { ...order, wasOn } } : fence;
+}
+
 /** Memory with the orders of this plan, and with a drill that this pass has found passed. `before` is on record. */
 export function fencesAfter(group: GroupFacts, planned: readonly Effect[], before: Status): Memory {
   return group.nodes.reduce((memory, node) => {
@@ -40,10 +53,8 @@ function ordered(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: Grou
   if (open !== undefined && mayHaveActed) return fence;
   const up = othersThan(nodes, node).filter(showsLife);
   const runIds = Object.fromEntries(up.flatMap(({ name, data }) => (data ? [[name, data.runId]] : [])));
-  return {
-    ...fence,
-    order: { time: open?.time ?? stamp(wall, now), up: up.map(({ name }) => name), runIds },
-  };
+  const order = { time: open?.time ?? stamp(wall, now), up: up.map(({ name }) => name), runIds };
+  return withPowerSeen({ ...fence, order }, node);
 }
 
 function unordered(fence: FenceMemory, { spec }: NodeFacts, { now, wall }: GroupFacts): FenceMemory {
@@ -82,7 +93,7 @@ function withFence(memory: Memory, node: string, change: Partial<FenceMemory>): 
 export const noteOrderSent = (memory: Memory, node: string): Memory =>
   withFence(withNodeMemory(memory, node, { switchedOnAt: undefined }), node, { isSending: true });
 
-/** A node that is off without an order is a person's doing, so we must not switch it on again. */
+/** A node that is off without an order is a person's doing. */
 export const claimOf = (fence: FenceMemory | undefined, at: number): FenceMemory['claim'] => ({
   proof: fence?.order === undefined ? 'OperatorConfirmed' : 'PoweredOff',
   at,
@@ -97,15 +108,19 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
   if (!isPowerOff(action) && action.kind !== 'askWhetherOff') return memory;
   const { node } = action;
   const { fence } = nodeMemory(memory, node);
-  const isOrdered = fence?.order !== undefined;
   const claim = claimOf(fence, at);
   if (!isPowerOff(action)) return outcome.kind === 'done' ? withFence(memory, node, { claim }) : memory;
   const ended = withFence(memory, node, { isSending: false, endedAt: at });
   // The monitor, or the node's reboot, has settled the order meanwhile.
-  if (!isOrdered || (outcome.kind === 'refused' && outcome.reason === Reason.NotLeading)) return ended;
-  if (outcome.kind === 'done') return withFence(ended, node, { claim, isInDoubt: true });
+  if (fence?.order === undefined) return ended;
+  if (outcome.kind === 'refused' && outcome.reason === Reason.NotLeading) return ended;
+  if (outcome.kind === 'done') {
+    // What an earlier attempt has powered off, this one finds off.
+    const wasOn = hasOrderActed({ ...fence, isSending: false }) || (outcome.switchedOff ?? fence.order.wasOn);
+    return withFence(ended, node, { claim, isInDoubt: true, order: withFields(fence.order, { wasOn }) });
+  }
   return withFence(ended, node, {
-    failure: outcome.message,
+    ...(fence.off === undefined ? { failure: outcome.message } : { claim }),
     ...(outcome.kind === 'unknown' && { isInDoubt: true }),
   });
 }
@@ -123,11 +138,12 @@ export function pendingPowerOff(group: GroupFacts, node: NodeFacts): Finding | u
 export function fencesOnRecord({ nodes }: Pick<GroupFacts, 'nodes'>): PowerFence[] {
   return nodes.flatMap(({ powerFence }) => {
     if (powerFence === undefined) return [];
-    const { node, id, state, hit, order, failure, powerOnFailure, drillTime } = powerFence;
+    const { node, id, state, slowSeconds, hit, order, failure, offByOrder, powerOnFailure, drillTime } =
+      powerFence;
     const message = state === 'Failing' ? powerFence.message : undefined;
     return withFields<PowerFence>(
       { node, id, state },
-      { message, slowSeconds: powerFence.slowSeconds, hit, order, failure, powerOnFailure, drillTime },
+      { message, slowSeconds, hit, order, failure, offByOrder, powerOnFailure, drillTime },
     );
   });
 }

@@ -69,7 +69,7 @@ const rules: readonly Rule[] = [
   },
   {
     reasons: [Reason.PeerControllerMissing],
-    follows: onSameNode(Reason.PrimaryHostDown, Reason.NodeSwitchedOff),
+    follows: onSameNode(Reason.PrimaryHostDown, Reason.NodeSwitchedOff, Reason.NodeFoundOff),
     fact: (node) => `No second controller runs while ${node} is away.`,
   },
 ];
@@ -86,7 +86,12 @@ export const withCauses = (found: readonly Found[]): Found[] =>
   });
 
 const echoes: Partial<Record<Reason, Rule['follows']>> = {
-  FencingMissing: onSameNode(Reason.CandidateUnreachable, Reason.NodeSwitchedOff, Reason.NodeDrained),
+  FencingMissing: onSameNode(
+    Reason.CandidateUnreachable,
+    Reason.NodeSwitchedOff,
+    Reason.NodeFoundOff,
+    Reason.NodeDrained,
+  ),
   CandidateHostSilent: onSameNode(Reason.HostUnusable),
   OldPrimaryHostSilent: onSameNode(Reason.HostUnusable),
 };

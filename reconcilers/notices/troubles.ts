@@ -34,6 +34,7 @@ export const standbyIsOut: readonly string[] = [
   Reason.CandidateStalenessUnknown,
   Reason.CandidateDataIncomplete,
   Reason.NodeSwitchedOff,
+  Reason.NodeFoundOff,
 ];
 
 const units = { subject: 'units', partOf: ['primary'], resolved: 'Every program runs again' } as const;

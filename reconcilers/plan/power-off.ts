@@ -65,7 +65,10 @@ export function overdueOrders(
     powerFence?.failure !== undefined &&
     memory.demotedFor === undefined &&
     now - (powerFence.onSince ?? now) >= bootedMs;
+  // Without a host, a closed port is all that shows a machine that runs.
+  const mayBeFrozen = (node: NodeFacts): boolean =>
+    node.host.state === 'none' ? node.redis.state === 'silent' : !showsLife(node);
   return othersThan(nodes, primary)
-    .filter((node) => isUnproved(node) && isOverdue(node) && !showsLife(node))
+    .filter((node) => isUnproved(node) && isOverdue(node) && mayBeFrozen(node))
     .flatMap(powerOff);
 }

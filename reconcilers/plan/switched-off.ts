@@ -1,6 +1,7 @@
 import { canPowerOn, type FenceSpec, wantsPowerOn } from '../../crd/spec/fence-spec.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say, theController } from '../facts/advice.ts';
+import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { shellWord } from '../facts/shell-word.ts';
@@ -11,10 +12,15 @@ import { Reason } from '../reasons.ts';
 /** How long (ms) a node may take to boot before it is switched on once more. */
 const bootMs = 180_000;
 
-export const isSilent = ({ host, data }: NodeFacts): boolean => host.state === 'silent' && data === undefined;
+export const isSilent = ({ host, data }: NodeFacts): boolean =>
+  data === undefined &&
+  (host.state === 'silent' || host.state === 'none') /* safeguard: silent-without-host */;
 
-/** A fence switched the node off, and it has not answered since. */
-const isSwitchedOff = (node: NodeFacts): boolean => node.fence?.proof === 'PoweredOff' && isSilent(node);
+const isOffByOrder = (node: NodeFacts): boolean =>
+  isSilent(node) && node.powerFence?.offByOrder === true /* safeguard: only-our-power-off */;
+
+/** Our order switched the node off, and it has not answered since. */
+const isSwitchedOff = (node: NodeFacts): boolean => node.fence?.proof === 'PoweredOff' && isOffByOrder(node);
 
 /** How a person switches on the machine that a fence points at. */
 export function powerOnAdvice({ ssh, command = [], powerOn }: FenceSpec): Advice {
@@ -42,10 +48,25 @@ function whatNext(node: NodeFacts, fence: FenceSpec): Advice | string {
   return fence.ssh === undefined ? byItself : say`${byItself} ${powerOnAdvice(fence)}`;
 }
 
-/** A node that a fence switched off does not come back by itself. */
-export function switchedOff(node: NodeFacts): Finding | undefined {
+/** We have powered it on again, and its fence agrees. */
+const isBooting = (node: NodeFacts): boolean =>
+  node.fence?.proof === 'PoweredOff' &&
+  node.powerFence?.answer === 'on' &&
+  node.memory.switchedOnAt !== undefined &&
+  !hasFailedOn(node);
+
+function foundOff({ name }: NodeFacts, fence: FenceSpec): Finding {
+  const advice = say`${name} was found off. It stays off, since nothing shows that the controller powered it off. If it is a saved (hibernated) VM, discard the saved state first, or what ran there resumes. ${powerOnAdvice(fence)}`;
+  return { reason: Reason.NodeFoundOff, ...advice };
+}
+
+/** A node whose machine is off does not come back by itself. */
+export function switchedOff(group: Pick<GroupFacts, 'drained'>, node: NodeFacts): Finding | undefined {
   const fence = node.spec?.fence;
-  if (fence === undefined || !isSwitchedOff(node)) return undefined;
+  if (fence === undefined || !isSilent(node)) return undefined;
+  if (node.powerFence?.offByOrder === false)
+    return isDrained(group, node) ? undefined : foundOff(node, fence);
+  if (!isSwitchedOff(node) && !isBooting(node)) return undefined;
   const state =
     node.memory.switchedOnAt === undefined || hasFailedOn(node) ? 'is off' : 'does not answer yet';
   const advice = say`${node.name} ${state}: the controller switched it off to make sure that nothing runs there. ${whatNext(node, fence)}`;
@@ -95,8 +116,8 @@ export function switchOnWrongNodes(group: Pick<GroupFacts, 'spec' | 'nodes' | 'n
 const afterDrillMs = 3_600_000;
 
 /**
- * The machine that a drill switched off comes back even when nobody can take over, or when the controller ended meanwhile and
- * no longer knows who switched it off.
+ * The machine that a drill switched off comes back even when nobody can take over. That is likely under a new controller, which
+ * has never seen that primary.
  */
 export function switchOnAfterDrill(
   {
@@ -111,7 +132,7 @@ export function switchOnAfterDrill(
   const { open, last } = drills ?? {};
   const drill = open ?? last;
   const node = nodes.find(({ name }) => name === drill?.from);
-  if (drill?.kind !== 'power-off' || node === undefined || spec.paused || !isSilent(node)) return [];
+  if (drill?.kind !== 'power-off' || node === undefined || spec.paused || !isOffByOrder(node)) return [];
   const { redisHeardAt, hostHeardAt } = node.memory;
   const isForgotten = redisHeardAt === undefined && hostHeardAt === undefined;
   const isWanted =

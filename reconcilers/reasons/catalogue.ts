@@ -43,6 +43,7 @@ export const catalogue = {
   "NodeDrained": {"severity":"info","advice":"safe","failsDoctor":true,"inDoctor":{"subject":"drained","urgency":2}},
   "NodeStopping": {"severity":"info"},
   "NodeSwitchedOff": {"advice":"safe"},
+  "NodeFoundOff": {"advice":"judgement"},
   "CandidateDataIncomplete": {"advice":"judgement"},
   "FenceFailing": {"title":"A fence does not work","advice":"safe"},
   "FenceSlow": {"title":"A fence is too slow for its timeout"},

@@ -148,6 +148,11 @@ reasons:
       partly: runs `fence.powerOn`
       left: a node without that command
       ground: reach
+  NodeFoundOff:
+    meaning: The node's fence says that it is off, and nothing shows that the controller powered it off. It may have lost power, been shut down, or be a saved (hibernated) VM. `powerOn` does not apply.
+    remedy: If it is a saved VM, discard the saved state. Then power it on.
+    advice: judgement
+    repaired: { ground: choice, detail: whether it would boot or resume }
   CandidateDataIncomplete:
     meaning: "The standby lacks data: a full resync failed after it dropped its keys, it rejected replicated writes, it evicted keys, or it has fewer keys at the same offset. Or it may: it has restarted after running a server that can drop its primary's writes, such as an older one."
     remedy: Read its Redis log, align modules, version and `rename-command` with the primary, and set `replica-ignore-maxmemory yes`. The controller then resyncs it, or the message gives the command.

@@ -7,12 +7,16 @@ import type { Situation } from '../facts/situation.ts';
 export function powerText(name: string, status: Status, { spec }: Pick<Situation, 'spec'>): string {
   const fence = spec.nodes.find((node) => node.name === name)?.fence;
   const powerFence = status.powerFences?.find(({ node }) => node === name);
-  const { failure, order } = powerFence ?? {};
+  const { failure, order, offByOrder } = powerFence ?? {};
   if (fence === undefined) return '';
-  if (status.fences?.some(({ node, proof }) => node === name && proof === 'PoweredOff') === true)
+  if (offByOrder === false)
+    return `${name} was found off, and stays off until you switch it on. If it is a saved VM, discard the saved state first. `;
+  if (status.fences?.some(({ node, proof }) => node === name && proof === 'PoweredOff') === true) {
+    if (offByOrder === undefined) return `The fence has confirmed that ${name} is off. `;
     return wantsPowerOn(fence)
       ? `The controller has switched ${name} off, and switches it on again. `
       : `The controller has switched ${name} off. It stays off until you switch it on. `;
+  }
   if (failure !== undefined) return `The fence has failed to power ${name} off: ${failure}\n`;
   if (order !== undefined) return `The controller has ordered ${name} off, and has no confirmation yet. `;
   const isUnused = powerFence !== undefined && !isInUse({ powerFence });

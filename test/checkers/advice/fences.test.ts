@@ -43,3 +43,17 @@ test('the advice of WrongNodeSwitchedOff brings the node back', async () => {
   assert.equal(findingOf(group, 'WrongNodeSwitchedOff'), undefined);
   assert.deepEqual(group.world.violations, []);
 });
+
+test('the advice of NodeSwitchedOff brings the node back', async () => {
+  const group = await fencedGroup();
+  isolate(group.world, 'a', true);
+  await run(group, 10);
+  isolate(group.world, 'a', false);
+  await followAdviceOf('NodeSwitchedOff', group.status, async ({ args }) => {
+    const [verb, named = ''] = args.slice(-2);
+    assert.equal(verb, 'start');
+    await deviceOf(group, named).powerOn();
+  });
+  await run(group, 15);
+  assert.equal(group.condition('Ready')?.status, 'True');
+});

@@ -47,8 +47,10 @@ export class ModelFencePort implements FencePort {
       host.isPowerOffDue = true;
       return lost;
     }
-    if (host.fence !== 'copy') world.power(targetOf(world, this.#name).name, false);
-    return fate === 'lostAfter' ? lost : done;
+    const target = targetOf(world, this.#name);
+    const switchedOff = host.fence !== 'copy' && target.powered;
+    if (switchedOff) world.power(target.name, false);
+    return fate === 'lostAfter' ? lost : { kind: 'done', switchedOff };
   }
 
   async isOff(): Promise<Outcome> {

@@ -13,6 +13,7 @@ const failures: readonly string[] = [
   'block',
   'script',
   'power',
+  'hibernate',
   'loseTail',
   'dieAhead',
   'dieYoung',

@@ -15,6 +15,7 @@ import type { ScenarioEvent } from './scenario.ts';
 const onlyInScenarios: readonly string[] = [
   'crashLate',
   'stopSlowly',
+  'hibernate',
   'byHand',
   'releaseBacklog',
   'removeUnit',

@@ -1,4 +1,6 @@
+import type { Server } from '../../support/node/server.ts';
 import type { Stage } from '../../support/node/stage.ts';
+import { isPastGate } from '../../support/node/unit.ts';
 import type { SimTime } from './sim-time.ts';
 
 /**
@@ -20,6 +22,13 @@ export interface PowerOff {
   readonly wasInService: boolean;
 }
 
+/** The memory of a saved VM. Any boot discards it. */
+interface SavedState {
+  readonly boots: number;
+  readonly redis: Partial<Server>;
+  readonly programs: readonly string[];
+}
+
 /** The device behind all fences. */
 export class Hypervisor {
   /** By machine. */
@@ -30,6 +39,7 @@ export class Hypervisor {
   /** By machine: cancels its boot. */
   readonly #booting = new Map<string, () => void>();
   readonly #stopping = new Set<string>();
+  readonly #saved = new Map<string, SavedState>();
 
   constructor(time: SimTime, stage: Stage) {
     this.#time = time;
@@ -50,6 +60,15 @@ export class Hypervisor {
     stage.power(machine, false);
   }
 
+  /** Hibernates a VM. It is off to everybody, until `switchOn` resumes it. */
+  save(machine: string): void {
+    const { boots, units } = this.#stage.machine(machine);
+    const { process, role, of, data, config } = this.#stage.server(machine);
+    const programs = [...units].filter(([, unit]) => isPastGate(unit)).map(([name]) => name);
+    this.#saved.set(machine, { boots, redis: { process, role, of, data, config: { ...config } }, programs });
+    this.#stage.power(machine, false);
+  }
+
   /** Further orders join a stop that is under way. */
   stopLate(machine: string, stop: () => void): void {
     if (this.#stopping.has(machine)) return;
@@ -66,9 +85,19 @@ export class Hypervisor {
     this.#time.underWay(bootMs);
     const cancel = this.#time.after(bootMs, () => {
       this.#booting.delete(machine);
-      this.#stage.power(machine, true);
+      this.#start(machine);
       booted();
     });
     this.#booting.set(machine, cancel);
+  }
+
+  #start(machine: string): void {
+    const stage = this.#stage;
+    const saved = this.#saved.get(machine);
+    const resumes = saved?.boots === stage.machine(machine).boots;
+    stage.power(machine, true);
+    if (!resumes) return;
+    Object.assign(stage.server(machine), saved.redis);
+    for (const program of saved.programs) stage.startUnit(machine, program);
   }
 }

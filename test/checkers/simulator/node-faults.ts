@@ -14,7 +14,8 @@ export function nodeFaults(context: FaultContext): Readonly<Record<NodeFaultKind
     hang: (name) => hangs(context, name, 'nothing'),
     block: (name) => hangs(context, name, 'command'),
     script: (name) => hangs(context, name, 'script'),
-    power: (name) => losePower(context, name),
+    power: (name) => losePower(context, name, isSavedInstead(context, name)),
+    hibernate: (name) => losePower(context, name, true),
     lag: (name) => lag(context, name),
     releaseBacklog: (name) => releaseBacklog(context, name),
     dieAhead: () => dieAhead(context),
@@ -33,6 +34,7 @@ export type NodeFaultKind =
   | 'block'
   | 'script'
   | 'power'
+  | 'hibernate'
   | 'lag'
   | 'releaseBacklog'
   | 'dieAhead'
@@ -119,9 +121,23 @@ export function start(context: FaultContext, server: Server): void {
   context.network.release(server.name);
 }
 
-function losePower(context: FaultContext, name: string): void {
-  context.note(`${name} loses power`);
-  context.stage.power(name, false);
+/**
+ * Every other power loss of a fenced machine in a ready group is a save. Until somebody resumes it, the two are alike, so no
+ * seed changes. A VM that is saved after it has failed is a known limit.
+ */
+function isSavedInstead({ isPlayed, isMended, stage, store }: FaultContext, name: string): boolean {
+  const fence = store.status.powerFences?.find(({ node }) => node === name);
+  const isReady = store.status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
+  const { powered, boots } = stage.machine(name);
+  if (isPlayed || !isMended || isReady !== true || !powered) return false;
+  return fence !== undefined && fence.order === undefined && boots % 2 === 0;
+}
+
+/** The operator boots a saved VM without its saved state, as the manual says. */
+function losePower(context: FaultContext, name: string, isSaved = false): void {
+  context.note(isSaved ? `${name} is saved` : `${name} loses power`);
+  if (isSaved) context.network.hypervisor.save(name);
+  else context.stage.power(name, false);
   context.mendLater(() => {
     context.note(`${name} has power`);
     context.stage.power(name, true);

@@ -23,6 +23,7 @@ export const two: Partial<Setting> = {
   messageFaults: 0,
 };
 const three: Partial<Setting> = { ...two, names: ['a', 'b', 'c'] };
+const fenced: Partial<Setting> = { ...two, fencedNodes: ['a', 'b'] };
 
 /** A minimal scenario for each kind of fault; node a is the primary. */
 export const scenarios: readonly Scenario[] = [
@@ -514,6 +515,52 @@ export const scenarios: readonly Scenario[] = [
       { at: 10, fault: 'unplug', node: 'b', lasts: 62 },
       { at: 65, fault: 'kill', lasts: 10 },
       { at: 70, fault: 'crash', node: 'a', lasts: 120 },
+    ],
+  },
+  {
+    name: 'a saved primary is not resumed beside its successor, and neither is that one later',
+    setting: fenced,
+    minutes: 4,
+    foundAs: 'S1',
+    leader: 'a',
+    events: [
+      { at: 10, fault: 'hibernate', node: 'a', lasts: 60 },
+      { at: 150, fault: 'hibernate', node: 'b', lasts: 60 },
+    ],
+  },
+  {
+    name: 'a saved primary is not resumed after an order that timed out and a restart of the controller',
+    setting: fenced,
+    minutes: 3,
+    foundAs: 'S1',
+    leader: 'b',
+    events: [
+      { at: 9, fault: 'fenceDead', node: 'a', lasts: 30 },
+      { at: 10, fault: 'hibernate', node: 'a', lasts: 150 },
+      { at: 35, fault: 'kill', lasts: 2 },
+    ],
+  },
+  {
+    name: 'a machine whose power-off acts late is powered on, and takes over in the next failure',
+    setting: fenced,
+    minutes: 4,
+    foundAs: 'leader',
+    leader: 'a',
+    events: [
+      { at: 5, fault: 'fenceLate', node: 'a', lasts: 60 },
+      { at: 10, fault: 'unplug', node: 'a', lasts: 60 },
+      { at: 180, fault: 'unplug', node: 'b', lasts: 30 },
+    ],
+  },
+  {
+    name: 'a fenced node without a host is powered on, and takes over in the next failure',
+    setting: { ...fenced, hasHosts: false, hooked: [], units: [] },
+    minutes: 3,
+    foundAs: 'leader',
+    leader: 'a',
+    events: [
+      { at: 10, fault: 'unplug', node: 'a', lasts: 20 },
+      { at: 120, fault: 'unplug', node: 'b', lasts: 20 },
     ],
   },
 ];

@@ -1,7 +1,7 @@
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import { type FenceSpec, fenceLimitMs } from '../../../crd/spec/fence-spec.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
-import { done, lost, stillPowered } from '../../support/node/outcomes.ts';
+import { alreadyOff, done, lost, stillPowered, switchedOff } from '../../support/node/outcomes.ts';
 import type { FenceTrouble } from './hypervisor.ts';
 import type { HostTerms } from './sim-host-port.ts';
 
@@ -42,12 +42,12 @@ export class SimFencePort implements FencePort {
     };
     return this.#send({ heldMs: process.leaving(), takesMs: powerOffMs }, (trouble) => {
       if (trouble === 'locked') return locked;
-      if (trouble === 'copy' || !network.hypervisor.isOn(machine)) return done;
+      if (trouble === 'copy' || !network.hypervisor.isOn(machine)) return alreadyOff;
       watcher.ending(node, process.name);
       if (trouble === 'late') network.hypervisor.stopLate(machine, () => switchOff(true));
       else switchOff(false);
       process.carriedOut();
-      return trouble === 'late' ? undefined : done;
+      return trouble === 'late' ? undefined : switchedOff;
     });
   }
 

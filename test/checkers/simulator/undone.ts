@@ -153,4 +153,20 @@ export const undone: readonly Undone[] = [
     scenario: 'a new controller does not promote a standby that status shows to be far behind',
     mutation: { 'recorded-position': 'undefined' },
   },
+  {
+    scenario: 'a saved primary is not resumed beside its successor, and neither is that one later',
+    mutation: { 'only-our-power-off': 'true' },
+  },
+  {
+    scenario: 'a saved primary is not resumed after an order that timed out and a restart of the controller',
+    mutation: { 'order-found-on': 'true' },
+  },
+  {
+    scenario: 'a machine whose power-off acts late is powered on, and takes over in the next failure',
+    mutation: { 'on-in-silence': 'false' },
+  },
+  {
+    scenario: 'a fenced node without a host is powered on, and takes over in the next failure',
+    mutation: { 'silent-without-host': '$isSilent || $isAbsent -> $isSilent' },
+  },
 ];

@@ -8,12 +8,19 @@ import { fenceOf } from '../group-of.ts';
 interface Terms {
   readonly leaseSeconds?: number;
   readonly hasPowerOn?: boolean;
+  /** false: the nodes have no `ssh`, and the group no programs. */
+  readonly hasHosts?: boolean;
   /** By node: the machine that its fence names in the spec. */
   readonly named?: Readonly<Record<string, string>>;
 }
 
 /** A settled group of a and b, with working fences and a sink. */
-export async function fencedGroup({ leaseSeconds = 15, hasPowerOn, named }: Terms = {}): Promise<SimGroup> {
+export async function fencedGroup({
+  leaseSeconds = 15,
+  hasPowerOn,
+  hasHosts = true,
+  named,
+}: Terms = {}): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b'], 15);
   group.world.hasHypervisor = true;
   const fence = (name: string) => ({
@@ -25,6 +32,10 @@ export async function fencedGroup({ leaseSeconds = 15, hasPowerOn, named }: Term
     failover: { ...group.spec.failover, leaseSeconds },
     notify: [{ webhook: { urlFrom: { env: 'HOOK' } } }],
   });
+  assert.ok(await group.settle());
+  if (hasHosts) return group;
+  group.edit({ nodes: group.spec.nodes.map(({ ssh: _ssh, ...node }) => node), units: [] });
+  group.restart();
   assert.ok(await group.settle());
   return group;
 }

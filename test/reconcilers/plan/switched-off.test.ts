@@ -20,14 +20,19 @@ interface Off {
 function groupWith({ proof, powerOn, memory = {}, status = {}, answers = false }: Off) {
   const fence = { ...powerFence, ...(powerOn === undefined ? {} : { powerOn }) };
   const fences = proof === undefined ? [] : [{ node: 'ct101', proof, epoch: 3, time: ago(60) }];
+  const nodes = simSpec(['ct100', 'ct101'], 15).nodes.map((node) =>
+    node.name === 'ct101' ? { ...node, fence } : node,
+  );
+  const { id = '' } = nodeOf(groupOf({ spec: { nodes } }), 'ct101').powerFence ?? {};
+  const offByOrder = proof === 'PoweredOff';
   return groupOf({
-    spec: {
-      nodes: simSpec(['ct100', 'ct101'], 15).nodes.map((node) =>
-        node.name === 'ct101' ? { ...node, fence } : node,
-      ),
-    },
+    spec: { nodes },
     nodes: { ct101: answers ? {} : { ...silentFor(60), memory } },
-    status: { fences, ...status },
+    status: {
+      fences,
+      powerFences: [{ node: 'ct101', id, state: 'Working', ...(offByOrder && { offByOrder }) }],
+      ...status,
+    },
   });
 }
 
@@ -77,7 +82,7 @@ for (const [what, off, expected] of cases)
   });
 
 test('whoever finds a node switched off reads how to switch it on', () => {
-  const message = (off: Off) => switchedOff(nodeOf(groupWith(off), 'ct101'))?.message;
+  const message = (off: Off) => switchedOff(groupWith(off), nodeOf(groupWith(off), 'ct101'))?.message;
   assert.match(message({ proof: 'PoweredOff' }) ?? '', /run: ssh root@power pct start 101$/);
   assert.match(
     message({ proof: 'PoweredOff', powerOn }) ?? '',

@@ -1,6 +1,8 @@
 import type { Failure, Outcome } from '../../../reconcilers/action.ts';
 
 export const done: Outcome = { kind: 'done' };
+export const switchedOff: Outcome = { kind: 'done', switchedOff: true };
+export const alreadyOff: Outcome = { kind: 'done', switchedOff: false };
 export const lost: Failure = {
   kind: 'unknown',
   reason: 'OutcomeUnknown',

@@ -195,8 +195,9 @@ function simFence(world: World, name: string, meddling: Meddling): FencePort {
   const switched = (what: string, on: boolean): Outcome =>
     world.hasHypervisor
       ? effect(meddling, what, name, () => {
+          const wasOn = world.host(name).powered;
           world.power(name, on);
-          return done;
+          return on ? done : { kind: 'done', switchedOff: wasOn };
         })
       : lost;
   return {

@@ -4114,9 +4114,15 @@ spec:
                           until:
                             description: Timestamp (RFC 3339, UTC)
                             type: string
+                          wasOn:
+                            description: Whether the machine was still on, so that this order can be what powers it off
+                            type: boolean
                       failure:
                         description: Why the last power-off was not confirmed
                         type: string
+                      offByOrder:
+                        description: "Set while the machine is off. true: the controller has powered it off. false: it was found off, and is not powered on"
+                        type: boolean
                       powerOnFailure:
                         description: Why the last power-on failed
                         type: string

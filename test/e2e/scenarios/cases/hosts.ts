@@ -27,7 +27,7 @@ export async function losesPower(
     if (stage instanceof Stage) provenBy(status, primary, 'PoweredOff');
     await check({ primary: standby, notReady: Reason.NoReplica, mayLose: true });
     if (stage instanceof Stage)
-      await followAdviceOf('NodeSwitchedOff', stage.status, ({ args: [, login, ...command] }) => {
+      await followAdviceOf('NodeFoundOff', stage.status, ({ args: [, login, ...command] }) => {
         assert.equal(login, `root@${stage.lab.address('hypervisor')}`);
         return stage.on('hypervisor', command.join(' '));
       });
