@@ -21,28 +21,32 @@ renew() { # UNTIL
   fi && until=$1
 }
 
-# KillMode: a command that hangs must not delay a restart.
+# The waker gets a SIGTERM however the watchdog ends, and a second to wake the fence. A command that hangs is killed then.
 run_watch() { # SCRIPT
   $limiter "$patience" systemd-run --quiet --collect --unit="$watch" --description="Understudy's dead-man watch of $group" \
     --property=Restart=always --property=RestartSec=1 --property=StartLimitIntervalSec=0 \
-    --property=KillMode=mixed --property=OOMScoreAdjust=-900 /bin/sh "$1" watch "$group" >/dev/null 2>"$run/arm-error" 9>&-
+    --property=KillMode=control-group --property=TimeoutStopSec=1 \
+    --property=OOMScoreAdjust=-900 /bin/sh "$1" watch "$group" >/dev/null 2>"$run/arm-error" 9>&-
 }
 arm() { # UNTIL TERMS DEADLINE REDISPORT PEERS UNIT...
   local script shown
   read_login
   need_jobs_recorded "$@"
   replace "$run/lease" "$1"
-  replace "$run/state" armed
   shift
-  replace "$run/terms" "$*"
   script=$installed
   if [ "$mode" = piped ]; then
     script=$run/understudy-node
     replace "$script" "$UNDERSTUDY_NODE_TEXT"
   fi
-  # A restart is one job of systemd: if this script is killed, the node is not left without a watchdog.
-  shown=$(systemd show --property=ExecStart -- "$watch") || unknown 'systemd does not answer'
+  replace "$run/terms" "$*"
+  shown=$(systemd show --property=ExecStart,KillMode,MainPID -- "$watch") || unknown 'systemd does not answer'
+  ! is_watch_current "$1" || return 0
+  replace "$run/state" armed
   case $shown in
+    # The unit of an older script kills the waker without warning.
+    *KillMode=mixed*) ;;
+    # A restart is one job of systemd: if this script is killed, the node is not left without a watchdog.
     *" $script watch "*)
       systemd restart -- "$watch" 2>/dev/null || unknown 'the watchdog cannot be restarted'
       return
@@ -52,6 +56,13 @@ arm() { # UNTIL TERMS DEADLINE REDISPORT PEERS UNIT...
   # What was just stopped may not be forgotten yet.
   run_watch "$script" || { sleep 0.2 && run_watch "$script"; } ||
     unknown "the watch cannot be started: $(tail -n 1 "$run/arm-error")"
+}
+# A restart would cost the waker its connection, and Redis may accept no other. The password is read at each login.
+is_watch_current() { # TERMS; needs $script and $shown
+  local pid terms
+  { read -r pid terms <"$run/started"; } 2>/dev/null && [ "$terms" = "$1" ] || return 1
+  case $shown in *KillMode=mixed*) return 1 ;; *" $script watch "*) ;; *) return 1 ;; esac
+  case $shown$newline in *"MainPID=$pid$newline"*) ! runs_replaced_script "$pid" ;; *) return 1 ;; esac
 }
 
 # A shell keeps its script open, and goes on with the old text after node install has replaced the file.
@@ -70,10 +81,13 @@ runs_replaced_script() { # PID
 
 disarm() {
   local units='' jobs
+  # Without it, the waker leaves the settings of Redis alone as it ends.
+  rm -f "$run/started"
   systemd stop -- "$watch" 2>/dev/null
   [ ! -r "$run/terms" ] || read -r _ _ _ _ units <"$run/terms"
   recall_jobs $units
   allow_restarts $units $jobs
   rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/refuses-all" "$run/kills-on-time" "$run/extended" "$run/learned"
-  rm -f "$run/fence-held" "$run/wakes-fence" "$run/suspended"
+  rm -f "$run/fence-held" "$run/wakes-fence" "$run/suspended" "$run/redis-unit"
+  rm -f "$run/waker-promised" "$run/waker-replies" "$run/waker-requests"
 }

@@ -35,23 +35,6 @@ ask_by_cli() { # USER COMMAND...
   command -v redis-cli >/dev/null || cli=valkey-cli
   $limiter "${redis_seconds:-1}" $cli ${REDISCLI_AUTH:+--no-auth-warning} "$@"
 }
-# The watchdog's fallback. It has no TLS, and prints only the strings of a reply.
-ask_by_bash() { # USER COMMAND...
-  [ ! -e "$run/ca" ] || return 1
-  # shellcheck disable=SC2016
-  $limiter 1 "$root/bin/bash" -c '
-    send() { printf "*%s\r\n" $#; for word; do printf "\$%s\r\n%s\r\n" ${#word} "$word"; done; } >&3
-    exec 3<>"/dev/tcp/$1/$2" || exit 1
-    [ -z "$REDISCLI_AUTH" ] || { send auth ${3:+"$3"} "$REDISCLI_AUTH"; read -r _ <&3; }
-    send "${@:4}"
-    for ((left = 1; left > 0; left--)); do
-      read -r line <&3 || exit 1
-      line=${line%?}
-      [[ $line =~ ^([*$])([0-9]+)$ ]] || { echo "${line:1}"; continue; }
-      if [ "${BASH_REMATCH[1]}" = "*" ]; then ((left += BASH_REMATCH[2])); continue; fi
-      read -r -N $((BASH_REMATCH[2] + 2)) line <&3 && echo "${line::-2}"
-    done' bash "$redis_host" "$redis_port" "$@"
-}
 
 setting() { # NAME: $value
   value=$(ask_redis config get "$1") || return 1

@@ -54,3 +54,11 @@ stop_redis() { # UNIT
   groups=$kept
   end_leftovers "$1"
 }
+
+# A replaced primary that turns the controller away. Done once the stop has begun, since Redis accepts no write from then on.
+stop_replaced() { # UNIT
+  local shown
+  look_at_redis "$1" || unknown 'systemd does not answer'
+  case $shown in *=not-found*) refuse UnknownUnit "$1 is not known to systemd here" ;; esac
+  stop_in_order "$1" controller
+}

@@ -5,7 +5,7 @@
 # once the primary takes writes without this replica. What is said here stands in the journal of understudy-handover-GROUP.
 await_successor() {
   local redis_unit hold absence end why seen last answer redis_host redis_port
-  [ ! -e "$run/fencing" ] || return 0
+  [ ! -e "$run/fencing" ] && [ ! -s "$run/stopped-redis" ] || return 0
   redis_unit=$(sed -n 's/^redis-unit //p' "$root/etc/understudy/$group.conf")
   hold=$(sed -n 's/^hold //p' "$root/etc/understudy/$group.conf")
   ask_here "$redis_unit" || return 0

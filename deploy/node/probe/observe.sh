@@ -50,7 +50,7 @@ find_lasting_facts() { # REDISUNIT UNIT...
 }
 
 observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]: adds to $unsent. FINDER gets the words, and finds the lasting facts.
-  local finder='' data cpu lease terms watched refusing_pid timely_pid deadline taken ended free copy_line gate_lines word
+  local finder='' data cpu lease terms watched refusing_pid timely_pid started_pid answered by pids deadline taken ended free copy_line gate_lines word
   while [ $# -gt 0 ] && [ "$1" != --lease ]; do
     case $1 in '' | *[$IFS]*) bad 'a unit is not valid' ;; esac
     finder="$finder $1"
@@ -68,11 +68,15 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]: adds
   cpu=- data=''
   nth 1 $mains 0
   [ "$word" = 0 ] || { cpu_of "$word" && check_data "$word"; }
+  find_stopped_redis
+  [ -z "$by" ] || case " 0 $pids " in *" $word "*) ;; *) forget_stopped_redis && by='' ;; esac
   lease='absent - -'
   if [ $watches = yes ] && [ -r "$run/terms" ]; then
     if [ "${1-}" = --lease ] && [ "$3" = "$boot" ] && [ "$4" -ge "$epoch_here" ]; then
       renew "$2"
       [ $# = 4 ] || hold_fence "$5"
+      note_promise "$watch_pid" "${5-}"
+      ! allowed redis-unit "${probed%% *}" || note redis-unit "${probed%% *}"
     else
       read_lease
     fi
@@ -90,6 +94,10 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]: adds
     refusing_pid=none
     [ ! -r "$run/refuses-all" ] || read -r refusing_pid <"$run/refuses-all" || :
     [ "$refusing_pid" != "$watch_pid" ] || lease="$lease refuses-all"
+    # It stops a Redis that it cannot close.
+    started_pid=none
+    [ ! -r "$run/started" ] || read -r started_pid _ <"$run/started" || :
+    [ "$started_pid" != "$watch_pid" ] || [ ! -s "$run/redis-unit" ] || lease="$lease stops-redis"
     # Only a round trip to a replica extends its lease, and it kills the programs so many seconds after the end.
     timely_pid=none
     [ ! -r "$run/kills-on-time" ] || read -r timely_pid <"$run/kills-on-time" || :
@@ -103,6 +111,7 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]: adds
   look_at_gates $probed
   ended=''
   [ ! -r "$run/ended" ] || { read -r ended <"$run/ended" && ended="ended $ended$newline"; }
+  [ "$by" != watchdog ] || ended="${ended}stopped-redis$newline"
   uptime_now
   tell_leaving
   find_free_space

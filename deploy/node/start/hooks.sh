@@ -4,7 +4,7 @@
 before_redis_start() { # CONFIG_FILE OPTION...
   local own_user primary fence redis_port named_peers options directives config_root='' file="${1-}"
   mkdir -p "$run"
-  rm -f "$run/starting" "$run/last-state" "$run/replaced"
+  rm -f "$run/starting" "$run/last-state" "$run/replaced" "$run/stopped-redis"
   # This process will outdate the proof.
   read_record || { rm -f "$lib/start/clean-stop"; return; }
   with_record_lock record_file_state

@@ -1,4 +1,4 @@
-# Wakes a dormant write fence when controller and replicas are both gone (docs/design/fencing.md#write-fencing).
+# Wakes a dormant write fence when controller and replicas are both gone (docs/design/fencing.md#a-dormant-fence).
 #
 # The controller leaves the fence dormant only while a probe shows that this works. The waker has a process and a connection
 # of its own, so that neither a slow check in loop.sh nor maxclients can delay it.
@@ -12,67 +12,127 @@ hold_fence() { # UNTIL
   printf '%-19d\n' "$hundredths" 2>/dev/null 1<>"$run/fence-held"
 }
 
-# Whether Redis has answered the waker of this watchdog within 5 s. Needs $up.
-can_wake_fence() { # PID
-  local pid answered
-  { read -r pid answered <"$run/wakes-fence"; } 2>/dev/null && [ "$pid" = "$1" ] && is_number "$answered" || return 1
-  hundredths "$up"
-  [ "$hundredths" -lt $((answered + 500)) ]
+# Whether the waker of this watchdog has a connection.
+has_waker() { # PID: $answered, when Redis last answered it
+  local pid
+  { read -r pid answered <"$run/wakes-fence"; } 2>/dev/null && [ "$pid" = "$1" ] && is_number "$answered"
 }
+can_wake_fence() { # PID
+  local answered left
+  has_waker "$1" && time_until $((answered + waker_silence)) && [ $left -gt 0 ]
+}
+# For each renewal. A controller sends a hold only after a probe that showed the waker, so one without shows that it knows.
+note_promise() { # PID [HOLD]
+  uptime_now
+  hundredths "$up"
+  [ -n "$2" ] || has_waker "$1" || hundredths=''
+  note waker-promised "$hundredths"
+}
+is_waker_promised() { { read -r renewed_at <"$run/waker-promised"; } 2>/dev/null && is_number "$renewed_at"; } # $renewed_at
 
 keep_fence_waker() {
-  local redis_port
+  local terms deadline redis_port peers units longest pipe before answered='' heard_at=0
   exec </dev/null >/dev/null 2>&1
-  while read -r _ _ redis_port _ <"$run/terms" && kill -0 $$; do
+  for pipe in "$run/waker-replies" "$run/waker-requests"; do [ -p "$pipe" ] || mkfifo "$pipe" || return; done
+  while read_terms && kill -0 $$; do
+    before=$answered
+    # redis-cli outlives the SIGTERM that ends the watchdog, and exits after its last command.
+    wake_until_ended | (trap '' TERM PIPE && limiter=instead && ask_redis) >"$run/waker-replies"
     # A connection that has worked is replaced at once: a switchover closes it.
-    (limiter=run_fence_waker && ask_redis) && continue
+    ! has_waker $$ || [ "$answered" = "$before" ] || continue
     note wakes-fence ''
+    stand_in_for_waker
     pause 1
     find_redis
   done
 }
-# A $limiter that talks to redis-cli until a command fails. Fails if none has succeeded. bash waits without starting a process.
+# Only a live waker may keep the fence dormant, and its successor may get no connection. So whatever ends it, its last
+# command wakes the fence. A lost connection is no end, and after disarm the setting is no longer ours.
+wake_until_ended() {
+  trap : TERM
+  run_fence_waker 3<"$run/waker-replies" 5<>"$run/waker-requests" 4>&1 >/dev/null
+  [ $? = 3 ] || [ ! -e "$run/started" ] || { echo "$wake_command" && note waker-promised ''; }
+}
+
+# The waker is locked out, and a controller that has not seen that would promote long before the lease expires.
+stand_in_for_waker() {
+  local renewed_at left
+  is_waker_promised && may_be_primary || return 0
+  recall_extension
+  if is_unrivalled; then
+    time_until 0
+    heard_at=$((-left))
+  elif is_waker_promised; then
+    time_until $(((renewed_at > heard_at ? renewed_at : heard_at) + alone_limit))
+    [ $left -gt 0 ] || stop_redis_unless wake_fence
+  fi
+}
+wake_fence() { case $(ask_redis $wake_command) in OK | BUSY* | *oading*) ;; *) return 1 ;; esac; }
+
+# Runs a function over the waker's connection, for a Redis that accepts no new one.
+by_waker() { # FUNCTION
+  local redis_client=ask_by_waker
+  can_wake_fence $$ && "$1"
+}
+ask_by_waker() { shift && within "${redis_seconds:-1}" await_waker "$@"; } # USER COMMAND...
+# The waker prints the reply to this process's stdout, and then sends USR1.
+await_waker() { # COMMAND...
+  local self
+  trap 'exit 0' USR1
+  read -r self _ </proc/self/stat
+  exec 5>"$run/waker-requests"
+  echo "$self $*" >&5
+  /bin/sleep 2 &
+  wait
+  return 124
+}
+
+# Sends commands to descriptor 4, and reads replies from 3 and requests from 5. Exits with 3 once the connection has failed.
+# bash waits without starting a process.
 #
 # Redis refuses writes once every lag is above 3 s, so a lag above 2 s leaves time to wake the fence. It takes two replies
 # to show that: after a slow command, Redis may answer before it has read the acknowledgements.
 # Redis computes the lag from two clocks, so it can be -1 as a second begins.
-run_fence_waker() { # SECONDS COMMAND...
-  shift
+#
+# The reply to a request ends at the OK or the error of the next command. sed reads it, since bash would take seconds for
+# the list of 10,000 clients. A process whose descriptor 5 is another file has only inherited the number of one that asked.
+run_fence_waker() {
   # shellcheck disable=SC2016
-  exec "$root/bin/bash" -c '
-    uptime=$1 run=$2 watchdog=$3 wake=$4 status=1
+  "$root/bin/bash" -c '
+    uptime=$1 run=$2 watchdog=$3 wake=$4 name="client setname understudy-fence" asker=0
     trap "" PIPE
-    coproc { exec "${@:5}" 2>&1; }
-    exec 3<&"${COPROC[0]}" 4>&"${COPROC[1]}" || exit 1
-    is_ok() { echo "$1" >&4 && read -r line <&3 && [ "$line" = OK ]; }
+    is_ok() {
+      line=
+      echo "$1" >&4 && while read -r line <&3 && [ -z "$line" ]; do :; done
+      [ "$line" = OK ]
+    }
     is_alone() {
       local is_alone=1
-      printf "info replication\nclient setname understudy-fence\n" >&4
-      while read -r line <&3 || exit $status; do
+      printf "%s\n" "info replication" "$name" >&4
+      while read -r line <&3 || exit 3; do
         case $line in
           role:master?) is_alone=0 ;;
           slave*,state=online,*,lag=[0-2][!0-9]* | slave*,state=online,*,lag=-*) is_alone=1 ;;
           OK) return $is_alone ;;
           "" | *[[:cntrl:]]) ;;
-          *) exit 1 ;;
+          *) exit 3 ;;
         esac
       done
     }
-    measure() {
+    is_asked() { [ "/proc/$asker/fd/5" -ef /dev/fd/5 ]; }
+    while kill -0 "$watchdog"; do
+      is_ok "$name" || [[ $line = BUSY* ]] || exit 3
       read -r held <"$run/fence-held" || held=0
-      read -r up _ <"$uptime" && now=$((10#${up/./})) && left=$((held - now)) || exit 1
-    }
-    while kill -0 "$watchdog" && is_ok "client setname understudy-fence"; do
-      measure
-      if ((left <= 0)); then
-        left=50
-        if is_alone && is_alone; then is_ok "$wake" || exit 1; fi
+      read -r up _ <"$uptime" && now=$((10#${up/./})) && left=$((held - now)) || exit
+      if [ "$line" = OK ]; then
+        if ((left <= 0)) && is_alone && is_alone; then is_ok "$wake" || exit 3; fi
+        is_asked && printf "%s\n" "$request" "$name" >&4 &&
+          line=$(sed -n "1!{/^OK$/q;/^[A-Z].* /q;};/^id=/{/ name=understudy/!d;};p" <&3)
       fi
-      status=0
+      is_asked && echo "$line" >"/proc/$asker/fd/1" && kill -USR1 "$asker"
       printf "%-31s\n" "$watchdog $now" 1<>"$run/wakes-fence"
-      printf -v seconds %d.%02d $((left > 200 ? 2 : left / 100)) $((left > 200 ? 0 : left % 100))
-      read -r -t "$seconds" _ <&3
-      [ $? -gt 128 ] || break
-    done
-    exit $status' bash "$root/proc/uptime" "$run" $$ "$wake_command" "$@"
+      left=$((left > 200 ? 200 : left > 0 ? left : 50))
+      printf -v seconds %d.%02d $((left / 100)) $((left % 100))
+      read -r -t "$seconds" asker request <&5 || asker=0
+    done' bash "$root/proc/uptime" "$run" $$ "$wake_command"
 }

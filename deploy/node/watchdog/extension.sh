@@ -27,9 +27,9 @@ has_offsets() { case $role:$offset in slave:* | *: | *:*[!0-9]*) return 1 ;; esa
 end_of_extension() { # SAMPLED_AT: $end, both in hundredths of a second
   hundredths "$until"
   if [ -z "$longest" ]; then
-    end=$(($1 + 500))
+    end=$(($1 + short_extension))
   elif [ "$1" -lt "$hundredths" ]; then
-    end=$(($1 + 700))
+    end=$(($1 + long_extension))
   else
     end=$(($1 + longest * 100))
   fi
@@ -39,6 +39,7 @@ end_of_extension() { # SAMPLED_AT: $end, both in hundredths of a second
 extend_lease() {
   local asked_at role offset id acknowledged has_stranger
   ask_offsets || return 1
+  [ -n "$role" ] || by_waker ask_offsets
   has_offsets || { [ -n "$role" ] || extend_by_peers; return 1; }
   [ "$acknowledged" != 0 ] || readmit_in_background
   take_sample
@@ -58,7 +59,7 @@ ask_offsets() { # $asked_at, and what take_offset_line sets
   forget_offsets
   for line in $(ask_redis info replication); do take_offset_line "$line"; done
 }
-# A Redis at maxclients turns the watchdog away, and still serves its clients and replicas. A replica with its replication
+# A Redis at maxclients turns a watchdog without a waker away, and still serves its replicas. One with its replication
 # ID whose offset has grown has heard from it since the previous sample. $peer_samples: PEER=OFFSET:TIME.
 extend_by_peers() {
   local peer redis_host redis_port sample end previous="$peer_samples"
@@ -73,7 +74,7 @@ extend_by_peers() {
     end_of_extension "${sample#*:}"
     { [ "${sample%:*}" -lt "$offset" ] && [ $end -gt "$extended_to" ]; } || continue
     extended_to=$end
-    note extended "$terms $extended_to"
+    note extended "$terms $extended_to $sampled_id"
   done
 }
 # $samples: OFFSET:TIME of those that no replica has passed yet.
@@ -90,13 +91,15 @@ take_sample() {
   done
   samples="$open $offset:$asked_at"
   [ "$extended_to" -gt "$before" ] || return 1
-  note extended "$terms $extended_to"
+  note extended "$terms $extended_to $sampled_id"
 }
 
 # A watchdog that systemd has restarted goes on with the last extension, if the terms are the same.
+# Redis may not let it in to ask for the replication ID.
 recall_extension() {
-  local of to
-  { read -r of to <"$run/extended"; } 2>/dev/null || return 0
+  local of to id
+  { read -r of to id <"$run/extended"; } 2>/dev/null || return 0
   case $to in '' | *[!0-9]*) return 0 ;; esac
+  sampled_id=$id
   [ "$of" != "$terms" ] || extended_to=$to
 }

@@ -24,13 +24,13 @@ has_time() { # HUNDREDTHS
 
 # Looks up every 30 s what may be unavailable once the lease has expired. Fails unless it has just done all of that.
 learn() { # UNIT...
-  has_time 300 && hundredths "$up" && [ "$hundredths" -ge "$learn_at" ] || return 1
+  has_time $slow_work_margin && hundredths "$up" && [ "$hundredths" -ge "$learn_at" ] || return 1
   learn_at=$((hundredths + 3000))
   note learned ''
   find_redis
-  ! has_time 150 || learn_addresses
+  ! has_time $lookup_margin || learn_addresses
   learn_origins
-  has_time 150 && learn_aliases "$@"
+  has_time $lookup_margin && learn_aliases "$@"
 }
 
 # Redis comes first. If that takes long it is retried in the background, so that it cannot delay the kill.
@@ -38,8 +38,8 @@ fence_self() { # KILL_AT UNIT...; KILL_AT in hundredths of a second
   local kill_at="$1" retry='' patience=1 stop_patience=2 permit_patience=0.9 left
   shift
   time_until "$kill_at"
-  [ $left -ge 280 ] || patience=0.5 stop_patience=1 permit_patience=0.4
-  within $patience refuse_writes || { retry_refuse_writes & retry=$!; }
+  [ $left -ge $unhurried_stop ] || patience=0.5 stop_patience=1 permit_patience=0.4
+  within $patience refuse_writes || { close_or_stop_redis & retry=$!; }
   stop_programs "$kill_at" "$@"
   [ -n "$retry" ] && ! wait "$retry" && [ $close_failed = no ] || return 0
   close_failed=yes
@@ -54,16 +54,21 @@ find_end() { # $ends_at and $left, in hundredths of a second
   time_until $ends_at
 }
 
-watch_once() { # $interval: the pause (s) before the next check
-  local terms deadline redis_port peers units longest='' ends_at left seconds is_extended=no
-  interval=1
-  read -r terms deadline redis_port peers units <"$run/terms" || return 0
-  set -- $units
+read_terms() { # $terms, $deadline, $redis_port, $peers, $units and $longest
+  longest=''
+  read -r terms deadline redis_port peers units <"$run/terms" || return 1
   # The last peers are marks (controller/adapters/hosts/ssh/lease-order.ts).
   peers=${peers%,0.0.0.0:3}
   case $peers in *,0.0.0.0:*) longest=${peers##*:} peers=${peers%,*} ;; esac
+}
+
+watch_once() { # $interval: the pause (s) before the next check
+  local terms deadline redis_port peers units longest ends_at left seconds is_extended=no
+  interval=1
+  read_terms || return 0
+  set -- $units
   [ "$state" != none ] || recall_extension
-  if [ -e "$run/refusing" ] || ! has_time 800; then ! extend_lease || is_extended=yes; fi
+  if [ -e "$run/refusing" ] || ! has_time $sampling_margin; then ! extend_lease || is_extended=yes; fi
   find_end
   if [ $left -le 0 ]; then
     # A program that is started after the end gets the same time to stop.
@@ -74,28 +79,32 @@ watch_once() { # $interval: the pause (s) before the next check
     return 0
   fi
   if has_time 1; then tell_state armed; else tell_state carrying-on; fi
-  if [ $is_extended = yes ] && [ $left -ge 300 ] && [ -e "$run/refusing" ]; then
-    allow_writes
+  if [ $is_extended = yes ] && [ $left -ge $slow_work_margin ] && [ -e "$run/refusing" ]; then
+    allow_writes || by_waker allow_writes
   elif [ $is_extended = yes ] && [ "$state" = carrying-on ]; then
     resume_programs
   elif learn "$@" && rest; then
     interval=0
     return 0
   fi
-  ! has_time 350 || return 0
+  ! has_time $pause_margin || return 0
   find_end
   in_seconds $((left > 50 ? 50 : left > 0 ? left : 1))
   interval=$seconds
 }
 watch() {
-  local limiter=within patience=1 aliases='' stop_accepted close_failed interval
+  local limiter=within patience=1 aliases='' stop_accepted close_failed interval logged_stop='' terms=''
   local state=none redis_host=127.0.0.1 learn_at=0 readmit_at=0 resume_at=0 extended_to=0 samples='' sampled_id='' peer_samples=''
   # For observe: a watch that an older script started is another process.
   note refuses-all "$$"
   note kills-on-time "$$"
+  # Also for arm, which leaves a watchdog with the same terms running.
+  read -r terms _ <"$run/terms"
+  note started "$$ $terms"
   [ ! -x "$root/bin/bash" ] || keep_fence_waker &
   while [ -r "$run/terms" ]; do
     watch_once
+    log_stopped_redis
     [ "$interval" = 0 ] || pause "$interval"
   done
 }

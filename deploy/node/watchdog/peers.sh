@@ -5,7 +5,7 @@
 learn_origins() {
   local link others peer line
   for peer in $(IFS=,; echo $peers); do
-    { [ "$peer" != - ] && has_time 300; } || return 0
+    { [ "$peer" != - ] && has_time $slow_work_margin; } || return 0
     link=$(ask_peer "$peer" client list type master)
     case $link in *' laddr='*) ;; *) continue ;; esac
     link=${link#* laddr=}
@@ -21,7 +21,7 @@ learn_origins() {
 }
 ask_peer() { # HOST:PORT COMMAND...
   # TLS, the login and the command take five round trips.
-  local redis_host="${1%:*}" redis_port="${1##*:}" redis_seconds=2
+  local redis_host="${1%:*}" redis_port="${1##*:}" redis_seconds="${peer_seconds:-2}"
   shift
   ask_redis "$@"
 }

@@ -3,9 +3,6 @@
 # Two timers and a redis-cli write to one pipe. Each timer causes a check before the renewal can run out, so either may hang,
 # and so may Redis. Anything unusual ends the rest, and loop.sh takes over while the lease still lasts.
 
-# In hundredths of a second, and longer than the period of the timers.
-rest_margin=350
-
 # Fails if it has not begun.
 rest() {
   [ -x "$root/bin/bash" ] && may_rest || return 1

@@ -45,7 +45,7 @@ start_suspended() {
 # For a check that has just extended the lease. No step takes more time than the lease has left.
 resume_programs() {
   local suspended seconds reply
-  find_suspended && [ $left -ge 300 ] || return 0
+  find_suspended && [ $left -ge $slow_work_margin ] || return 0
   in_seconds $((left - 100))
   within "$seconds" is_unchallenged || { resume_at=0 && return; }
   find_end
@@ -53,7 +53,7 @@ resume_programs() {
   # A node that was promoted may be a replica again because its Redis started from an old file. Its own watchdog stops its
   # programs within a lease and 7 s (reconcilers/fencing/watchdog-times.ts).
   [ $resume_at != 0 ] || resume_at=$((hundredths + (${longest:-7} + 7) * 100))
-  [ "$hundredths" -ge $resume_at ] && [ $left -ge 300 ] || return 0
+  [ "$hundredths" -ge $resume_at ] && [ $left -ge $slow_work_margin ] || return 0
   in_seconds $((left - 100))
   reply=$(within "$seconds" start_suspended)
   # After an unknown outcome, as with programs that are still loading, the next check repeats the start.

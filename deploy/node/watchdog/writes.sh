@@ -15,30 +15,40 @@ lists_controller() ( # CLIENTS
 )
 
 # A mere fence is not enough: a replica outside the group could keep Redis writable on its side of a partition.
-# Fails if Redis may still accept writes that it should not.
+# Fails if Redis may still accept writes that it should not, with 124 after a timeout. One that runs a script or loads its
+# data accepts none, and is closed by a later check.
 refuse_writes() {
-  case $(ask_redis role) in master*) ;; slave*) return 0 ;; *) return 1 ;; esac
+  local reply
+  reply=$(ask_redis role)
+  case $?:$reply in *:master*) ;; *:slave* | *:BUSY*) return 0 ;; 124:*) return 124 ;; *) return 1 ;; esac
   ! controller_asks || return 0
   # No replica may open what a controller or a start has closed.
   case $(ask_fence) in *"$closed_by_controller"* | *"$closed_at_start"*) return 0 ;; esac
   note refusing ''
-  [ "$(set_fence $closed_by_watchdog)" = OK ] || return 1
+  reply=$(set_fence $closed_by_watchdog) || return
+  case $reply in OK | *oading*) ;; *) return 1 ;; esac
   # The fence may still be dormant if its waker has failed.
-  [ ! -e "$run/wakes-fence" ] || [ "$(ask_redis $wake_command)" = OK ]
+  [ ! -e "$run/wakes-fence" ] || wake_fence
 }
-# redis-cli may be broken, or Redis may be slow or listen on another address than the watchdog knows.
-retry_refuse_writes() {
-  local redis_client=ask_by_bash
-  ! refuse_writes || return 0
-  redis_client=ask_by_cli
+# Redis may be full or slow, reject the credentials, or listen on another address than the watchdog knows.
+close_or_stop_redis() {
+  local answered
+  ! by_waker refuse_writes || return 0
   find_redis
   refuse_writes
+  # A Redis that answers neither accepts no write for now, and the waker can close it afterwards.
+  case $? in 0) return 0 ;; 124) ! has_waker $$ || return 1 ;; esac
+  may_be_primary && ! is_unrivalled && stop_redis_unless is_closed_or_renewed
+}
+# After a hang, Redis may turn a new connection away before it has answered the waker.
+is_closed_or_renewed() {
+  refuse_writes || { has_waker $$ && { pause 0.50; by_waker refuse_writes; }; } || has_time 1
 }
 
 # One of the group's replicas is attached again, so nobody was promoted: the controller may be out of reach still.
 allow_writes() {
-  local found
-  found=$(ask_fence) || return 0
-  case $found in *"$closed_by_watchdog"*) set_fence $fenced >/dev/null || return 0 ;; esac
+  local value
+  read_fence || return 1
+  [ "$value" != $closed_by_watchdog ] || [ "$(set_fence $fenced)" = OK ] || return 1
   within 1 rm -f "$run/refusing"
 }

@@ -32,6 +32,12 @@ onShells('what comes before a stop of Redis', (stage) => {
     assert.deepEqual(await left(), [undefined, undefined]);
   });
 
+  it('a Redis that is stopped because it cannot be closed waits for nobody', async () => {
+    await set('ERR max number of clients reached\n');
+    await stage().put(`${run}/stopped-redis`, 'watchdog 12\n');
+    assert.deepEqual(await wait(), ['']);
+  });
+
   it('it waits no longer than somebody looks, and says so', async () => {
     await set('role:master\n');
     assert.match((await wait()).at(-1) ?? '', /^No controller has looked at this node for 5 s/);

@@ -8,6 +8,7 @@ import { until } from '../../support/redis/until.ts';
 import { group, NodeStage, shells } from './node-stage.ts';
 
 const unit = 'bot@1.service';
+const redisUnit = 'redis-server.service';
 const run = `root/run/understudy/${group}`;
 const cgroup = `root/sys/fs/cgroup/system.slice/system-bot.slice/${unit}/worker`;
 
@@ -40,19 +41,23 @@ async function expiredNode(t: TestContext, shell: readonly string[]) {
   await stage.put(`${run}/lease`, '1\n');
   await stage.put(`${run}/login`, `default\n${redis.password}\n`);
   await stage.put(`${run}/permits/${unit}`, '');
+  await stage.unit(redisUnit, 'active', { MainPID: String(redis.pid) });
+  await stage.put(`root/sys/fs/cgroup/system.slice/${redisUnit}/cgroup.procs`, `${redis.pid}\n`);
+  await stage.put(`${run}/redis-unit`, `${redisUnit}\n`);
   const admin = await redis.admin();
-  const fenced = async (): Promise<void> => {
+  const fenced = async (how: 'closed' | 'stopped'): Promise<void> => {
     watchdog = stage.run(['watch', group]);
     await until('the program is killed', async () => bot.signalCode === 'SIGKILL', { timeoutMs: 30_000 });
     await stage.put(`${cgroup}/cgroup.procs`, '');
     const isClosed = async () => (await admin.set('key', '1').catch(String)).includes('NOREPLICAS');
-    await until('Redis refuses writes', isClosed, { timeoutMs: 30_000 });
+    const isStopped = async () => redis.pid === undefined;
+    await until(`Redis is ${how}`, how === 'closed' ? isClosed : isStopped, { timeoutMs: 30_000 });
   };
   return { stage, fenced };
 }
 
 for (const shell of shells)
-  describe(`the watchdog closes Redis and kills the program, in ${shell.join(' ')}`, {
+  describe(`the watchdog closes or stops Redis and kills the program, in ${shell.join(' ')}`, {
     concurrency: 4,
   }, () => {
     for (const [fault, text] of Object.entries(faults)) {
@@ -60,14 +65,14 @@ for (const shell of shells)
         it(`when ${command} ${fault}`, async (t) => {
           const { stage, fenced } = await expiredNode(t, shell);
           await stage.command(command, text);
-          await fenced();
+          await fenced(command === 'redis-cli' ? 'stopped' : 'closed');
         });
 
       it(`when every command in its PATH ${fault}`, async (t) => {
         const { stage, fenced } = await expiredNode(t, shell);
         for (const command of 'systemctl redis-cli timeout sleep tail rm mkdir hostname getent'.split(' '))
           await stage.command(command, text);
-        await fenced();
+        await fenced('stopped');
       });
     }
 
@@ -75,6 +80,6 @@ for (const shell of shells)
       const { stage, fenced } = await expiredNode(t, shell);
       for (const file of ['state', 'refusing', 'ended', 'refuses-all'])
         await mkdir(join(stage.folder, run, file));
-      await fenced();
+      await fenced('closed');
     });
   });

@@ -1,38 +1,32 @@
 import assert from 'node:assert/strict';
-import { describe, it, type TestContext } from 'node:test';
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { killAndWait } from '../../support/kill.ts';
 import { until } from '../../support/redis/until.ts';
-import { type NodeStage, shells } from './node-stage.ts';
-import { patiently, restingNode, run, uptime } from './resting-node.ts';
+import { type DormantNode, dormantNode } from './dormant-node.ts';
+import { shells } from './node-stage.ts';
+import { patiently, run } from './resting-node.ts';
 
-type Client = { call(command: string, ...words: string[]): Promise<unknown> };
+const lag = 'min-replicas-max-lag';
 
-/** A primary with a dormant write fence and a replica, beside a watchdog whose waker is connected. */
-async function dormantNode(
-  t: TestContext,
-  shell: readonly string[] = ['dash'],
-  prepare?: (stage: NodeStage) => unknown,
-) {
-  const node = await restingNode(t, shell, prepare);
-  const { stage, primary } = node;
-  await primary.call('CONFIG', 'SET', 'min-replicas-max-lag', '0');
-  await primary.call('CONFIG', 'SET', 'min-replicas-to-write', '1');
-  const answeredAt = async () => Number((await stage.get(`${run}/wakes-fence`))?.split(' ')[1]);
-  const checks = async (count: number) => {
-    for (let done = 0; done < count; done += 1) {
-      const from = (await uptime()) * 100;
-      await until('the waker has checked', async () => (await answeredAt()) > from, patiently);
-    }
-  };
-  const hold = async (seconds: number) => {
-    await stage.put(`${run}/fence-held`, `${Math.round(((await uptime()) + seconds) * 100)}\n`);
-    await checks(2);
-  };
-  const write = (client: Client = primary) => client.call('SET', 'key', '1').then(String, String);
-  const refuses = (client?: Client) =>
-    until('it refuses writes', async () => /NOREPLICAS/.test(await write(client)), patiently);
-  await checks(1);
-  return { ...node, checks, hold, write, refuses };
+/** The waker is the descendant of the watchdog that has the name of its connection in its command line. */
+async function wakerBelow(pid: number): Promise<number | undefined> {
+  const read = (file: string) => readFile(`/proc/${pid}/${file}`, 'utf8').catch(() => '');
+  if ((await read('cmdline')).includes('understudy-fence')) return pid;
+  const children = (await read(`task/${pid}/children`)).split(' ').filter(Boolean).map(Number);
+  return (await Promise.all(children.map(wakerBelow))).find(Boolean);
 }
+
+/** systemd sends SIGTERM to every process of the unit, also after the main one has died. */
+const ends: Readonly<Record<string, (node: DormantNode) => Promise<unknown>>> = {
+  'the watchdog is stopped': ({ signalAll }) => signalAll('SIGTERM'),
+  'the watchdog is killed': async ({ pid, signalAll }) => {
+    await killAndWait(await pid());
+    await signalAll('SIGTERM');
+  },
+  'the waker is killed': async ({ pid }) => killAndWait(Number(await wakerBelow(await pid()))),
+};
 
 describe('a dormant write fence', { concurrency: 5 }, () => {
   for (const shell of shells)
@@ -64,19 +58,58 @@ describe('a dormant write fence', { concurrency: 5 }, () => {
   });
 
   it('is woken when the replica hangs, although Redis accepts no new connection', async (t) => {
-    const { primary, replica, refuses } = await dormantNode(t);
-    await primary.withClient(async (client) => {
-      await client.call('CONFIG', 'SET', 'maxclients', '1');
-      process.kill(Number(replica.pid), 'SIGSTOP');
-      await refuses(client);
-      await client.call('CONFIG', 'SET', 'maxclients', '100');
-    });
-    await replica.kill();
+    const { replica, fill, refuses } = await dormantNode(t);
+    await fill();
+    await replica.kill('SIGSTOP');
+    await refuses();
+  });
+
+  for (const shell of shells)
+    for (const [event, end] of Object.entries(ends))
+      it(`is woken when ${event}, although Redis accepts no new connection, in ${shell[0]}`, async (t) => {
+        const node = await dormantNode(t, shell);
+        const { stage, fill, promise, setting } = node;
+        await promise();
+        await fill();
+        await end(node);
+        await until('it is awake', async () => (await setting(lag)) === '3', patiently);
+        const isVoid = async () => (await stage.get(`${run}/waker-promised`)) === '\n';
+        await until('no waker is promised', isVoid, patiently);
+      });
+
+  it('is left alone by a watchdog that is being removed', async (t) => {
+    const { stage, client, signalAll, setting } = await dormantNode(t);
+    await rm(join(stage.folder, run, 'started'));
+    await signalAll('SIGTERM');
+    const isGone = async () => !/ name=understudy-fence /.test(String(await client.call('CLIENT', 'LIST')));
+    await until('the waker has left', isGone, patiently);
+    assert.equal(await setting(lag), '0');
+  });
+
+  it('stays dormant when the connection is closed and the waker gets another', async (t) => {
+    const { client, checks, setting } = await dormantNode(t);
+    await client.call('CLIENT', 'KILL', 'TYPE', 'normal');
+    await checks(2);
+    assert.equal(await setting(lag), '0');
+  });
+
+  it('keeps its waker connected while a script makes Redis answer BUSY', async (t) => {
+    const { client, checks, hold, fill, setting } = await dormantNode(t);
+    await hold(600);
+    await client.call('CONFIG', 'SET', 'lua-time-limit', '10');
+    await fill();
+    await client.call(
+      'EVAL',
+      "local t = redis.call('TIME')[1] repeat until redis.call('TIME')[1] - t >= 3",
+      '0',
+    );
+    await checks(1);
+    assert.equal(await setting(lag), '0');
   });
 
   it('is woken after its connection was closed, and again after a late command of the controller', async (t) => {
-    const { primary, replica, write, refuses } = await dormantNode(t);
-    await primary.call('CLIENT', 'KILL', 'TYPE', 'normal');
+    const { primary, client, replica, write, refuses } = await dormantNode(t);
+    await client.call('CLIENT', 'KILL', 'TYPE', 'normal');
     await replica.kill();
     await refuses();
     await primary.call('CONFIG', 'SET', 'min-replicas-max-lag', '0');
@@ -84,18 +117,13 @@ describe('a dormant write fence', { concurrency: 5 }, () => {
     assert.match(await write(), /NOREPLICAS/);
   });
 
-  it('stays dormant for as long as maxclients keeps a new waker out', async (t) => {
-    const { stage, primary, replica, write, refuses } = await dormantNode(t);
-    await primary.withClient(async (client) => {
-      await client.call('CONFIG', 'SET', 'maxclients', '1');
-      await client.call('CLIENT', 'KILL', 'TYPE', 'normal');
-      await replica.kill();
-      await until('it says so', async () => (await stage.get(`${run}/wakes-fence`)) === '\n', patiently);
-      await until('it is alone', async () => /connected_slaves:0/.test(await client.info('replication')));
-      assert.equal(await write(client), 'OK');
-      await client.call('CONFIG', 'SET', 'maxclients', '100');
-      await refuses(client);
-    });
+  it('makes the watchdog stop Redis long before the lease expires, if maxclients keeps a promised waker out', async (t) => {
+    const { stage, replica, lockOutWaker, promise, exited } = await dormantNode(t);
+    await lockOutWaker();
+    await promise();
+    await replica.kill();
+    await exited();
+    assert.equal(await stage.get(`${run}/state`), 'armed\n');
   });
 
   it('is not promised by a watchdog that Redis no longer lets in', async (t) => {

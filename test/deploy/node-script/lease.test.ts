@@ -8,6 +8,7 @@ import { onShells } from './on-shells.ts';
 const unit = 'quantshift-equity.service';
 const redis = 'redis-server.service';
 const run = `root/run/understudy/${group}`;
+const watchdog = `understudy-lease-${group}.service`;
 const otherBoot = bootId.replace('0b', '1b');
 
 const armed = (changes: Readonly<Record<number, string>> = {}) =>
@@ -57,6 +58,32 @@ onShells('arm', (stage) => {
     await stage().put('state/log', '');
     assert.equal(verdict(await stage().run(armed(), { stdin: '\n\n' })), 'done');
     assert.deepEqual(await stage().called(), ['systemctl restart -- understudy-lease-quantshift.service']);
+  });
+
+  /** Arms again, beside a watchdog that has started with the terms abc1. Gives the commands that changed something. */
+  const armAgain = async (words: string[], properties: Readonly<Record<string, string>> = {}) => {
+    await stage().run(armed(), { stdin: 'default\nold\n' });
+    await stage().unit(watchdog, 'active', { MainPID: '77', ...properties });
+    await stage().put(`${run}/started`, '77 abc1\n');
+    await stage().put('state/log', '');
+    assert.equal(verdict(await stage().run(words, { stdin: 'default\nnew\n' })), 'done');
+    return (await stage().called()).map((line) => line.split(' --')[0]);
+  };
+
+  it('gives a watchdog whose terms are unchanged the lease and the password, without a restart', async () => {
+    assert.deepEqual(await armAgain(armed({ 3: '1020' })), []);
+    assert.equal(await stage().get(`${run}/lease`), '1020\n');
+    assert.equal(await stage().get(`${run}/login`), 'default\nnew\n');
+  });
+
+  it('restarts a watchdog with other terms, and one that another script has started', async () => {
+    assert.deepEqual(await armAgain(armed({ 5: 'abc2' })), ['systemctl restart']);
+    assert.deepEqual(await armAgain(armed(), { MainPID: '777' }), ['systemctl restart']);
+  });
+
+  it('replaces a unit that would kill the waker without a SIGTERM', async () => {
+    assert.deepEqual(await armAgain(armed(), { KillMode: 'mixed' }), ['systemctl stop', 'systemd-run']);
+    assert.match((await stage().called()).at(-1) ?? '', /KillMode=control-group /);
   });
 
   it('is taken back by disarm, login and all', async () => {
@@ -137,6 +164,40 @@ onShells('observe', (stage) => {
       shown.push((await lease())?.includes(' wakes-fence'));
     }
     assert.deepEqual(shown, [true, false, false, false]);
+  });
+
+  it('promises the waker until a renewal shows that the controller knows it to be gone', async () => {
+    await arm();
+    await stage().unit(watchdog, 'active', { MainPID: '77' });
+    const promised = async (note: string, ...hold: string[]) => {
+      await stage().put(`${run}/wakes-fence`, `${note}\n`);
+      await observe('--lease', '1015', bootId, '3', ...hold);
+      return stage().get(`${run}/waker-promised`);
+    };
+    assert.equal(await promised('77 99900'), '100000\n');
+    assert.equal(await promised('', '1002.5'), '100000\n');
+    assert.equal(await promised(''), '\n');
+  });
+
+  it('says that the present watchdog can stop Redis, once a renewal has named its unit', async () => {
+    await arm();
+    await stage().put(`${run}/started`, '77 abc1\n');
+    await stage().unit(watchdog, 'active', { MainPID: '77' });
+    assert.equal(await lease(), 'armed 1010.5 abc1');
+    assert.equal(await lease('--lease', '1015', bootId, '3'), 'armed 1015 abc1 stops-redis');
+    assert.equal(await stage().get(`${run}/redis-unit`), `${redis}\n`);
+    await stage().unit(watchdog, 'active', { MainPID: '78' });
+    assert.equal(await lease(), 'armed 1015 abc1');
+  });
+
+  it('says that the watchdog has stopped Redis until another one has started, and not after its stop', async () => {
+    await stage().put(`${run}/stopped-redis`, 'watchdog 12\n');
+    const shown = [];
+    for (const MainPID of ['12', '0', '13', '0']) {
+      await stage().unit(redis, 'active', { MainPID });
+      shown.push(/^stopped-redis$/m.test((await observe()).stdout));
+    }
+    assert.deepEqual(shown, [true, true, false, false]);
   });
 
   it('a renewal never shortens: one that was overtaken on its way changes nothing', async () => {

@@ -27,6 +27,8 @@ export interface Ended {
 interface RunOptions {
   readonly stdin?: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** In a process group of its own. */
+  readonly detached?: boolean;
 }
 
 /** A machine made of files and stub commands, on which deploy/understudy-node is run for real. */
@@ -80,9 +82,9 @@ export class NodeStage {
   }
 
   /** As the adapter's piped text runs. */
-  async run(words: readonly string[], { stdin = '', env = {} }: RunOptions = {}): Promise<Ended> {
+  async run(words: readonly string[], { env = {}, ...options }: RunOptions = {}): Promise<Ended> {
     const all = { UNDERSTUDY_NODE_TEXT: this.#script, ...this.#surroundings(), ...env };
-    return this.#sh([this.script, ...words], { stdin, env: all });
+    return this.#sh([this.script, ...words], { ...options, env: all });
   }
 
   /** deploy/understudy-node-install; by default it is given the real script to install. */
@@ -185,9 +187,12 @@ export class NodeStage {
       .filter((line) => line !== '' && !line.startsWith('systemctl show'));
   }
 
-  async #sh(words: readonly string[], { stdin = '', env = {} }: RunOptions): Promise<Ended> {
+  async #sh(
+    words: readonly string[],
+    { stdin = '', env = {}, detached = false }: RunOptions,
+  ): Promise<Ended> {
     const [program = 'sh', ...flags] = this.#shell;
-    const child = spawn(program, [...flags, ...words], { env: { PATH: searchPath, ...env } });
+    const child = spawn(program, [...flags, ...words], { env: { PATH: searchPath, ...env }, detached });
     child.stdin.on('error', () => undefined);
     child.stdin.end(stdin);
     const code = new Promise<number | null>((resolve, reject) => {

@@ -19,6 +19,7 @@ export async function restingNode(
   const stage = await NodeStage.set(shell);
   const primary = await RedisServer.start({ config: ['repl-ping-replica-period 1'] });
   const replica = await RedisServer.start({
+    password: primary.password,
     config: [`replicaof 127.0.0.1 ${primary.port}`, `masterauth "${primary.password}"`],
   });
   const renew = async (seconds: number) => {
@@ -39,7 +40,17 @@ export async function restingNode(
   await prepare?.(stage);
   const isAcknowledged = async () => /online,offset=[1-9]/.test(String(await primary.info('slave0')));
   await until('the replica acknowledges', isAcknowledged, patiently);
-  const watchdog = stage.run(['watch', group]);
+  const start = () => stage.run(['watch', group], { detached: true });
+  let watchdog = start();
+  const pid = async () => Number.parseInt((await stage.get(`${run}/refuses-all`)) ?? '', 10);
+  /** Its process group stands in for the cgroup of its unit. */
+  const signalAll = async (signal: NodeJS.Signals) => process.kill(-(await pid()), signal);
+  /** As systemd does after it has killed every process of the unit. */
+  const restart = async () => {
+    await signalAll('SIGKILL');
+    await watchdog;
+    watchdog = start();
+  };
   t.after(async () => {
     await rm(join(stage.folder, run, 'terms'));
     await watchdog;
@@ -49,5 +60,5 @@ export async function restingNode(
     / name=understudy-watchdog /.test(String(await primary.call('CLIENT', 'LIST', 'TYPE', 'normal')));
   await until('it stays connected', isConnected, patiently);
   const stopped = () => until('it stops', async () => (await stage.stateOf(unit)) === 'inactive', patiently);
-  return { stage, primary, replica, renew, isConnected, stopped };
+  return { stage, primary, replica, renew, pid, signalAll, restart, isConnected, stopped };
 }

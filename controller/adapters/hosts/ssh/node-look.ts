@@ -73,6 +73,7 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
     ...(assignment && { assignment }),
     ...(journal && { journal }),
     ...(endedAt === undefined ? {} : { stoppedByWatchSeconds: Math.max(0, uptime - endedAt) }),
+    ...(facts.has('stopped-redis') && { redisStoppedByWatchdog: true }),
     lease,
   };
 }
@@ -142,14 +143,16 @@ function number(text: string | undefined, shape: RegExp): number | undefined {
   return text !== undefined && shape.test(text) ? Number(text) : undefined;
 }
 
-/** `STATE UNTIL TERMS [wakes-fence] [refuses-all] [kills-after=SECONDS]` */
+/** `STATE UNTIL TERMS [wakes-fence] [refuses-all] [stops-redis] [kills-after=SECONDS]` */
 function leaseOf(text: string | undefined): NodeLook['lease'] | undefined {
   const [word = '', , terms, ...facts] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
   if (state === undefined) return undefined;
   const refusal = facts.includes('refuses-all') ? { refusesAll: true } : {};
   const waking = facts.includes('wakes-fence') ? { wakesFence: true } : {};
+  const stop = facts.includes('stops-redis') ? { stopsRedis: true } : {};
   const seconds = /^kills-after=(\d+)$/.exec(facts.at(-1) ?? '')?.[1];
   const kill = seconds === undefined ? {} : { killAfterSeconds: Number(seconds) };
-  return terms === undefined || terms === '-' ? { state } : { state, terms, ...waking, ...refusal, ...kill };
+  if (terms === undefined || terms === '-') return { state };
+  return { state, terms, ...waking, ...refusal, ...stop, ...kill };
 }

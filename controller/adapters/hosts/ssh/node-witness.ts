@@ -41,9 +41,9 @@ export class NodeWitness {
   readonly #refused = new RefusedUnits();
   readonly #onLook: (look: NodeLook | undefined) => void;
   readonly #time = new NodeTime();
-  /** The password is not part of the terms: a watch that somebody else armed may have an older one. */
   /** The last reply said so. An older script refuses a hold on the write fence. */
   #wakesFence = false;
+  /** The password is not part of the terms, so each controller arms once. The node restarts no watchdog for that. */
   #isToldByUs = false;
   #arming: Promise<boolean> | undefined;
   /** Units that can only be looked at there, as of the last look. */

@@ -1,0 +1,151 @@
+import assert from 'node:assert/strict';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { until } from '../../support/redis/until.ts';
+import { type DormantNode, dormantNode, redisUnit } from './dormant-node.ts';
+import { group, shells, verdict } from './node-stage.ts';
+import { patiently, run, unit } from './resting-node.ts';
+
+const fence = 'min-replicas-to-write';
+
+/** A check asks systemd for the program once or twice. So after three questions, one check has decided about Redis. */
+async function assertSpared({ stage, primary }: DormantNode): Promise<void> {
+  const isExpired = async () => (await stage.get(`${run}/state`)) === 'expired\n';
+  await until('the lease has expired', isExpired, patiently);
+  const checks = async () => (await stage.get('state/log'))?.split(`ActiveState -- ${unit}`).length ?? 0;
+  const before = await checks();
+  await until('it has checked again', async () => (await checks()) >= before + 3, patiently);
+  assert.equal(await stage.stateOf(redisUnit), 'active');
+  assert.notEqual(primary.pid, undefined);
+}
+
+describe('a Redis that turns the watchdog away, while the waker is connected', { concurrency: 4 }, () => {
+  for (const shell of shells)
+    it(`is closed over the waker's connection, and opened when the replica is back, in ${shell[0]}`, async (t) => {
+      const { stage, client, replica, renew, setting } = await dormantNode(t, shell);
+      await client.call('CONFIG', 'SET', fence, fenceValues.off);
+      await stage.put(`${run}/login`, 'default\nwrong\n');
+      await replica.kill('SIGSTOP');
+      await renew(1);
+      await until(
+        'it is closed',
+        async () => (await setting(fence)) === fenceValues.closedByWatchdog,
+        patiently,
+      );
+      await replica.kill('SIGCONT');
+      await until('it is open', async () => (await setting(fence)) === fenceValues.fenced, patiently);
+      assert.equal(await stage.stateOf(redisUnit), 'active');
+    });
+
+  it('is left to a controller that is connected to it', async (t) => {
+    const node = await dormantNode(t);
+    const { client, replica, renew, fill, write } = node;
+    await client.call('CONFIG', 'SET', fence, fenceValues.off);
+    await client.call('CLIENT', 'SETNAME', `understudy:${group}:4`);
+    const probes = setInterval(() => void write(), 200);
+    try {
+      await fill();
+      await replica.kill();
+      await renew(1);
+      await assertSpared(node);
+    } finally {
+      clearInterval(probes);
+    }
+    assert.equal(await write(), 'OK');
+  });
+
+  it('is not stopped while it hangs, and is closed afterwards', async (t) => {
+    const node = await dormantNode(t);
+    const { primary, replica, renew, fill, setting } = node;
+    await fill();
+    await replica.kill();
+    await primary.kill('SIGSTOP');
+    await renew(1);
+    await assertSpared(node);
+    await primary.kill('SIGCONT');
+    await until(
+      'it is closed',
+      async () => (await setting(fence)) === fenceValues.closedByWatchdog,
+      patiently,
+    );
+  });
+});
+
+describe('a Redis that turns the watchdog and its waker away', { concurrency: 4 }, () => {
+  for (const shell of shells)
+    it(`is stopped in order when the lease has expired, in ${shell[0]}`, async (t) => {
+      const { stage, primary, replica, renew, lockOutWaker, exited } = await dormantNode(t, shell);
+      await lockOutWaker();
+      await replica.kill();
+      await renew(1);
+      await exited();
+      assert.match(primary.log, /Received SIGTERM/);
+      assert.equal(await stage.stateOf(redisUnit), 'inactive');
+      assert.match((await stage.get(`${run}/stopped-redis`)) ?? '', /^watchdog \d+\n$/);
+    });
+
+  it('keeps its clients and programs while its replica hears it, also under a restarted watchdog', async (t) => {
+    const { stage, renew, restart, lockOutWaker, promise, write } = await dormantNode(t);
+    const extendedTo = async () => Number((await stage.get(`${run}/extended`))?.split(' ')[1]);
+    await until('the lease is extended', async () => (await extendedTo()) > 0, patiently);
+    await lockOutWaker();
+    await promise();
+    await renew(6);
+    await restart();
+    const first = await until('its note', async () => (await extendedTo()) || false);
+    await until('it has outlived the renewal', async () => (await extendedTo()) > first + 900, patiently);
+    assert.equal(await stage.stateOf(unit), 'active');
+    assert.equal(await write(), 'OK');
+  });
+
+  it('is not stopped on a node that runs no program and has no start record', async (t) => {
+    const node = await dormantNode(t);
+    await rm(join(node.stage.folder, run, 'permits', unit));
+    await node.lockOutWaker();
+    await node.replica.kill();
+    await node.renew(1);
+    await assertSpared(node);
+    await node.stage.put(`root/var/lib/understudy/${group}/start/record`, '- - 1 6379 -\n');
+    await node.exited();
+  });
+
+  it('is not stopped while systemd is starting it', async (t) => {
+    const { stage, replica, renew, lockOutWaker, exited } = await dormantNode(t);
+    await stage.unit(redisUnit, 'activating');
+    await lockOutWaker();
+    await replica.kill();
+    await renew(1);
+    const asked = async () =>
+      ((await stage.get('state/log')) ?? '').split(`MainPID -- ${redisUnit}`).length > 2;
+    await until('systemd was asked twice', asked, patiently);
+    assert.equal(await stage.stateOf(redisUnit), 'activating');
+    await stage.unit(redisUnit, 'active');
+    await exited();
+  });
+
+  it('is stopped while it hangs only once a controller could promote its replica', async (t) => {
+    const node = await dormantNode(t);
+    const { stage, primary, replica, renew, lockOutWaker } = node;
+    await lockOutWaker();
+    await primary.kill('SIGSTOP');
+    await renew(1);
+    await assertSpared(node);
+    const controller = await replica.admin();
+    await controller.call('CLIENT', 'SETNAME', `understudy:${group}:4`);
+    const isStopped = async () => {
+      await controller.ping();
+      return (await stage.stateOf(redisUnit)) === 'inactive';
+    };
+    await until('it is stopped', isStopped, patiently);
+  });
+
+  it('is stopped by a controller that has replaced it, whatever it answers', async (t) => {
+    const { stage, primary, exited } = await dormantNode(t);
+    assert.equal(verdict(await stage.run(['stop-replaced', group, '4', redisUnit])), 'done');
+    await exited();
+    assert.match(primary.log, /Received SIGTERM/);
+    assert.doesNotMatch((await stage.run(['observe', group, redisUnit])).stdout, /^stopped-redis$/m);
+  });
+});
