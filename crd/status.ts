@@ -127,6 +127,13 @@ const transitionRecordSchema = z.strictObject({
     .describe('Preserved snapshot of the data that only the old primary had, as node:path'),
 });
 
+const leaseClosingSchema = z
+  .enum(['byStop', 'impossible'])
+  .describe(
+    'Only while Redis turns new connections away. byStop: the watchdog may have to stop Redis, which takes longer. impossible: it cannot, so Redis may accept writes after the lease has expired',
+  );
+export type LeaseClosing = z.infer<typeof leaseClosingSchema>;
+
 const leaseSchema = z
   .strictObject({
     state: z
@@ -146,6 +153,7 @@ const leaseSchema = z
       .describe(
         'How long after the lease has expired the units are killed. Absent: an older node script, which may take longer',
       ),
+    closing: leaseClosingSchema.optional(),
   })
   .describe("The node's lease as last observed. Its watchdog stops the units in a network partition");
 
@@ -358,7 +366,9 @@ export const statusSchema = z.strictObject({
   stoppedRedis: z
     .array(nodeName)
     .optional()
-    .describe('Nodes whose Redis the controller stopped to fence it. The controller starts it again'),
+    .describe(
+      'Nodes whose Redis the controller or a watchdog stopped to fence it. The controller starts it again',
+    ),
   passwordRotation: z
     .strictObject({
       startTime: time,

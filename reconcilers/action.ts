@@ -15,6 +15,8 @@ export interface ProvedStopped {
 export const hostOrders = {
   /** Stops Redis's own unit so that it stays down; done only when it is proved gone. */
   stopRedis: 'stop-redis',
+  /** Begins to stop the Redis of a replaced primary in order, even if it works on its own machine. */
+  stopReplaced: 'stop-replaced',
   /** Starts Redis's own unit again; done when it runs. */
   startRedis: 'start-redis',
   /** Tells the host of a replaced primary that its Redis must accept no write after a start. Redis may be down. */
@@ -170,6 +172,7 @@ export type Effect =
   /** Starts a Redis that has crashed, or that a fence of ours stopped. */
   | { readonly kind: 'startRedis'; readonly node: string }
   | { readonly kind: 'assignStandby'; readonly node: string }
+  | { readonly kind: 'stopReplaced'; readonly node: string }
   /** Redis is about to stop there, and waits for another primary: it need not wait any more. */
   | { readonly kind: 'allowStop'; readonly node: string }
   /** Of a drill: ends units without warning (SIGKILL). */

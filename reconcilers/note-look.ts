@@ -1,4 +1,5 @@
 import { setbacksNow } from './facts/causes/setbacks.ts';
+import { watchdogAccessNow } from './facts/clients/turned-away.ts';
 import { hasTooFewReplicas } from './facts/closed-to-writes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts.ts';
 import { sightsNow } from './facts/last-seen.ts';
@@ -26,8 +27,9 @@ import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
 import { filledFrom } from './fields.ts';
 import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
-import { lastGrowth, lastOutOfMemory } from './findings/redis-limits.ts';
+import { isRecent, lastGrowth, lastOutOfMemory } from './findings/redis-limits.ts';
 import { processAfter } from './lineage/run.ts';
+import { restartsAsNow } from './plan/replaced-primary.ts';
 import { hasUnsavedSetting } from './plan/settings/costly-settings.ts';
 import { writeBlockNow } from './primary/blocked-writes.ts';
 import { lostSince } from './primary/evidence.ts';
@@ -94,6 +96,8 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const says = processEvidence(host);
   const bootId = host.state === 'answers' ? host.bootId : before.bootId;
   const run = processAfter(before.run, data, now);
+  const rejectedAt = lastGrowth(node, 'rejectedConnections', now) ?? before.rejectedAt;
+  const access = watchdogAccessNow(node, isRecent(rejectedAt, now));
   // The spreads come last: V8 adds each field after a spread one by one, and this runs for every probe.
   const noted: NodeMemory = {
     run,
@@ -142,10 +146,13 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     manualChanges: manualChanges(group, node),
     outOfMemoryAt: lastOutOfMemory(node, now),
     slowFsyncAt: lastGrowth(node, 'delayedFsyncs', now) ?? before.slowFsyncAt,
-    rejectedAt: lastGrowth(node, 'rejectedConnections', now) ?? before.rejectedAt,
+    rejectedAt,
+    turnsAway: access.turnsAway,
+    stopsRedis: access.stopsRedis,
+    restartsAs: restartsAsNow(node, primary),
     setbacks: setbacksNow(group, node),
     writeBlock: writeBlockNow(node, now),
-    ...sightsNow(group, node, run),
+    ...sightsNow(group, node, run, access),
     ...podAbsenceNow(group, node),
     ...roleNow(node, begunAt),
     ...(hasUnsavedSetting(group, node) && { saved: false }),

@@ -139,6 +139,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'saveSnapshot':
     case 'setGuard':
     case 'shutOut':
+    case 'stopReplaced':
       return memory;
   }
 }

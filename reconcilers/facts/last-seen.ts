@@ -4,6 +4,7 @@ import { isEarlier } from '../lineage/estimate.ts';
 import { type History, historyOf } from '../lineage/history.ts';
 import type { Past } from '../lineage/ranking.ts';
 import { idleFrom, type Run } from '../lineage/run.ts';
+import { closingOf, isFenceInDoubt, type WatchdogAccess } from './clients/turned-away.ts';
 import { hasWriteFence, isDormant } from './closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
 import type { Memory, NodeMemory, Pace } from './memory.ts';
@@ -81,19 +82,35 @@ export function sightsNow(
   { status, now, wall, nodes }: Pick<GroupFacts, 'status' | 'now' | 'wall' | 'nodes'>,
   node: NodeFacts,
   run: Run | undefined,
-): Pick<NodeMemory, 'lastSeen' | 'pace'> {
+  access: WatchdogAccess = node.memory,
+): Pick<NodeMemory, 'lastSeen' | 'pace' | 'needsWaker'> {
   const { memory: before, primary, replica, hasOutsideReplica } = node;
+  if (before.lastSeen?.refusesAlone === true && isFenceInDoubt(node))
+    return { lastSeen: { ...before.lastSeen, refusesAlone: false } };
   if (primary === undefined)
     return replica?.link === 'up' && status.currentPrimary !== node.name ? { lastSeen: undefined } : {};
   const pace = measured(before.pace, primary, now);
+  const needsWaker = isDormant(primary) || mayBeDormant(node, access);
+  // A waker that loses its connection would get no new one.
+  // safeguard: waker-has-room
+  const hasRoom = access.turnsAway !== true;
   const lastSeen: LastSeen = {
     ...probeOf(primary, run, { now, wall }),
     ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
     ...replicaFiles(primary, nodes),
     // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
-    refusesAlone: hasWriteFence(primary) && (!isDormant(primary) || wouldWake(node)) && !hasOutsideReplica,
+    refusesAlone:
+      hasWriteFence(primary) && (!needsWaker || (hasRoom && wouldWake(node))) && !hasOutsideReplica,
   };
-  return { lastSeen, pace };
+  return { lastSeen, pace, needsWaker };
+}
+
+/** Whether the watchdog can wake a write fence, and could end the writes in another way if its waker failed. */
+export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memory): boolean {
+  const { host } = node;
+  return (
+    host.state === 'answers' && host.lease?.wakesFence === true && closingOf(node, access) !== 'impossible'
+  );
 }
 
 /** Whether the watchdog would wake a dormant write fence. A partition may begin between the two halves of a probe. */

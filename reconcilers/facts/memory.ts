@@ -210,6 +210,14 @@ export interface NodeMemory extends WitnessMemory {
   readonly runBesideHost?: string | undefined;
   /** Whether its Redis has started since its host was last heard. The whole machine may have, and then no watch runs there. */
   readonly mayLackWatch?: boolean | undefined;
+  /** Whether its Redis turned new connections away when it last replied. */
+  readonly turnsAway?: boolean | undefined;
+  /** Whether its watchdog stops a Redis that it cannot close, as its host last reported. */
+  readonly stopsRedis?: boolean | undefined;
+  /** Its write fence was dormant at the last probe of its Redis, or was about to be. */
+  readonly needsWaker?: boolean | undefined;
+  /** It is not the primary, and its Redis has exited since it last answered: how a later process starts. */
+  readonly restartsAs?: 'closed' | 'open' | undefined;
   /** The length (s) of the lease that a look last sent to its watch. */
   readonly leaseTold?: number | undefined;
   /** Since when every other node has answered and none was its replica: nothing acknowledges to it (ms). */

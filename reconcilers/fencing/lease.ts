@@ -1,5 +1,6 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
+import { closingOf } from '../facts/clients/turned-away.ts';
 import { hasNoHeir } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { LastRenewal, Memory, NodeMemory } from '../facts/memory.ts';
@@ -7,7 +8,7 @@ import { longestUnseenMs, nodeMemory, roleName } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
 import { lastReception, lastReplicaContact } from './replica-contact.ts';
 import type { Watchdog } from './watchdog-times.ts';
-import { endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
+import { closingMs, endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
 
 /** The terms of a node's lease: how long its programs may run without the controller. */
 export interface LeaseTerms {
@@ -58,14 +59,16 @@ export function renewals(
  * watchdog closes that Redis even if the controller cannot. In a paused group, roles are the operator's.
  */
 function mayBeReplacedPrimary(
-  { spec, status: { currentPrimary, transition, history = [] } }: Pick<GroupFacts, 'spec' | 'status'>,
+  { spec, status: { currentPrimary, transition, history = [], nodes } }: Pick<GroupFacts, 'spec' | 'status'>,
   name: string,
-  { knownRole, redisProcess }: NodeMemory,
+  { knownRole, redisProcess, restartsAs }: NodeMemory,
 ): boolean {
   if (spec.paused || (currentPrimary ?? name) === name || transition?.to === name) return false;
   const hasEnded = redisProcess?.says === 'crashed' || redisProcess?.says === 'stoppedCleanly';
-  const wasPrimary = [transition, ...history].some((change) => change?.from === name);
-  return (knownRole === undefined ? wasPrimary : knownRole === roleName()) && !hasEnded;
+  if (hasEnded || restartsAs === 'closed') return false;
+  if (knownRole !== undefined) return knownRole === roleName();
+  const hasRejoined = nodes?.find((node) => node.name === name)?.inSync !== undefined;
+  return !hasRejoined && [transition, ...history].some((change) => change?.from === name);
 }
 
 /** The length (s) of the lease that runs from the last probe that the host answered. undefined: that probe renewed none. */
@@ -110,11 +113,14 @@ export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: N
 }
 
 /** The terms that a silent node's watchdog may have: those on record, or longer ones that were sent to it last. */
-function watchdogOf({ recorded, memory: { lastRenewal } }: NodeFacts): Watchdog {
+function watchdogOf(node: NodeFacts): Watchdog {
+  const { recorded } = node;
+  const { lastRenewal } = node.memory;
   const { seconds = 0, killAfterSeconds } = recorded?.lease ?? {};
   return {
     seconds: Math.max(seconds, lastRenewal?.seconds ?? 0),
     killAfterSeconds: killAfterSeconds && Math.max(killAfterSeconds, lastRenewal?.killAfterSeconds ?? 0),
+    closing: closingOf(node),
   };
 }
 
@@ -150,18 +156,28 @@ export function isKeptWriting({ hasOutsideReplica, recorded }: NodeFacts): boole
   return hasOutsideReplica && recorded?.lease?.refusesAll !== true;
 }
 
+/** Whether Redis may turn its watchdog away, which cannot stop it either. The lease then proves nothing about writes. */
+export function cannotBeClosed(node: NodeFacts): boolean {
+  // safeguard: closable
+  return closingOf(node) === 'impossible';
+}
+
+/** Whether a watchdog runs on the silent node, and no replica outside the group defeats it. */
+export const isFencedInIsolation = (node: NodeFacts): boolean =>
+  runsOutAt(node) !== undefined && !isKeptWriting(node) && node.memory.mayLackWatch !== true;
+
 /**
  * When (ms) the node's watch certainly makes it refuse writes. The watch allows them for as long as a replica acknowledges.
  * undefined: waiting does not help.
  */
 export function refusesWritesAt(node: NodeFacts, now: number): number | undefined {
   const at = runsOutAt(node);
-  if (at === undefined || isKeptWriting(node) || node.memory.mayLackWatch === true) return undefined;
+  if (at === undefined || !isFencedInIsolation(node) || cannotBeClosed(node)) return undefined;
   // While the controller reaches the node's Redis, the watch allows writes as if a replica were attached.
   const { redisDownSince = now } = node.memory;
   const asked = redisDownSince + longestUnseenMs + leaseTimes.heardMs;
   // safeguard: writes-end
-  return Math.max(at, asked, goesOnUntil(node, lastHeard(node, now))) + endingMs(watchdogOf(node));
+  return Math.max(at, asked, goesOnUntil(node, lastHeard(node, now))) + closingMs(watchdogOf(node));
 }
 
 /** Time (ms) until the node certainly refuses writes; 0 when it does already. */

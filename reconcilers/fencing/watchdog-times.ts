@@ -1,5 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import type { Status } from '../../crd/status.ts';
+import type { LeaseClosing, Status } from '../../crd/status.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
 import { isDependable } from '../facts/power-fence.ts';
 
@@ -35,6 +35,7 @@ export interface Watchdog {
   readonly seconds: number;
   /** Absent: an older script, which counts any acknowledgement, even one that proves no round trip. */
   readonly killAfterSeconds?: number | undefined;
+  readonly closing?: LeaseClosing | undefined;
 }
 
 /** Older scripts count a replica as attached for so long (ms) after its last word. */
@@ -56,6 +57,16 @@ export function replicaPatienceMs(lease: Watchdog & { readonly endsAt: number },
 export function endingMs({ killAfterSeconds }: Watchdog): number {
   const { lookMs, stopDeadlineMs, killMs } = leaseTimes;
   return (killAfterSeconds === undefined ? lookMs + stopDeadlineMs : killAfterSeconds * 1000) + killMs;
+}
+
+/** How long (ms) Redis can accept writes after the lease. */
+export const closingMs = (watchdog: Watchdog): number =>
+  Math.max(endingMs(watchdog), watchdog.closing === undefined ? 0 : leaseTimes.redisStopMs);
+
+/** How long (ms) after a partition the lease proves that Redis refuses writes. */
+export function refusalByLeaseMs(watchdog: Watchdog): number {
+  const renewalMs = probeMs + watchdog.seconds * 1000 + leaseTimes.slackMs;
+  return Math.max(renewalMs, longestUnseenMs + leaseTimes.heardMs) + closingMs(watchdog);
 }
 
 /** What a power loss of the primary's machine costs at most, until the programs are started on another node. */
@@ -95,9 +106,7 @@ export function worstDowntime(
 
 /** With write fencing off, which is the slower case. */
 function byLeaseMs(watchdog: Watchdog, detectionMs: number): number {
-  const renewalMs = probeMs + watchdog.seconds * 1000 + leaseTimes.slackMs;
-  const refusalMs = Math.max(renewalMs, longestUnseenMs + leaseTimes.heardMs) + endingMs(watchdog);
-  const promotionMs = Math.max(detectionMs, refusalMs);
+  const promotionMs = Math.max(detectionMs, refusalByLeaseMs(watchdog));
   if (watchdog.killAfterSeconds !== undefined) return promotionMs;
   // The wait for an older script begins again when its replica is promoted.
   return promotionMs + replicaPatienceMs({ ...watchdog, endsAt: 0 }, 0) + endingMs(watchdog);

@@ -71,6 +71,7 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
   rehearse: { onNode: role, is: [] },
   // A program that must not run is stopped whatever the state of its Redis.
   stopUnits: { onNode: [], is: ['urgent', 'disruptive'] },
+  stopReplaced: { onNode: [], is: ['urgent', 'disruptive'] },
   shutOut: { onNode: [], is: ['urgent', 'disruptive'] },
   beginStop: { onNode: [], is: ['disruptive'] },
   // These bring a node back, or let it go.

@@ -1,12 +1,19 @@
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
+import { closingOf } from '../facts/clients/turned-away.ts';
 import { maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { confirmOff } from '../facts/operator-command.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
-import { isKeptWriting, isWatched, refusesWritesInMs } from '../fencing/lease.ts';
+import {
+  cannotBeClosed,
+  isFencedInIsolation,
+  isKeptWriting,
+  isWatched,
+  refusesWritesInMs,
+} from '../fencing/lease.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 import { lastReplicaContact, missingNode, unreachedNode } from '../fencing/replica-contact.ts';
 import type { Analysis } from '../primary/analysis.ts';
@@ -47,7 +54,8 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   // If its Redis is dead, writes may move at once. The units wait for the end of its lease.
   const isOnlyUnits = need === 'units' && isWatched(from);
   // The end of its lease proves that its units have ended; its Redis may still take writes.
-  const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && !isKeptWriting(from);
+  const isClosedInTime = !isKeptWriting(from) && closingOf(from) === undefined;
+  const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && isClosedInTime;
   // BestEffort counts on the write fence, which a replica on the far side of a partition keeps open.
   const isTrusted =
     group.spec.failover.fencing === 'BestEffort' &&
@@ -80,6 +88,8 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
   const missing = missingNode(othersThan(nodes, from));
   if (missing !== undefined)
     return `its own watch proves nothing: ${missing} does not answer either and may still be its replica`;
+  if (cannotBeClosed(from))
+    return 'it may still accept writes: its Redis turned new connections away, and its watchdog cannot stop that Redis';
   return isKeptWriting(from)
     ? 'it may still take writes: it had a replica that is not in spec.nodes, and the understudy-node installed there is too old to refuse writes in that case'
     : 'nothing proves that it is off';
@@ -98,13 +108,13 @@ function refusalByLease(
 ): number | undefined {
   const byWatch = refusesWritesInMs(from, now);
   // Another silent node may still be its replica, and keep it accepting writes forever.
-  if (byWatch === undefined || missingNode(othersThan(nodes, from)) !== undefined) return undefined;
+  if (!isFencedInIsolation(from) || missingNode(othersThan(nodes, from)) !== undefined) return undefined;
   const { redisDownSince } = from.memory;
   // safeguard: refuses-alone
   if (from.lastSeen?.refusesAlone !== true || redisDownSince === undefined) return byWatch;
   // Its replicas may have acknowledged writes until a little after they last heard it.
   const silent = now - Math.max(redisDownSince, lastReplicaContact(from, now));
-  return Math.min(byWatch, Math.max(0, refusalMs - silent));
+  return Math.min(byWatch ?? refusalMs, Math.max(0, refusalMs - silent));
 }
 
 function waitsForLease(group: GroupFacts, from: NodeFacts, retryInMs: number): Finding {

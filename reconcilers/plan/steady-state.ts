@@ -19,6 +19,7 @@ import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
 import { warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
 import { assignments, redisStarts } from './redis-starts.ts';
+import { replacedPrimaryStops } from './replaced-primary.ts';
 import { backupRetries, saveRetries } from './retries.ts';
 import { temporaryChanges } from './settings/apply-overrides.ts';
 import { unsavedWrites } from './settings/config-files.ts';
@@ -57,6 +58,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
     ...start.actions,
     ...endUnits(primary, toEnd(group, primary), group.now),
     ...assignments(group, primary.name),
+    ...replacedPrimaryStops(group, primary),
     ...guardActions(group, primary),
     ...replicas.actions /* safeguard: repoint-replicas */,
     ...unfinished.persist,

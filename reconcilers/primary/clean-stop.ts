@@ -1,8 +1,10 @@
 /** A primary that has stopped cleanly has saved its writes, so no standby that lacks any replaces it (docs/design/failover.md). */
+
 import type { CleanStop } from '../../crd/status/internal-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
+import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
@@ -23,6 +25,7 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const node = group.nodes.find(({ name }) => name === status.currentPrimary);
   const sight = node && lastSightOf(status, node);
   if (node === undefined || sight === undefined || status.stoppedRedis?.includes(node.name)) return undefined;
+  if (isStoppedByWatchdog(node)) return undefined;
   const { name, data, memory } = node;
   const { replicationId } = sight;
   const recorded = status.internal?.cleanStop;

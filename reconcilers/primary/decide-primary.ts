@@ -1,5 +1,6 @@
 import { joined, runOn, say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
+import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -119,9 +120,11 @@ function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis)
   const { reason } = analysis;
   const unverified = whyUnverified(group, current);
   if (unverified !== undefined) return { blocked: { reason, ...say`${analysis} ${unverified}` } };
-  if (reason !== Reason.PrimaryUnreachable) return { blocked: { reason, ...say`${analysis}` } };
+  // A primary that has only fenced itself comes back with all its writes, so its start does not wait for the grace period.
+  if (reason !== Reason.PrimaryUnreachable && !isStoppedByWatchdog(current))
+    return { blocked: { reason, ...say`${analysis}` } };
   const remedy = redisToStart(group, current);
-  const back = wayBack(group, current, remedy) ?? wayOn(group, current);
+  const back = wayBack(group, current, remedy) ?? (isStoppedByWatchdog(current) ? '' : wayOn(group, current));
   const blocked = { reason, ...say`${analysis}${back}` };
   return { blocked, ...(remedy === undefined ? {} : { remedy }) };
 }

@@ -2,6 +2,7 @@ import type { Status } from '../../crd/status.ts';
 import { backoffLeftMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { redisLog } from '../facts/causes/redis-log.ts';
+import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { endedUnit } from '../facts/process-evidence.ts';
@@ -89,8 +90,8 @@ function hasFailed({ redis, host }: NodeFacts): boolean {
 
 /** A fence of ours stopped it, or its first start is up to the controller. */
 export function isOursToStart({ status }: Pick<GroupFacts, 'status'>, node: NodeFacts): boolean {
-  const isFenced = endedUnit(node) !== undefined && status.stoppedRedis?.includes(node.name) === true;
-  return isFenced || isNeverStarted(node);
+  const isFenced = status.stoppedRedis?.includes(node.name) === true || isStoppedByWatchdog(node);
+  return (isFenced && endedUnit(node) !== undefined) || isNeverStarted(node);
 }
 
 /** A Redis that was never started, while no primary is known. */

@@ -47,6 +47,12 @@ reasons:
     remedy: In an outage, power the node off, then run `understudy confirm-off NODE`. Otherwise set `nodes[].fence`, get a lease (`nodes[].ssh`, a program and `failover.leaseSeconds`), choose `BestEffort` fencing, or acknowledge it.
     advice: judgement
     repaired: { ground: unproved }
+  WriteFenceUnproven:
+    title: A failover cannot rely on the write fence
+    meaning: The primary's Redis turns new connections away, so its watchdog might not wake the write fence. After a partition or a power loss, writes wait for the lease. If the watchdog cannot stop Redis either, they wait for you.
+    remedy: Raise `maxclients`, close leaked connections, or fix the login. Update an older node script with `understudy node install`.
+    advice: judgement
+    repaired: { ground: choice, detail: "a higher limit, or fewer clients" }
   WaitingForLease:
     meaning: An unreachable node may accept writes or run programs until its lease expires.
     remedy: Wait until the time in the message. Or power the node off, then run `understudy confirm-off NODE`.

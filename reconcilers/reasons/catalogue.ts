@@ -61,6 +61,7 @@ export const catalogue = {
   "FailoverIsManual": {"advice":"judgement"},
   "CoolingDown": {"severity":"info","advice":"judgement"},
   "FencingMissing": {"advice":"judgement"},
+  "WriteFenceUnproven": {"title":"A failover cannot rely on the write fence","advice":"judgement"},
   "WaitingForLease": {"advice":"judgement"},
   "ClientsLockedOut": {"advice":"judgement"},
   "WaitingForSnapshot": {"severity":"info"},

@@ -83,7 +83,13 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
     otherwise: () => yes(Reason.ProgramsAlive, 'Every program with a heartbeat gives signs of life.'),
   },
   FailoverReady: {
-    summary: (own, { spec }) => own.find((one) => !isAcknowledged(spec, one)) ?? own[0],
+    summary: (own, { spec }) => {
+      const open = own.filter((one) => !isAcknowledged(spec, one));
+      const [first = own[0], ...others] = open;
+      // The fault that causes it comes first, but does not say what a failover would cost.
+      const cost = others.filter(({ reason }) => reason === Reason.WriteFenceUnproven);
+      return cost.length === 0 ? first : { ...first, ...joined([first, ...cost], '\n') };
+    },
     otherwise: () => yes(Reason.WouldSucceed, 'A failover would succeed now.'),
   },
   SettingsAlike: {

@@ -1,5 +1,6 @@
 import type { Check } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
+import { closingOf } from '../facts/clients/turned-away.ts';
 import { needsStopProof } from '../facts/condition-of.ts';
 import { hasNoHeir } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -9,6 +10,7 @@ import { canUseRefusal } from '../fencing/isolated-writes.ts';
 import { isKeptWriting, isWatched } from '../fencing/lease.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
 import { missingNode, unreachedNode } from '../fencing/replica-contact.ts';
+import { refusalByLeaseMs } from '../fencing/watchdog-times.ts';
 import { fenceFault } from '../findings/power-fences.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -73,6 +75,29 @@ function keptGoing(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const advice = say`${name} has a replica that is not in spec.nodes. If ${name} were cut off together with it, ${name} would go on taking writes, and nobody could fail over. Add that replica to spec.nodes, or detach it, or give ${name} a spec.nodes[].fence, or update the script there by running: ${installNode(group, name)}`;
   return { reason: Reason.FencingMissing, ...advice };
 }
+
+/** Finds a primary whose write fence no promotion would rely on, because Redis turns new connections away. */
+export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
+  const { name, host, data, recorded } = node;
+  const [lease, closing] = [recorded?.lease, closingOf(node)];
+  if (lease === undefined || closing === undefined || !isWatched(node) || host.state !== 'answers')
+    return undefined;
+  if (node.lastSeen?.refusesAlone === true || group.spec.failover.fencing === 'BestEffort') return undefined;
+  if (isDependable(node.powerFence)) return undefined;
+  const whom = data === undefined ? 'the controller' : 'new connections';
+  const fact = `Redis on ${name} turns ${whom} away, so a failover cannot rely on its write fence.`;
+  const cure = 'Raise maxclients, close leaked connections, or fix the login.';
+  const reason = Reason.WriteFenceUnproven;
+  if (closing === 'byStop') {
+    const seconds = Math.ceil(refusalByLeaseMs({ ...lease, closing }) / 1000);
+    const message = `${fact} If ${name}'s machine failed or were cut off, writes would wait about ${seconds} s for its lease. ${cure}`;
+    return { reason, subject: name, message };
+  }
+  const update =
+    host.isOutdated === true ? say` To update its node script, run: ${installNode(group, name)}` : '';
+  const advice = say`${fact} Its watchdog cannot stop that Redis either. If ${name}'s machine failed or were cut off, the failover would wait for an operator. ${cure}${update}`;
+  return { reason, subject: name, ...advice };
+};
 
 /** Programs start only once they are proved stopped on every other node, also on a standby that is lost. */
 export const lostStandby: Check<Place> = ({ group, node }) => {

@@ -35,6 +35,7 @@ import { wayBack } from '../primary/remedy.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
 import { isSetUpOtherwise, whyNotReached } from './address-findings.ts';
 import { everyObstacle } from './failover-readiness.ts';
+import { unprovenWriteFence } from './fencing-readiness.ts';
 import { guardFindings } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
 import { loginFindings } from './login-findings.ts';
@@ -57,6 +58,10 @@ const checks: readonly Check[] = [
   { keeps: 'ProgramsAlive', find: ({ group, primary }) => primary && whyNotAlive(group, primary) },
   { keeps: 'FailoverReady', find: ({ group, primary }) => everyObstacle(group, primary) },
   { keeps: 'FailoverReady', find: stuckFailover },
+  {
+    keeps: 'FailoverReady',
+    find: ({ group, primary }) => primary && unprovenWriteFence({ group, node: primary }),
+  },
   { keeps: 'SettingsAlike', find: ({ group, primary }) => settingsDifferences(group, primary) },
   { keeps: 'ResyncGuarded', find: ({ group }) => guardFindings(group) },
   { keeps: 'DrillsPass', find: ({ group }) => whyNotDrilled(group) },

@@ -6,6 +6,7 @@ import {
 } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { redisLogFile } from '../facts/causes/redis-log.ts';
+import { closingOf, isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { askedEpoch, type GroupFacts, type NodeFacts } from '../facts/group-facts.ts';
@@ -30,6 +31,7 @@ import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
 import { withFields } from '../fields.ts';
 import { holdsLostData } from '../lineage/ranking.ts';
 import type { Plan } from '../plan/plan.ts';
+import { turnsAwayAfterRestart } from '../plan/replaced-primary.ts';
 import { unsavedNodes } from '../plan/settings/config-files.ts';
 import { passwordRotation } from '../plan/settings/password-rotation.ts';
 import { settingsOnRecord } from '../plan/settings/removed-settings.ts';
@@ -151,7 +153,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
         unannounced: (data === undefined ? recorded?.unannounced : data.isUnannounced) || undefined,
         logFile: redisLogFile(node),
         ...addressesOnRecord(group, node),
-        lease: leaseOf(node, group.spec.failover.leaseSeconds),
+        lease: withClosing(leaseOf(node, group.spec.failover.leaseSeconds), node),
         outsideReplica: node.hasOutsideReplica || undefined,
         redisOutsideUnit: node.runsOutsideUnit || undefined,
         inSync:
@@ -195,6 +197,11 @@ function leaseOf({ host, memory, recorded }: NodeFacts, leaseSeconds: number): N
   return { state, seconds: leaseSeconds > 0 ? announced : last, ...refusal, ...kill };
 }
 
+function withClosing(lease: NodeStatus['lease'], node: NodeFacts): NodeStatus['lease'] {
+  const closing = lease?.state === 'absent' ? undefined : closingOf(node);
+  return lease === undefined || lease.closing === closing ? lease : withFields(lease, { closing });
+}
+
 function unitStates(node: NodeFacts): NodeStatus['units'] {
   if (node.host.state !== 'answers') return unmanagedUnits(node.recorded);
   return node.host.units.map((unit) => ({
@@ -203,7 +210,7 @@ function unitStates(node: NodeFacts): NodeStatus['units'] {
   }));
 }
 
-/** Nodes whose Redis this plan ends, or an earlier one stopped, if they have not answered since. */
+/** Nodes whose Redis this plan ends, or an earlier one or the watchdog stopped, if they have not answered since. */
 function stoppedRedis(
   { nodes, status, spec }: Pick<GroupFacts, 'nodes' | 'status' | 'spec'>,
   planned: readonly Effect[],
@@ -215,10 +222,13 @@ function stoppedRedis(
     .filter(({ host }) => processEvidence(host) === 'stoppedCleanly')
     .map(({ name }) => name);
   const ends = (action: Effect) =>
+    action.kind === 'stopReplaced' ||
     (action.kind === 'fence' && action.method === 'stopRedis' && !byOperator.includes(action.node)) ||
     (action.kind === 'kill' && action.units.includes(spec.redis.unit));
   const begun = planned.flatMap((action) => (ends(action) && 'node' in action ? [action.node] : []));
-  return [...new Set([...before, ...begun])].sort();
+  const byWatchdog = nodes.filter(isStoppedByWatchdog).map(({ name }) => name);
+  const givenUp = nodes.filter(turnsAwayAfterRestart).map(({ name }) => name);
+  return [...new Set([...before, ...begun, ...byWatchdog])].filter((name) => !givenUp.includes(name)).sort();
 }
 
 /** Former primaries whose demotion is planned or not known to be complete. They stay recorded until it is. */

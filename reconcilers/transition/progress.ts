@@ -100,6 +100,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'setPasswordHash':
     case 'shutOut':
     case 'startRedis':
+    case 'stopReplaced':
     case 'switchOn':
     case 'warmUp':
       return progress;
@@ -131,9 +132,9 @@ function figures({
   };
 }
 
-/** A probe that stands in for one of another node. The sizes of their files are unrelated. */
+/** A probe that stands in for one of another node. Their files and their write fences are unrelated. */
 export const ofAnotherNode = (probe: LastSeen | undefined): LastSeen | undefined =>
-  probe && withFields(probe, { aofBytes: undefined });
+  probe && withFields(probe, { aofBytes: undefined, refusesAlone: undefined });
 
 /** What the open change has handed to its new primary. It may die before anybody sees it as the primary. */
 export function handedTo(

@@ -92,6 +92,7 @@ export async function executeAction(
     case 'endScript':
       return node.redis.endScript();
     case 'assignStandby':
+    case 'stopReplaced':
     case 'startRedis':
     case 'allowStop':
     case 'expectAddress':

@@ -2520,7 +2520,7 @@ spec:
                         format: int64
                         minimum: 0
                 stoppedRedis:
-                  description: Nodes whose Redis the controller stopped to fence it. The controller starts it again
+                  description: Nodes whose Redis the controller or a watchdog stopped to fence it. The controller starts it again
                   type: array
                   items:
                     description: Name of a node
@@ -4381,6 +4381,12 @@ spec:
                             description: "How long after the lease has expired the units are killed. Absent: an older node script, which may take longer"
                             type: number
                             minimum: 0
+                          closing:
+                            description: "Only while Redis turns new connections away. byStop: the watchdog may have to stop Redis, which takes longer. impossible: it cannot, so Redis may accept writes after the lease has expired"
+                            type: string
+                            enum:
+                              - byStop
+                              - impossible
                       units:
                         description: The units of the group on this node
                         type: array

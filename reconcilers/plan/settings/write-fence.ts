@@ -1,4 +1,5 @@
 /** Sets and lifts the write fence (docs/design/fencing.md#write-fencing). */
+
 import type { Action, Effect, EffectOf } from '../../action.ts';
 import {
   awakeFence,
@@ -14,6 +15,7 @@ import {
 import { nodeOf } from '../../facts/derive.ts';
 import { hasNoHeir } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
+import { mayBeDormant } from '../../facts/last-seen.ts';
 import { losesReplicaToResync } from '../../facts/replication/full-resync.ts';
 import { canUseRefusal, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
 import { isWatched } from '../../fencing/lease.ts';
@@ -75,11 +77,12 @@ export function isRiskyLift(group: GroupFacts, action: Action): boolean {
  * An awake fence refuses writes as soon as the standby's link closes, before the controller can lift it. So it is dormant for
  * as long as the primary's watchdog can wake it.
  */
-export function dormancyChange({ name, primary, host }: NodeFacts, canRefuse: boolean): Effect[] {
+export function dormancyChange(node: NodeFacts, canRefuse: boolean): Effect[] {
+  const { name, primary } = node;
   // safeguard: dormant-if-watched
-  const mayBeDormant = canRefuse && host.state === 'answers' && host.lease?.wakesFence === true;
-  if (primary === undefined || isDormant(primary) === mayBeDormant) return [];
-  const settings = mayBeDormant ? dormantFence : awakeFence;
+  const maySleep = canRefuse && mayBeDormant(node);
+  if (primary === undefined || isDormant(primary) === maySleep) return [];
+  const settings = maySleep ? dormantFence : awakeFence;
   return [{ kind: 'applyConfig', node: name, settings, replicationLogin: false, isTransient: true }];
 }
 

@@ -56,6 +56,8 @@ export function actionText(action: Action): string {
       return `Retry the failed snapshot on ${action.node} (BGSAVE).`;
     case 'endScript':
       return `Stop the script that blocks Redis on ${action.node} (SCRIPT KILL).`;
+    case 'stopReplaced':
+      return `Stop Redis on the replaced primary ${action.node}: it turns the controller away.`;
     case 'assignStandby':
       return `Tell the host of ${action.node} that its Redis is no longer the primary.`;
     case 'startRedis':

@@ -10,6 +10,7 @@ import { start } from './node-faults.ts';
 import { placementFaultKinds } from './placement-faults.ts';
 import { routineKinds } from './routines.ts';
 import type { ScenarioEvent } from './scenario.ts';
+import { writeFenceFaultKinds } from './write-fence-faults.ts';
 
 /** Kinds that only scenarios use, or that are drawn apart: another kind in the draw would change every seed. */
 const onlyInScenarios: readonly string[] = [
@@ -25,6 +26,7 @@ const onlyInScenarios: readonly string[] = [
   ...fenceFaultKinds,
   ...routineKinds,
   ...commandKinds,
+  ...writeFenceFaultKinds,
 ];
 
 /** The manual promises less after a change by hand, a waived guarantee, a freeze in mid-command or the loss of status. */

@@ -18,6 +18,7 @@ import type { SuccessionKind } from './successions.ts';
 import { successions } from './successions.ts';
 import type { WireFaultKind } from './wire-faults.ts';
 import { wireFaults } from './wire-faults.ts';
+import { type WriteFenceFaultKind, writeFenceFaults } from './write-fence-faults.ts';
 
 export type FaultKind =
   | DataFaultKind
@@ -30,6 +31,7 @@ export type FaultKind =
   | PlacementFaultKind
   | FenceFaultKind
   | RoutineKind
+  | WriteFenceFaultKind
   | CommandKind
   | EditKind;
 
@@ -46,6 +48,7 @@ export function faultsUnder(context: FaultContext): Readonly<Record<FaultKind, F
     ...placementFaults(context),
     ...fenceFaults(context),
     ...routines(context),
+    ...writeFenceFaults(context),
     ...commands(context),
   };
 }

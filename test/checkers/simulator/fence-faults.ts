@@ -1,5 +1,4 @@
 import { goOn, hang, takesWrites } from '../../support/node/server.ts';
-import { hasWatchdog, killWatchdog, restartWatchdog, type Watched } from '../../support/node/watchdog.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
 import type { FenceTrouble } from './hypervisor.ts';
 import { fenceOf } from './sim-fence-port.ts';
@@ -13,16 +12,10 @@ export const fenceFaultKinds = [
   'swapFences',
   'duplicateFence',
   'suspend',
-  'fillClients',
-  'restartWatchdog',
-  'killWatchdog',
 ] as const;
 export type FenceFaultKind = (typeof fenceFaultKinds)[number];
 
-/**
- * Power fences that fail, hang, act late or point at the wrong machine, the fault that only a power fence makes safe, and
- * what takes its waker from a write fence.
- */
+/** Power fences that fail, hang, act late or point at the wrong machine, and the fault that only a power fence makes safe. */
 export function fenceFaults(context: FaultContext): Readonly<Record<FenceFaultKind, Fault>> {
   const peerOf = (name: string): string => context.stage.options.names.find((one) => one !== name) ?? name;
   return {
@@ -34,33 +27,7 @@ export function fenceFaults(context: FaultContext): Readonly<Record<FenceFaultKi
     swapFences: (name) => misdirect(context, { [name]: peerOf(name), [peerOf(name)]: name }),
     duplicateFence: (name) => misdirect(context, { [name]: peerOf(name) }),
     suspend: (name) => suspend(context, name),
-    fillClients: (name) => fillClients(context, name),
-    restartWatchdog: (name) => endWatchdog(context, name, 'restarted', restartWatchdog),
-    killWatchdog: (name) => endWatchdog(context, name, 'killed', killWatchdog),
   };
-}
-
-function fillClients(context: FaultContext, name: string): void {
-  const server = context.stage.server(name);
-  if (server.process !== 'running') return;
-  context.note(`${name}'s Redis is at maxclients`);
-  server.isFull = true;
-  context.mendLater(() => {
-    if (server.isFull) context.note(`${name}'s Redis accepts connections`);
-    server.isFull = false;
-  });
-}
-
-function endWatchdog(
-  context: FaultContext,
-  name: string,
-  how: string,
-  end: (watched: Watched) => void,
-): void {
-  const watched = context.stage.watched(name);
-  if (!hasWatchdog(watched)) return;
-  context.note(`${name}'s watchdog is ${how}`);
-  end(watched);
 }
 
 function trouble(context: FaultContext, name: string, kind: FenceTrouble): void {

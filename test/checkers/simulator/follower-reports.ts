@@ -18,6 +18,8 @@ export class FollowerReports {
   readonly #canReport: () => boolean;
   #report: Peer | undefined;
   #probe: { readonly reach: Reach; readonly endsAt: number } | undefined;
+  /** The nodes to whose Redis it has a connection. A leader closes those that it had as a follower. */
+  #connected: readonly string[] = [];
   #probesAt = 0;
   /** Each probe would repeat the last report, so none is played. */
   #isSteady = false;
@@ -47,9 +49,11 @@ export class FollowerReports {
     if (!this.#canReport()) {
       this.#isSteady = false;
       this.#probe = undefined;
+      this.#connected = [];
       return;
     }
     const reach = this.#reach();
+    this.#connected = reach.redis;
     this.#isSteady &&= isSame(reach, this.#report?.reach);
     if (this.#isSteady || now < this.#probesAt) return;
     this.#probe ??= { reach, endsAt: now + this.#durationMs(reach) };
@@ -66,8 +70,9 @@ export class FollowerReports {
     const { stage, time } = network;
     const { name } = this.seat;
     const { names } = stage.options;
+    const served = names.filter((node) => !stage.server(node).isFull || this.#connected.includes(node));
     return {
-      redis: names.filter((node) => network.reaches(name, node) && hears(stage.server(node), time.now)),
+      redis: served.filter((node) => network.reaches(name, node) && hears(stage.server(node), time.now)),
       hosts: names.filter((node) => network.reaches(`${name}/host`, node)),
     };
   }

@@ -1,6 +1,7 @@
 import type { Server } from '../../support/node/server.ts';
 import { isBusy } from '../../support/node/server.ts';
 import type { Stage } from '../../support/node/stage.ts';
+import { hasStoppedRedis } from '../../support/node/watchdog.ts';
 
 /** Why a primary cannot be used, as far as anybody could find out. */
 type Ill = 'stopped' | 'stopping' | 'crashed' | 'hung' | 'blocked' | 'busy' | 'loading' | 'unreachable';
@@ -124,6 +125,9 @@ export class Outages {
       return server.hung.by === 'lastSave' ? 'stopping' : 'blocked';
     if (server.process === 'hung') return 'hung';
     if (server.process === 'loading' && !this.#isHeardOf(server)) return 'unreachable';
+    // Its own fence does not end the outage of a primary that is cut off.
+    if (hasStoppedRedis(this.#stage.machine(server.name), server) && !this.#isHeardOf(server))
+      return 'unreachable';
     if (server.process !== 'running') return server.process;
     return this.#isReached(server) ? undefined : 'unreachable';
   }

@@ -22,6 +22,7 @@ export const two: Partial<Setting> = {
   wayMs: 1,
   messageFaults: 0,
 };
+const watched: Partial<Setting> = { ...two, leaseSeconds: 15, hooked: ['a', 'b'], watchdog: 'usual' };
 const three: Partial<Setting> = { ...two, names: ['a', 'b', 'c'] };
 const fenced: Partial<Setting> = { ...two, fencedNodes: ['a', 'b'] };
 
@@ -35,6 +36,79 @@ export const scenarios: readonly Scenario[] = [
     events: [
       { at: 60, fault: 'stop', node: 'b', lasts: 120 },
       { at: 70, fault: 'wipe', node: 'a', lasts: 5 },
+    ],
+  },
+  {
+    name: 'a primary at maxclients is cut off, and then loses its waker',
+    setting: watched,
+    minutes: 3,
+    foundAs: 'overlap',
+    events: [
+      { at: 10, fault: 'fillClients', node: 'a', lasts: 150 },
+      { at: 20, fault: 'unplug', node: 'a', lasts: 60 },
+      { at: 23.4, fault: 'killWatchdogUnit', node: 'a' },
+    ],
+  },
+  {
+    name: 'a primary with the node script of 0.4.0 turns a new controller away, and is cut off',
+    setting: { ...watched, watchdog: 'previous' },
+    minutes: 3,
+    foundAs: 'overlap',
+    events: [
+      { at: 10, fault: 'kill', lasts: 2 },
+      { at: 11, fault: 'fillClients', node: 'a', lasts: 150 },
+      { at: 20, fault: 'unplug', node: 'a', lasts: 60 },
+    ],
+  },
+  {
+    name: 'a primary with the node script of 0.4.0 loses its waker while only its host answers, and is cut off',
+    setting: { ...watched, watchdog: 'previous' },
+    minutes: 3,
+    foundAs: 'overlap',
+    events: [
+      { at: 10, fault: 'cutRedis', node: 'a', lasts: 70 },
+      { at: 12, fault: 'fillClients', node: 'a', lasts: 150 },
+      { at: 13, fault: 'restartWatchdog', node: 'a' },
+      { at: 20, fault: 'unplug', node: 'a', lasts: 60 },
+    ],
+  },
+  {
+    name: 'a replaced primary that turns the controller away rejoins, and takes its role back',
+    setting: watched,
+    minutes: 4,
+    foundAs: 'leader',
+    leader: 'a',
+    events: [
+      { at: 10, fault: 'fillClients', node: 'a', lasts: 300 },
+      { at: 20, fault: 'unplug', node: 'a', lasts: 60 },
+      { at: 100, fault: 'request', node: 'b' },
+      { at: 150, fault: 'request', node: 'a' },
+    ],
+  },
+  {
+    name: 'a replaced primary that its watchdog has stopped rejoins, and takes its role back',
+    setting: watched,
+    minutes: 4,
+    foundAs: 'leader',
+    leader: 'a',
+    events: [
+      { at: 10, fault: 'fillClients', node: 'a', lasts: 300 },
+      { at: 15, fault: 'restartWatchdog', node: 'a' },
+      { at: 20, fault: 'unplug', node: 'a', lasts: 60 },
+      { at: 100, fault: 'request', node: 'b' },
+      { at: 150, fault: 'request', node: 'a' },
+    ],
+  },
+  {
+    name: 'a watchdog stops a primary at maxclients while the controller is away',
+    setting: watched,
+    minutes: 2,
+    leader: 'a',
+    events: [
+      { at: 10, fault: 'fillClients', node: 'a', lasts: 400 },
+      { at: 15, fault: 'restartWatchdog', node: 'a' },
+      { at: 20, fault: 'kill', lasts: 60 },
+      { at: 21, fault: 'cutPeers', node: 'a', lasts: 50 },
     ],
   },
   {

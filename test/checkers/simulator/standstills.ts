@@ -1,7 +1,7 @@
 import { missingFrom } from '../../support/node/history.ts';
 import type { Server } from '../../support/node/server.ts';
 import { isThere, takesWrites } from '../../support/node/server.ts';
-import { watchdogFence } from '../../support/node/watchdog.ts';
+import { hasStoppedRedis, watchdogFence } from '../../support/node/watchdog.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
 import type { Witnesses } from './outages.ts';
@@ -175,7 +175,8 @@ export class Standstills {
     if (heir !== undefined) return { words: `${heir.name} could, since ${primary} can be ended` };
     if (!isThere(old) && missingFrom(old.snapshot, old.data) === 0) {
       const words = `${primary} could be started with all that it had`;
-      if (old.process === 'stopped') return { words, excuse: 'stopped-primary' };
+      const isByPerson = old.process === 'stopped' && !hasStoppedRedis(stage.machine(primary), old);
+      if (isByPerson) return { words, excuse: 'stopped-primary' };
       return { words, excuse: this.#mayBeWiped(old, leader) ? 'primary-not-restarted' : undefined };
     }
     return heirs.length === 0

@@ -9,6 +9,27 @@ export interface Undone extends Omit<Break, 'name' | 'foundAs'> {
 
 export const undone: readonly Undone[] = [
   {
+    scenario: 'a primary at maxclients is cut off, and then loses its waker',
+    mutation: { 'waker-has-room': 'true' },
+  },
+  {
+    scenario: 'a primary with the node script of 0.4.0 turns a new controller away, and is cut off',
+    mutation: { closable: 'false' },
+  },
+  {
+    scenario:
+      'a primary with the node script of 0.4.0 loses its waker while only its host answers, and is cut off',
+    mutation: { 'lost-waker': 'false' },
+  },
+  {
+    scenario: 'a replaced primary that turns the controller away rejoins, and takes its role back',
+    mutation: { 'stop-replaced': '[]' },
+  },
+  {
+    scenario: 'a replaced primary that its watchdog has stopped rejoins, and takes its role back',
+    mutation: { 'watchdog-stop': 'false' },
+  },
+  {
     scenario: 'the standby cannot save for a minute, and the controller repeats the save',
     mutation: { 'retry-save': 'false' },
   },

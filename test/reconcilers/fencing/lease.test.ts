@@ -184,6 +184,7 @@ const standby: NodeMemory = { ...heard, knownRole: 'replica of ct100' };
 const replaced: NodeMemory = { ...heard, knownRole: 'primary' };
 const both = { ct100: { memory: heard }, ct101: { memory: standby } };
 const beside = (memory: NodeMemory) => ({ ...both, ct101: { memory } });
+const failedOver = { history: [{ from: 'ct101', to: 'ct100' } as never] };
 const unwatched = { lease: { state: 'absent', seconds: 0 } } as const;
 const neverArmed = {
   ct100: { memory: heard, recorded: unwatched },
@@ -202,8 +203,13 @@ const renewed: readonly (readonly [string, GroupTerms, object])[] = [
   ['this controller has never seen the role of ct101', { nodes: beside(heard) }, { ct100: 15, ct101: 15 }],
   [
     'an earlier controller has failed over from ct101',
-    { nodes: beside(heard), status: { history: [{ from: 'ct101', to: 'ct100' } as never] } },
+    { nodes: { ...both, ct101: { memory: heard, recorded: { inSync: undefined } } }, status: failedOver },
     { ct100: 15 },
+  ],
+  [
+    'ct101 has been in sync since that failover',
+    { nodes: beside(heard), status: failedOver },
+    { ct100: 15, ct101: 15 },
   ],
   [
     'the Redis of the former primary ct101 has crashed, and its programs may still be stopping',

@@ -11,7 +11,7 @@ import { endProcess, isShut, snapshotFile, startProcess } from './server.ts';
 import type { Stage } from './stage.ts';
 import { assignStandby } from './start-hook.ts';
 import { beginStop, crash, isPastGate, isUnknown, type SimUnit } from './unit.ts';
-import { hasWatchdog, renew, restartWatchdog } from './watchdog.ts';
+import { hasWatchdog, notePromise, renew, restartWatchdog } from './watchdog.ts';
 
 export interface HostCommand {
   readonly verb: string;
@@ -56,10 +56,12 @@ export abstract class HostCalls extends HostDouble {
     if (lease !== undefined) renew(machine, lease, { askedAt, now });
     const mayArm = lease !== undefined && lease.seconds > 0 && lease.epoch >= machine.epoch;
     if (mayArm && !wasWatched) this.#arm();
+    if (mayArm) notePromise(watched, lease);
     machine.leavingSeenAt = now;
     const view = hostView(this.#stage, machine.name, units);
-    // Each new adapter restarts a running watchdog, and reports what the previous one promised (node-witness.ts).
-    if (mayArm && !this.#armed.has(machine.name) && machine.leaving === undefined) this.#arm();
+    // Each new adapter arms the node. An older script then restarts its watchdog, and the view has the previous promise.
+    const isRestarted = !machine.stopsRedis && !this.#armed.has(machine.name);
+    if (mayArm && isRestarted && machine.leaving === undefined) this.#arm();
     return view;
   }
 
@@ -119,13 +121,14 @@ export abstract class HostCalls extends HostDouble {
   override order(order: HostOrder, epoch: number): Promise<Outcome> {
     const { machine } = this;
     const apply = (): Outcome => {
-      if ((order === 'startRedis' || order === 'stopRedis') && !machine.hasRedisUnit)
+      if (['startRedis', 'stopRedis', 'stopReplaced'].includes(order) && !machine.hasRedisUnit)
         return refused('UnknownUnit', `There is no unit ${redisUnitName}.`);
       if (order === 'assignStandby') assignStandby(this.#stage.server(machine.name), epoch);
       if (order === 'allowStop') machine.leaving = 'goes';
       if (order === 'expectAddress') this.#stage.expectAddress(machine.name);
       if (order === 'startRedis') startProcess(this.#stage.server(machine.name), this.#stage.now);
-      return order === 'stopRedis' ? this.#stopRedis() : done;
+      if (order === 'stopReplaced') return this.#stopRedis({ sparesWorking: !machine.stopsRedis });
+      return order === 'stopRedis' ? this.#stopRedis({ sparesWorking: true }) : done;
     };
     return this.send({ verb: order, epoch, apply });
   }
@@ -169,7 +172,7 @@ export abstract class HostCalls extends HostDouble {
     return left.length === 0 ? done : { ...lost, message: `${left.join(', ')} is still stopping` };
   }
 
-  #stopRedis(): Outcome {
+  #stopRedis({ sparesWorking }: { sparesWorking: boolean }): Outcome {
     const { now } = this.#stage;
     const server = this.#stage.server(this.machine.name);
     // Reported even if it is refused below, because an older node script does not check.
@@ -177,7 +180,7 @@ export abstract class HostCalls extends HostDouble {
     // A Redis that works on its own machine is not stopped (deploy/node/redis.sh, works_here).
     const works = server.role === 'replica' ? server.link === 'up' : !isShut(server, now);
     // One at maxclients turns that question away.
-    if (server.process === 'running' && works && !server.isFull)
+    if (sparesWorking && server.process === 'running' && works && !server.isFull)
       return refused('RedisAnswers', 'its Redis answers there');
     // A process that hangs is killed in the end.
     endProcess(server, server.process === 'hung' ? 'crashed' : 'stopped', now);

@@ -4,7 +4,7 @@ import { cpuSecondsOf, type Server } from './server.ts';
 import type { Stage } from './stage.ts';
 import { hookView } from './start-hook.ts';
 import { unitView } from './unit.ts';
-import { leaseView } from './watchdog.ts';
+import { hasStoppedRedis, leaseView } from './watchdog.ts';
 
 export const redisUnitName = 'redis-server.service';
 
@@ -20,6 +20,7 @@ export function hostView(stage: Stage, node: string, asked?: readonly string[]):
     epoch: machine.epoch,
     ...hookView(stage.server(node)),
     lease: leaseView(stage.watched(node)),
+    ...(hasStoppedRedis(machine, stage.server(node)) && { redisStoppedByWatchdog: true }),
     freeDiskBytes: 1e12,
     ...(machine.copies.length === 0 ? {} : { copies: machine.copies.map(({ file }) => file) }),
     ...(machine.copying === undefined ? {} : { copying: { state: 'running' } }),

@@ -54,6 +54,12 @@ export interface Machine {
   refusesAll: boolean;
   /** false: its script is that of 0.3.0 or older, or it has no bash, so its watchdog has no waker. */
   wakesFence: boolean;
+  /** false: its script is that of 0.4.0 or older. Its watchdog stops no Redis, and its waker ends without waking the fence. */
+  stopsRedis: boolean;
+  /** A controller may rely on its waker, which has not woken the fence since. */
+  hasPromised?: boolean;
+  /** The incarnation of the Redis that its watchdog has stopped. */
+  stoppedRedis?: number | undefined;
   /** Until when (ms) the watchdog leaves a dormant write fence to the controller. */
   fenceHeldUntil: number;
   /** Until then (ms) its watchdog stands still, because the machine is or was just suspended. */
@@ -66,8 +72,8 @@ export interface MachineOptions {
   readonly watchHaste: number;
   /** The programs wait behind gates on the standbys. */
   readonly isWarm?: boolean;
-  /** older: the node script of c86ff7c. oldest: of c05b4ec. fast: killAfterSeconds is 2. Absent: usual. */
-  readonly watchdog?: 'oldest' | 'older' | 'usual' | 'fast';
+  /** older: the node script of c86ff7c. oldest: of c05b4ec. previous: of 0.4.0. fast: killAfterSeconds is 2. Absent: usual. */
+  readonly watchdog?: 'oldest' | 'older' | 'previous' | 'usual' | 'fast';
 }
 
 export function freshMachine(name: string, options: MachineOptions): Machine {
@@ -89,9 +95,10 @@ export function freshMachine(name: string, options: MachineOptions): Machine {
     copiesForMs: 0,
     copying: undefined,
     watchHaste,
-    killAfterSeconds: { oldest: undefined, older: undefined, usual: 3, fast: 2 }[watchdog],
+    killAfterSeconds: { oldest: undefined, older: undefined, previous: 3, usual: 3, fast: 2 }[watchdog],
     refusesAll: watchdog !== 'oldest',
-    wakesFence: watchdog === 'usual' || watchdog === 'fast',
+    wakesFence: watchdog !== 'oldest' && watchdog !== 'older',
+    stopsRedis: watchdog === 'usual' || watchdog === 'fast',
     fenceHeldUntil: 0,
     watchdogResumesAt: 0,
   };

@@ -54,6 +54,7 @@ export class RedisCommands {
     if (server.process === 'loading')
       return { state: 'loading', uptimeSeconds: Math.floor((now - server.loadedAt + server.loadMs) / 1000) };
     server.askedAt = now;
+    if (server.isFull) server.rejected += 1;
     if (server.role === 'primary') unseenPromotions.delete(server.data.segment.id);
     return this.#view(server);
   }
@@ -200,6 +201,7 @@ export class RedisCommands {
       ...appendOnlyOf(server),
       ...integrityView(server),
       usedMemoryBytes: 1_000_000,
+      ...(server.rejected > 0 && { rejectedConnections: server.rejected }),
       ...(server.isTooSmall ? { maxMemoryBytes: 500_000 } : {}),
       ...(server.saving === undefined ? {} : { isSaving: true }),
       diskFailing: server.isDiskFailing || server.isDiskBlocking,

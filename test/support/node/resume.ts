@@ -1,7 +1,7 @@
 import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { Machine } from './machine.ts';
 import type { Server } from './server.ts';
-import { leaseView, type Watched, watchdogFence } from './watchdog.ts';
+import { controllerIdleMs, leaseView, type Watched, watchdogFence } from './watchdog.ts';
 import { restMarginMs } from './watchdog-process.ts';
 
 /** The part of the stage that it needs. */
@@ -16,8 +16,6 @@ interface Stage {
   startUnit(name: string, unit: string): void;
 }
 
-/** A controller's connection counts until it has been idle for this long (ms). */
-const idleMs = 3_000;
 /** On top of a lease (ms), for the watchdogs of the other nodes. */
 const marginMs = 7_000;
 
@@ -39,7 +37,8 @@ export function resumePrograms(stage: Stage, machine: Machine): void {
 function isUnchallenged(stage: Stage, name: string): boolean {
   const { now } = stage;
   const own = stage.server(name);
-  if (leaseView(stage.watched(name)).state !== 'carryingOn' || now - own.askedAt < idleMs) return false;
+  if (leaseView(stage.watched(name)).state !== 'carryingOn' || now - own.askedAt < controllerIdleMs)
+    return false;
   if (Number(own.config['min-replicas-to-write']) >= watchdogFence) return false;
   return stage.options.names.every((other) => {
     if (stage.server(other).isFull) return false;
@@ -47,6 +46,6 @@ function isUnchallenged(stage: Stage, name: string): boolean {
     const { process, role, data, askedAt } = stage.server(other);
     const follows = process === 'running' && role === 'replica' && data.segment.id === own.data.segment.id;
     const isRenewed = (stage.machine(other).leaseUntil ?? 0) - now >= restMarginMs;
-    return follows && stage.reaches(name, other) && now - askedAt >= idleMs && !isRenewed;
+    return follows && stage.reaches(name, other) && now - askedAt >= controllerIdleMs && !isRenewed;
   });
 }

@@ -100,6 +100,8 @@ export interface Server extends Linked {
   readonly keptByWatchdog: Set<'waker' | 'rest'>;
   /** An application has leaked connections up to `maxclients`, and takes each one that becomes free. */
   isFull: boolean;
+  /** `rejected_connections`. The application goes on trying, so it grows with each probe of a full server. */
+  rejected: number;
   /** The highest epoch that a port without connections has announced. */
   claimed: number;
   /** Up to when its clients' writes are counted in. */
@@ -173,6 +175,7 @@ export function freshServer(name: string, now: number): Server {
     connections: new Map(),
     keptByWatchdog: new Set(),
     isFull: false,
+    rejected: 0,
     claimed: 0,
     wroteAt: now,
     raisedBy: 'somebodyElse',

@@ -270,7 +270,8 @@ export class Stage {
       this.options.names
         .filter((peer) => peer !== name && this.reaches(name, peer))
         .map((peer) => this.server(peer));
-    return { machine: this.machine(name), server, heardAt, peers, now: this.now };
+    const peerCount = this.options.names.length - 1;
+    return { machine: this.machine(name), server, heardAt, peers, peerCount, now: this.now };
   }
 
   /** The copy goes on without a controller. */
@@ -301,6 +302,8 @@ export class Stage {
     machine.renewed = undefined;
     machine.leaving = undefined;
     machine.watchdogResumesAt = 0;
+    machine.stoppedRedis = undefined;
+    machine.hasPromised = false;
     if (on) {
       machine.boots += 1;
       startProcess(this.server(name), this.now);

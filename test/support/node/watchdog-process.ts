@@ -7,7 +7,7 @@ export interface WatchdogProcess {
   /** When (ms) its waker next tries to connect, if it has no connection. */
   wakerTriesAt: number;
   /** The replication ID that this process last saw on its own primary. */
-  sampledId?: string;
+  sampledId?: string | undefined;
   /** When (ms) it could last see whether a replica receives data. Its successor recalls the extension from then. */
   sampledAt: number;
   hasExpired: boolean;
@@ -41,8 +41,9 @@ export function rest(server: Server, renewalLeftMs: number): void {
 export function sample(
   watchdog: WatchdogProcess,
   { server, peers, now }: { server: Server; peers: () => readonly Server[]; now: number },
+  reachesRedis: boolean,
 ): void {
-  if (server.keptByWatchdog.has('rest') || admits(server)) {
+  if (server.keptByWatchdog.has('rest') || reachesRedis) {
     if (server.role === 'primary') watchdog.sampledId = server.data.segment.id;
     watchdog.sampledAt = now;
     return;

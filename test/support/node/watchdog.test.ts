@@ -6,7 +6,7 @@ import { runLoop, settledGroup } from '../world/sim-steps.ts';
 import type { World } from '../world/world.ts';
 import { dropClients, endProcess, isShut, startProcess } from './server.ts';
 import { isPastGate } from './unit.ts';
-import { killWatchdog, leaseView, restartWatchdog } from './watchdog.ts';
+import { killWatchdog, killWatchdogUnit, leaseView, restartWatchdog } from './watchdog.ts';
 
 /** Its primary is a, with a dormant write fence. */
 const watchedGroup = () => settledGroup(['a', 'b'], 15);
@@ -24,14 +24,15 @@ const promises = (world: World): boolean => leaseView(world.watched('a')).wakesF
 const refusesWrites = (world: World): boolean => isShut(world.get('a'), world.now);
 const runsPrograms = (world: World): boolean => [...world.host('a').units.values()].some(isPastGate);
 
-test('a waker that has its connection wakes the fence at maxclients, but nothing closes Redis', async () => {
+test('a waker that has its connection wakes the fence at maxclients, and Redis is closed over it', async () => {
   const { world } = await watchedGroup();
   world.get('a').isFull = true;
   isolate(world, 5);
   assert.ok(refusesWrites(world));
   pass(world, 30);
   assert.equal(runsPrograms(world), false);
-  assert.equal(world.get('a').config['min-replicas-to-write'], '1');
+  assert.equal(world.get('a').config['min-replicas-to-write'], '1000');
+  assert.equal(world.get('a').process, 'running');
 });
 
 for (const [how, end] of Object.entries({ restart: restartWatchdog, kill: killWatchdog })) {
@@ -42,17 +43,44 @@ for (const [how, end] of Object.entries({ restart: restartWatchdog, kill: killWa
     assert.ok(refusesWrites(world));
   });
 
-  test(`after a ${how} of the watchdog at maxclients, the fence stays dormant until there is room`, async () => {
+  test(`a ${how} of the watchdog at maxclients wakes the fence, and Redis is stopped at the end of the lease`, async () => {
     const { world } = await watchedGroup();
+    world.get('a').isFull = true;
+    end(world.watched('a'));
+    isolate(world, 5);
+    assert.deepEqual(
+      [promises(world), refusesWrites(world), world.get('a').process],
+      [false, true, 'running'],
+    );
+    pass(world, 20);
+    assert.deepEqual([runsPrograms(world), world.get('a').process], [false, 'stopped']);
+  });
+
+  test(`with the script of 0.4.0, a ${how} of the watchdog at maxclients leaves the fence dormant`, async () => {
+    const { world } = await watchedGroup();
+    world.host('a').stopsRedis = false;
     world.get('a').isFull = true;
     end(world.watched('a'));
     isolate(world, 60);
     assert.deepEqual([promises(world), refusesWrites(world), runsPrograms(world)], [false, false, false]);
-    world.get('a').isFull = false;
-    pass(world, 1);
-    assert.deepEqual([promises(world), refusesWrites(world)], [true, true]);
   });
 }
+
+test('after a kill of all its processes at maxclients, Redis is stopped before a promotion is due', async () => {
+  const { world } = await watchedGroup();
+  world.get('a').isFull = true;
+  killWatchdogUnit(world.watched('a'));
+  isolate(world, 4.8);
+  assert.equal(world.get('a').process, 'stopped');
+});
+
+test('a standby at maxclients is not stopped at the end of its lease', async () => {
+  const { world } = await watchedGroup();
+  world.get('b').isFull = true;
+  killWatchdogUnit(world.watched('b'));
+  isolate(world, 60);
+  assert.equal(world.get('b').process, 'running');
+});
 
 test('a killed watchdog is absent until systemd or a controller starts it again', async () => {
   const group = await watchedGroup();
@@ -66,8 +94,9 @@ test('a killed watchdog is absent until systemd or a controller starts it again'
   }
 });
 
-test('a new adapter restarts the watchdog with its first renewal, and reports the old promise', async () => {
+test('a new adapter restarts the watchdog of 0.4.0 with its first renewal, and reports the old promise', async () => {
   const { world, status } = await watchedGroup();
+  world.host('a').stopsRedis = false;
   const host = simNodes(world, calm()).get('a')?.host ?? assert.fail();
   const lease = { seconds: 15, epoch: status.epoch ?? 0 };
   world.get('a').isFull = true;
@@ -79,7 +108,7 @@ test('a new adapter restarts the watchdog with its first renewal, and reports th
   assert.deepEqual(promised, [true, true, true, false]);
 });
 
-test('a controller keeps its connection and the watchdog at maxclients, and its successor has neither', async () => {
+test('a controller keeps its connection at maxclients, and its successor has only the waker', async () => {
   const group = await watchedGroup();
   const { world } = group;
   const seen = async () => {
@@ -89,13 +118,13 @@ test('a controller keeps its connection and the watchdog at maxclients, and its 
   world.get('a').isFull = true;
   assert.deepEqual(await seen(), ['answers', true]);
   group.restart();
-  assert.deepEqual(await seen(), ['unusable', false]);
+  assert.deepEqual(await seen(), ['unusable', true]);
 });
 
 test('a controller that keeps its connection wakes the fence when the waker has lost its own', async () => {
   const group = await watchedGroup();
   group.world.get('a').isFull = true;
-  restartWatchdog(group.world.watched('a'));
+  killWatchdogUnit(group.world.watched('a'));
   await runLoop(group, 1);
   assert.equal(group.world.get('a').config['min-replicas-max-lag'], '3');
 });
@@ -122,12 +151,13 @@ const extensions: Record<string, [runs: boolean, change: (world: World) => void]
     false,
     (world) => Object.assign(world.get('b'), { isFull: true }),
   ],
-  'has forgotten the replication ID after a restart': [false, (world) => restartWatchdog(world.watched('a'))],
+  'remembers the replication ID after a restart': [true, (world) => restartWatchdog(world.watched('a'))],
 };
 for (const [what, [runs, change]] of Object.entries(extensions))
-  test(`without a controller, a watchdog at maxclients ${what}`, async () => {
+  test(`without a controller or a waker, a watchdog at maxclients ${what}`, async () => {
     const { world } = await watchedGroup();
     world.get('a').isFull = true;
+    world.get('a').keptByWatchdog.clear();
     change(world);
     pass(world, 60);
     assert.equal(runsPrograms(world), runs);

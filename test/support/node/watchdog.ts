@@ -3,7 +3,7 @@ import { awakeFence, fenceValues } from '../../../reconcilers/facts/closed-to-wr
 import type { LeaseView } from '../../../reconcilers/facts/observation.ts';
 import { endingMs, leaseTimes, replicaPatienceMs } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { Machine } from './machine.ts';
-import { admits, type Server } from './server.ts';
+import { admits, endProcess, isThere, type Server } from './server.ts';
 import { isPastGate, terminate } from './unit.ts';
 import { connectWaker, freshWatchdog, rest, sample, watchdogRestartMs } from './watchdog-process.ts';
 
@@ -15,8 +15,13 @@ export interface Watched {
   readonly heardAt: number;
   /** The group's other servers that this node reaches. */
   readonly peers: () => readonly Server[];
+  /** How many other nodes the group has. */
+  readonly peerCount: number;
   readonly now: number;
 }
+
+/** A controller's connection counts until it has been idle for this long (ms). */
+export const controllerIdleMs = 3_000;
 
 /** The watchdog's min-replicas-to-write. A controller closes a second primary with more. */
 export const watchdogFence = Number(fenceValues.closedByWatchdog);
@@ -26,10 +31,16 @@ const isPrimary = ({ process, role }: Server): boolean => process === 'running' 
 export const hasWatchdog = ({ machine, now }: Watched): boolean =>
   machine.leaseUntil !== undefined && now >= machine.watchdog.startsAt;
 
-/** The process ends with its waker and their connections. Neither wakes the write fence first. */
-function replaceWatchdog({ machine, server }: Watched, startsAt: number): void {
+/** The process ends with its waker and their connections. A waker that still has its connection wakes the write fence first. */
+function replaceWatchdog(watched: Watched, startsAt: number): void {
+  const { machine, server } = watched;
+  const { sampledAt, sampledId } = machine.watchdog;
+  if (machine.stopsRedis && hasWaker(watched) && server.role === 'primary') {
+    Object.assign(server.config, awakeFence);
+    machine.hasPromised = false;
+  }
   server.keptByWatchdog.clear();
-  machine.watchdog = freshWatchdog(startsAt, machine.watchdog.sampledAt);
+  machine.watchdog = { ...freshWatchdog(startsAt, sampledAt), ...(machine.stopsRedis && { sampledId }) };
   if (machine.suspended !== undefined) machine.suspended.resumeAt = undefined;
 }
 
@@ -39,8 +50,15 @@ export function restartWatchdog(watched: Watched): void {
   if (watched.machine.leaseUntil !== undefined) connect(watched, watched.machine.leaseUntil);
 }
 
+/** SIGKILL of its main process. */
 export function killWatchdog(watched: Watched): void {
   replaceWatchdog(watched, watched.now + watchdogRestartMs);
+}
+
+/** SIGKILL of all its processes at once, so that none can wake the write fence. */
+export function killWatchdogUnit(watched: Watched): void {
+  watched.server.keptByWatchdog.clear();
+  killWatchdog(watched);
 }
 
 function connect(watched: Watched, leaseUntil: number): void {
@@ -49,11 +67,25 @@ function connect(watched: Watched, leaseUntil: number): void {
     connectWaker(machine.watchdog, server, now);
     rest(server, leaseUntil - now);
   }
-  sample(machine.watchdog, watched);
+  sample(machine.watchdog, watched, reachesRedis(watched));
 }
 
 const hasWaker = ({ machine, server }: Watched): boolean =>
   machine.wakesFence && server.keptByWatchdog.has('waker');
+
+/** Over a new connection, or over the waker's. */
+const reachesRedis = (watched: Watched): boolean =>
+  admits(watched.server) ||
+  (watched.machine.stopsRedis && hasWaker(watched) && watched.server.process === 'running');
+
+/** A hold on the write fence begins the promise, and a renewal that finds no waker ends it. */
+export function notePromise(watched: Watched, { holdsFence }: LeaseTerms): void {
+  if (!hasWaker(watched)) watched.machine.hasPromised = false;
+  else if (holdsFence) watched.machine.hasPromised = true;
+}
+
+export const hasStoppedRedis = (machine: Machine, server: Server): boolean =>
+  machine.stoppedRedis === server.incarnation && !isThere(server);
 
 /** A renewal is an absolute time: one that comes late lasts no longer than it was meant to. */
 export function renew(machine: Machine, lease: LeaseTerms, at: { askedAt: number; now: number }): void {
@@ -87,6 +119,7 @@ export function leaseView(watched: Watched): LeaseView {
   const script = {
     ...(refusesAll && { refusesAll }),
     ...(hasWaker(watched) && watched.server.process === 'running' && { wakesFence: true }),
+    ...(watched.machine.stopsRedis && { stopsRedis: true }),
     ...(killAfterSeconds !== undefined && { killAfterSeconds }),
   };
   if (watched.now < leaseUntil) return { state: 'armed', ...script };
@@ -100,11 +133,12 @@ export function runWatchdog(watched: Watched): void {
   if (leaseUntil === undefined || !hasWatchdog(watched) || now < machine.watchdogResumesAt) return;
   connect(watched, leaseUntil);
   if (hasWaker(watched)) wakeFence(watched);
+  else keepPromise(watched);
   const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchHaste);
   const isClosed = Number(server.config['min-replicas-to-write']) === watchdogFence;
   machine.watchdog.hasExpired = now >= Math.max(leaseUntil, extendedUntil(watched)) + graceMs;
   if (machine.watchdog.hasExpired) fenceSelf(watched);
-  else if (isClosed && isExtended(watched) && admits(server))
+  else if (isClosed && isExtended(watched) && reachesRedis(watched))
     server.config['min-replicas-to-write'] = fenceValues.fenced;
 }
 
@@ -118,13 +152,49 @@ function wakeFence({ machine, server, now }: Watched): void {
   if (isPrimary(server) && !isHeld && !isHeard) Object.assign(server.config, awakeFence);
 }
 
-function fenceSelf({ machine, server, now }: Watched): void {
+/** Nobody is promoted while a replica hears this node, or every other node is a replica that is linked or has no controller. */
+function mayBeReplaced({ server, peers, peerCount, now }: Watched): boolean {
+  const replicas = peers().filter((peer) => admits(peer) && peer.role === 'replica');
+  const linked = replicas.filter(({ link, heardAt }) => link === 'up' && now - heardAt <= linkedMs);
+  if (linked.some(({ of }) => of === server.name)) return false;
+  const staying = replicas.filter((peer) => linked.includes(peer) || now - peer.askedAt >= controllerIdleMs);
+  return staying.length < peerCount;
+}
+
+const linkedMs = 2_000;
+/** How long (ms) a watchdog without a waker goes without a replica, and then asks its peers. */
+const unheardMs = 3_000;
+const askingMs = 1_200;
+
+/** A promotion may rely on the waker, which cannot connect. So Redis is stopped before the end of the lease. */
+function keepPromise(watched: Watched): void {
+  const { machine, server, now } = watched;
+  if (machine.hasPromised !== true || admits(server)) return;
+  const { sampledAt, startsAt } = machine.watchdog;
+  const heardAt = Math.min(watched.heardAt, sampledAt);
+  if (now >= Math.max(machine.fenceHeldUntil, heardAt + unheardMs, startsAt) + askingMs) stopRedis(watched);
+}
+
+function stopRedis(watched: Watched): void {
+  const { machine, server, now } = watched;
+  if (!machine.stopsRedis || !machine.hasRedisUnit || server.isOutsideUnit || server.process !== 'running')
+    return;
+  // The node goes by its start record, since Redis cannot be asked.
+  if (server.savedRole.role !== 'primary' || !mayBeReplaced(watched)) return;
+  machine.stoppedRedis = server.incarnation;
+  endProcess(server, 'stopped', now);
+}
+
+function fenceSelf(watched: Watched): void {
+  const { machine, server, now } = watched;
   const permitted = [...machine.units].filter(([, unit]) => isPastGate(unit) && unit.state !== 'stopping');
   if (permitted.length > 0)
     machine.suspended = { units: permitted.map(([name]) => name), leaseUntil: machine.leaseUntil };
   for (const unit of machine.units.values()) if (isPastGate(unit)) terminate(unit);
-  // Closing Redis takes a new connection, also beside a waker.
-  if (!admits(server)) return;
+  if (!reachesRedis(watched)) {
+    stopRedis(watched);
+    return;
+  }
   // A controller that reaches Redis decides for itself.
   if (!isPrimary(server) || now - server.askedAt < leaseTimes.heardMs) return;
   const isClosed = Number(server.config['min-replicas-to-write']) > watchdogFence;

@@ -78,7 +78,7 @@ type Pace = (typeof paces)[number];
 
 /** No test that reads the docs belongs here: the gate repeats nothing after a change of prose. */
 const slow: readonly string[] = [
-  'checkers/{fields/fields,model/model,simulator/{clock-steps,excused-scenarios,fence-pairs,node-scenarios,orderly-scenarios,requests,restore-crashes,setup-scenarios,simulator}}',
+  'checkers/{fields/fields,model/model,simulator/{clock-steps,excused-scenarios,fence-pairs,node-scenarios,orderly-scenarios,requests,restore-crashes,setup-scenarios,simulator,write-fence}}',
   'properties/{clock-steps,drain,failover-ready,good-order,lease,notices,ordinary-days,release,reworded-report,skipped-passes,steady-state,switchover,views}',
   'checkers/{fields/found,simulator/main}',
   'reconcilers/{primary/hung-programs,report/primary-sight,requests/exclusions,rollout/rollout}',

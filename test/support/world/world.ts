@@ -137,6 +137,7 @@ export class World extends Stage {
       machine.killAfterSeconds = isOld ? undefined : 3;
       machine.refusesAll = !isOld;
       machine.wakesFence = !isOld;
+      machine.stopsRedis = !isOld;
     }
   }
 

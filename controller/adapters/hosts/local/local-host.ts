@@ -184,6 +184,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   async order(order: HostOrder, epoch: number): Promise<Outcome> {
     switch (order) {
       case 'stopRedis':
+      case 'stopReplaced':
         return this.#stopRedis(epoch);
       case 'startRedis':
         return this.#start('redis', [this.#options.redisUnit], epoch);

@@ -114,7 +114,9 @@ export class SshHost implements Required<HostPort> {
   }
 
   async order(order: HostOrder, epoch: number): Promise<Outcome> {
-    return this.#overUnits(hostOrders[order], [this.#options.redisUnit], epoch);
+    const outcome = await this.#overUnits(hostOrders[order], [this.#options.redisUnit], epoch);
+    const isOlder = outcome.kind === 'refused' && outcome.reason === 'InvalidArgument';
+    return order === 'stopReplaced' && isOlder ? this.order('stopRedis', epoch) : outcome;
   }
 
   async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {

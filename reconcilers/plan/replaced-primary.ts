@@ -1,0 +1,49 @@
+/** A replaced primary that turns the controller away cannot be closed or demoted, so it is restarted through its host. */
+import type { Effect } from '../action.ts';
+import { turnsControllerAway } from '../facts/clients/turned-away.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { type NodeMemory, roleName } from '../facts/memory.ts';
+import { hasUnitEnded } from '../facts/process-evidence.ts';
+import { isPlanned } from '../transition/change.ts';
+
+export function restartsAsNow(
+  { name, data, host, memory }: NodeFacts,
+  primary: string | undefined,
+): NodeMemory['restartsAs'] {
+  if (data !== undefined || name === primary) return undefined;
+  if (host.state !== 'answers') return memory.restartsAs;
+  if (memory.restartsAs === undefined && !hasUnitEnded(host)) return undefined;
+  return host.assignment?.role === 'standby' ? 'closed' : 'open';
+}
+
+const runsAndTurnsAway = ({ redis, host }: NodeFacts): boolean =>
+  turnsControllerAway(redis) && host.state === 'answers' && host.redisUnit?.state === 'running';
+
+/** A restart has not helped, so the controller does not try another one. */
+export const turnsAwayAfterRestart = (node: NodeFacts): boolean =>
+  node.memory.restartsAs !== undefined && runsAndTurnsAway(node);
+
+/** It lost its role without a demotion, and nothing has shown it as a replica since. */
+function isReplaced({ status }: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean {
+  const { name, spec, memory, recorded } = node;
+  const last = [status.transition, ...(status.history ?? [])].find(
+    (change) => change?.from !== undefined && [change.from, change.to].includes(name),
+  );
+  if (last?.from !== name || last.to === name || isPlanned(last)) return false;
+  const hasRejoined =
+    memory.knownRole === undefined ? recorded?.inSync !== undefined : memory.knownRole !== roleName();
+  const isAttached = primary.primary?.replicas.some(
+    ({ host, port }) =>
+      port === spec?.redis.port && [spec.redis.host, ...(recorded?.addresses?.ips ?? [])].includes(host),
+  );
+  return !hasRejoined && isAttached === false;
+}
+
+/** One that has started closed accepts no write, so it is left running. */
+export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Effect[] {
+  // safeguard: stop-replaced
+  return othersThan(group.nodes, primary)
+    .filter((node) => runsAndTurnsAway(node) && node.memory.restartsAs !== 'closed')
+    .filter((node) => isReplaced(group, node, primary))
+    .map(({ name }) => ({ kind: 'stopReplaced', node: name }));
+}
