@@ -94,15 +94,16 @@ describe('a dormant write fence', { concurrency: 5 }, () => {
   });
 
   it('keeps its waker connected while a script makes Redis answer BUSY', async (t) => {
-    const { client, checks, hold, fill, setting } = await dormantNode(t);
+    const { primary, client, checks, hold, fill, setting, write } = await dormantNode(t);
+    const other = await primary.admin();
     await hold(600);
     await client.call('CONFIG', 'SET', 'lua-time-limit', '10');
     await fill();
-    await client.call(
-      'EVAL',
-      "local t = redis.call('TIME')[1] repeat until redis.call('TIME')[1] - t >= 3",
-      '0',
-    );
+    const script = other.call('EVAL', 'while true do end', '0').catch(String);
+    await until('Redis is busy', async () => /BUSY/.test(await write()), patiently);
+    await checks(1);
+    await client.call('SCRIPT', 'KILL');
+    await script;
     await checks(1);
     assert.equal(await setting(lag), '0');
   });
