@@ -122,15 +122,13 @@ export function start(context: FaultContext, server: Server): void {
 }
 
 /**
- * Every other power loss of a fenced machine in a ready group is a save. Until somebody resumes it, the two are alike, so no
- * seed changes. A VM that is saved after it has failed is a known limit.
+ * In a random run, a fenced machine that is in service is saved instead of losing power. Until somebody resumes it, the two are
+ * alike, so no seed changes. A VM that is saved after it has failed is a known limit.
  */
-function isSavedInstead({ isPlayed, isMended, stage, store }: FaultContext, name: string): boolean {
+function isSavedInstead({ isPlayed, seats, stage, store }: FaultContext, name: string): boolean {
   const fence = store.status.powerFences?.find(({ node }) => node === name);
-  const isReady = store.status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
-  const { powered, boots } = stage.machine(name);
-  if (isPlayed || !isMended || isReady !== true || !powered) return false;
-  return fence !== undefined && fence.order === undefined && boots % 2 === 0;
+  if (isPlayed || fence === undefined || fence.order !== undefined) return false;
+  return stage.server(name).process === 'running' && seats.every((seat) => stage.reaches(seat.name, name));
 }
 
 /** The operator boots a saved VM without its saved state, as the manual says. */
