@@ -10,6 +10,8 @@ export interface FaultTerms {
   readonly chance: Chance;
   /** Drawn apart: the other draws of a seed stay what they were. */
   readonly mistakes: Chance;
+  /** The same for the faults of the write fence. */
+  readonly leaks: Chance;
   readonly network: Network;
   readonly store: SimStore;
   readonly judge: Judge;

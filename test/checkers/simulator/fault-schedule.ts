@@ -60,6 +60,8 @@ function excludedKinds({ onNodes, isShipped, network }: FaultTerms): readonly st
 export class FaultSchedule {
   readonly #context: FaultContext;
   readonly #mistakes: Chance;
+  /** Set in the seeds that have the faults of the write fence. */
+  readonly #leaks: Chance | undefined;
   readonly #faults: Readonly<Record<FaultKind, Fault>>;
   /** Some kinds never happen in a seed, others often: a mix of everything would look the same in all of them. */
   readonly #likely: readonly FaultKind[];
@@ -70,6 +72,9 @@ export class FaultSchedule {
     const context = new FaultContext(terms);
     this.#context = context;
     this.#mistakes = terms.mistakes;
+    // The ceilings and the mutants were measured on the varied seeds, so those stay as they are.
+    const hasWatchdogs = terms.isShipped === true && terms.network.stage.options.hasHosts;
+    this.#leaks = hasWatchdogs && terms.leaks.happens(0.5) ? terms.leaks : undefined;
     this.#faults = faultsUnder(context);
     const { chance } = terms;
     const excluded = excludedKinds(terms);
@@ -130,6 +135,7 @@ export class FaultSchedule {
     this.#context.network.time.after(this.#gapMs(), () => {
       if (this.#isOver) return;
       this.#befall();
+      if (this.#leaks?.happens(0.1)) this.#leak(this.#leaks);
       this.#later();
     });
   }
@@ -147,6 +153,23 @@ export class FaultSchedule {
         network.time.after(this.#mistakes.between(0, lastsMs), () => this.#isOver || kill(''));
       this.#mistakeLater();
     });
+  }
+
+  /** Mostly a leak up to `maxclients`. Then something loses its connection, and the node may be cut off, in any order. */
+  #leak(chance: Chance): void {
+    const { stage, store } = this.#context;
+    const node = (chance.happens(0.7) ? store.status.currentPrimary : chance.pick(stage.options.names)) ?? 'a';
+    const soon = (fault: FaultKind, longest: number): ScenarioEvent => ({
+      at: chance.scaled(0.1, 30),
+      fault,
+      node,
+      lasts: chance.scaled(1, longest),
+    });
+    this.play([
+      ...(chance.happens(0.7) ? [{ ...soon('fillClients', 1_200), at: 0 }] : []),
+      soon(chance.pick(['kill', 'restartWatchdog', 'killWatchdog', 'rotatePassword'] as const), 30),
+      ...(chance.happens(0.6) ? [soon('unplug', 300)] : []),
+    ]);
   }
 
   #befall(): void {

@@ -168,6 +168,7 @@ export class Simulation {
     this.#schedule = new FaultSchedule({
       chance: new Chance(seed, 'schedule'),
       mistakes: new Chance(seed, 'mistakes'),
+      leaks: new Chance(seed, 'leaks'),
       network: this.#network,
       store: this.#store,
       judge: this.#judge,
