@@ -3,7 +3,7 @@ import type { Effect } from '../action.ts';
 import { turnsControllerAway } from '../facts/clients/turned-away.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { type NodeMemory, roleName } from '../facts/memory.ts';
-import { hasUnitEnded } from '../facts/process-evidence.ts';
+import { hasUnitEnded, processEvidence } from '../facts/process-evidence.ts';
 import { isPlanned } from '../transition/change.ts';
 
 export function restartsAsNow(
@@ -46,4 +46,20 @@ export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Eff
     .filter((node) => runsAndTurnsAway(node) && node.memory.restartsAs !== 'closed')
     .filter((node) => isReplaced(group, node, primary))
     .map(({ name }) => ({ kind: 'stopReplaced', node: name }));
+}
+
+/** Longer (ms) than a stop waits for replicas (redis.conf: shutdown-timeout). */
+const stopWaitsMs = 15_000;
+
+/** A Redis that saves is silent. One that still replies has given up its stop because the save failed, and is killed. */
+export function failedStops(group: GroupFacts, primary: NodeFacts): Effect[] {
+  const hasGivenUp = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
+    turnsControllerAway(redis) &&
+    processEvidence(host) === 'stopping' &&
+    group.now - (redisProcess?.since ?? group.now) >= stopWaitsMs;
+  return othersThan(group.nodes, primary)
+    .filter(
+      (node) => hasGivenUp(node) && node.memory.restartsAs !== 'closed' && isReplaced(group, node, primary),
+    )
+    .map(({ name }) => ({ kind: 'fence', node: name, method: 'stopRedis' }));
 }

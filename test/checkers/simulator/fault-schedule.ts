@@ -158,7 +158,8 @@ export class FaultSchedule {
   /** Mostly a leak up to `maxclients`. Then something loses its connection, and the node may be cut off, in any order. */
   #leak(chance: Chance): void {
     const { stage, store } = this.#context;
-    const node = (chance.happens(0.7) ? store.status.currentPrimary : chance.pick(stage.options.names)) ?? 'a';
+    const node =
+      (chance.happens(0.7) ? store.status.currentPrimary : chance.pick(stage.options.names)) ?? 'a';
     const soon = (fault: FaultKind, longest: number): ScenarioEvent => ({
       at: chance.scaled(0.1, 30),
       fault,

@@ -1,16 +1,18 @@
 // A Redis that serves its clients and turns new connections away: at maxclients, or with another password.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
-import { replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
+import { failedStops, replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
 import { ofAnotherNode } from '../../../reconcilers/transition/progress.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { endProcess, isShut, takesWrites } from '../../support/node/server.ts';
 import { killWatchdogUnit, restartWatchdog } from '../../support/node/watchdog.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
-import { ago, groupOf, type NodeTerms, primaryView } from '../group-of.ts';
+import { ago, groupOf, machine, type NodeTerms, now, primaryView } from '../group-of.ts';
 
 async function watchedGroup({ stopsRedis = true, hasHook = true } = {}): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b'], 15);
@@ -260,3 +262,14 @@ for (const [what, isStopped, nodes, history = [failover]] of stops)
     const expected = isStopped ? [{ kind: 'stopReplaced', node: 'ct101' }] : [];
     assert.deepEqual(replacedPrimaryStops(group, nodeOf(group, 'ct100')), expected);
   });
+
+test('a replaced primary that still replies long after its stop is killed, and one that saves is not', () => {
+  const kills = (redis: NodeTerms['redis'] = { state: 'silent' }, seconds = 20): number => {
+    const host = machine('stopped', { redisUnit: plainUnit('redis-server.service', 'stopping') });
+    const memory = { redisProcess: { says: 'stopping', since: now - seconds * 1000 } } as const;
+    const nodes = { ct101: { ...wrongPassword, redis, host, memory } };
+    const group = groupOf({ nodes, status: { history: [failover] } });
+    return failedStops(group, nodeOf(group, 'ct100')).length;
+  };
+  assert.deepEqual([kills(wrongPassword.redis), kills(wrongPassword.redis, 5), kills()], [1, 0, 0]);
+});
