@@ -4,7 +4,7 @@ import { type Explanation, explainIssue, maskedCharacters, maskPath, maskTyped }
 import { type FailoverGroup, failoverGroupSchema } from './failover-group.ts';
 import { withoutFormerNames } from './former-names.ts';
 import { mapStrings, maskText } from './mask.ts';
-import { listAt, valueAt } from './partial-check.ts';
+import { isRecord, listAt, valueAt } from './partial-check.ts';
 import { formatPath, formatProblem, type Path, type Problem, sortProblems } from './problem.ts';
 import { addressUnit } from './spec/address-spec.ts';
 import { misleadingTimes } from './spec/schedule-spec.ts';
@@ -93,9 +93,18 @@ function parseText(text: string, file: string): ParsedGroup {
   const { value, unquoted, locate } = reading.source;
   const message =
     'goes to the agent as it is written, but kubectl and Understudy 0.4 read it as a number: put it in quotes';
-  const doubts = unquoted.map((path) => ({ path, message }));
+  const doubts = [...unquoted.map((path) => ({ path, message })), ...emptySources(value)];
   return parseValue(value, checkAsInFile, (path) => ({ file, ...locate(path) }), doubts);
 }
+
+/** `{password:VALUE}` is a name without a value, and is dropped like an empty section. That name may hold the secret. */
+const emptySources = (document: unknown): Explanation[] =>
+  listAt(document, 'spec', 'nodes').flatMap((_node, index) => {
+    const path = ['spec', 'nodes', index, 'fence', 'agent', 'parametersFrom'];
+    const sources = valueAt(document, ...path);
+    const message = 'has an entry without a source, which is ignored: write it like password: {file: PATH}';
+    return isRecord(sources) && Object.values(sources).includes(null) ? [{ path, message }] : [];
+  });
 
 /** A file may have quoted values and empty sections, and its annotations are checked too. */
 function checkAsInFile(document: unknown): Checked {

@@ -143,6 +143,14 @@ test('a secret with a typo beside it is not repeated', () => {
   assert.match(problemsOf(agent('password:plum')), /"password:\[redacted\]"\] .* a colon and a space/);
 });
 
+test('an entry of parametersFrom that a typo has left without a value gets a warning, which does not repeat it', () => {
+  for (const typo of ['password:plum', 'password=plum', 'password plum', 'password:']) {
+    const [warning, ...others] = warningsOf(parsed(agent('', `, parametersFrom: {${typo}}`)));
+    assert.deepEqual([warning?.path, others], ['spec.nodes[0].fence.agent.parametersFrom', []], typo);
+    assert.doesNotMatch(JSON.stringify(warning), /plum/);
+  }
+});
+
 function parametersOf(fence: string) {
   const result = parsed(fence);
   assert.ok(result.ok, problemsOf(fence));
