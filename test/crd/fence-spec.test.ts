@@ -145,9 +145,9 @@ test('a secret with a typo beside it is not repeated', () => {
 
 test('an entry of parametersFrom that a typo has left without a value gets a warning, which does not repeat it', () => {
   for (const typo of ['password:plum', 'password=plum', 'password plum', 'password:']) {
-    const [warning, ...others] = warningsOf(parsed(agent('', `, parametersFrom: {${typo}}`)));
-    assert.deepEqual([warning?.path, others], ['spec.nodes[0].fence.agent.parametersFrom', []], typo);
-    assert.doesNotMatch(JSON.stringify(warning), /plum/);
+    const warnings = warningsOf(parsed(agent('', `, parametersFrom: {${typo}}`))).join();
+    assert.match(warnings, /agent\.parametersFrom: has an entry without a source/, typo);
+    assert.doesNotMatch(warnings, /plum/);
   }
 });
 
