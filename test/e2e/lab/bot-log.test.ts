@@ -6,6 +6,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 import {
   ackedKeys,
   type BotRecord,
+  lateWrites,
   overlapMs,
   overlapsOf,
   parseBotEvents,
@@ -124,4 +125,16 @@ test('records are read from the disks of hosts, and a bot that never ran has non
     { bot: 'equity', node: 'n27', events: [{ kind: 'start', atMs: 1, detail: '7' }] },
     { bot: 'equity', node: 'n28', events: [] },
   ]);
+});
+
+test('a write is late if the old host acknowledges it after the first on the new one, to any bot', () => {
+  const move = { from: 'n27', to: 'n28', sinceMs: 100 };
+  const old = record('writer', 'n27', '150 acked a', '210 refused NOREPLICAS', '250 acked b', '900 acked c');
+  const waiting = record('writer', 'n28', '50 acked earlier', '120 refused READONLY');
+  const promoted = [record('crypto', 'n28', '300 acked e'), record('equity', 'n28', '200 acked d')];
+  assert.equal(lateWrites([old, waiting], move), undefined);
+  assert.deepEqual(
+    lateWrites([old, waiting, ...promoted], move)?.map(({ detail }) => detail),
+    ['b', 'c'],
+  );
 });

@@ -142,6 +142,19 @@ export function writeGapMs(records: readonly BotRecord[], move: Move): number | 
   return largestGap(records, move, 'acked');
 }
 
+/**
+ * The writes that the old host acknowledged after the new one had acknowledged its first, to any bot: there must be none.
+ * Nothing if the new host has acknowledged no write since the move began.
+ */
+export function lateWrites(records: readonly BotRecord[], move: Move): BotEvent[] | undefined {
+  const ackedOn = (host: string) =>
+    records
+      .filter(({ node }) => node === host)
+      .flatMap(({ events }) => events.filter(({ kind, atMs }) => kind === 'acked' && atMs >= move.sinceMs));
+  const [first] = ackedOn(move.to).sort((one, other) => one.atMs - other.atMs);
+  return first && ackedOn(move.from).filter(({ atMs }) => atMs >= first.atMs);
+}
+
 function largestGap(records: readonly BotRecord[], move: Move, kind: BotEventKind): number | undefined {
   const names = [...new Set(records.map(({ bot }) => bot))];
   const gaps = names.map((bot) => {

@@ -32,6 +32,7 @@ import { timer } from './cases/timers.ts';
 import * as store from './cases/two-machines.ts';
 import * as upgrades from './cases/upgrades.ts';
 import * as warm from './cases/warm-programs.ts';
+import * as weakened from './cases/weakened-fence.ts';
 import { recyclingWorkers } from './cases/workers.ts';
 import * as wrong from './cases/wrong-fences.ts';
 import type { Scenario, ShippedWay, Way } from './scenario.ts';
@@ -65,6 +66,7 @@ export const catalogue: readonly Row[] = [
   [controller.roughConditions, 'long'],
   [network.brokenCommands('fail', 'exit 1'), 'long', gate],
   [network.brokenCommands('hang', 'trap "" TERM; exec /opt/sleep 60'), 'long'],
+  [weakened.partitionAfterEachEvent, 'variant'],
   [installer.interruptedUninstall, 'long'],
   [installer.interruptedUpgrade, 'long'],
   [ordinary.ordinaryDays],
@@ -165,6 +167,8 @@ export const catalogue: readonly Row[] = [
   [network.replicaUnplugged('drop'), 'variant'],
   [network.replicaUnplugged('link'), 'variant'],
   [network.hostsSplit],
+  [weakened.partitionAtMaxclients, gate],
+  [weakened.merelyFull],
   [controller.cutOffFromPrimary, 'variant', gate],
   [controller.cutOffFromReplica, 'variant'],
   [controller.cutOffFromBoth, gate],
