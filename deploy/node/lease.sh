@@ -89,5 +89,5 @@ disarm() {
   allow_restarts $units $jobs
   rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/refuses-all" "$run/kills-on-time" "$run/extended" "$run/learned"
   rm -f "$run/fence-held" "$run/wakes-fence" "$run/suspended" "$run/redis-unit"
-  rm -f "$run/waker-promised" "$run/waker-replies" "$run/waker-requests"
+  rm -f "$run/waker-promised" "$run/waker-replies" "$run/waker-requests" "$run/stopped-at"
 }

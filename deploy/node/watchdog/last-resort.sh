@@ -2,6 +2,7 @@
 #
 #   $run/redis-unit     the unit of Redis, from the last renewal
 #   $run/stopped-redis  who has stopped Redis, and its processes. Emptied once another Redis has started
+#   $run/stopped-at     when
 
 # Redis cannot be asked, and a standby must stay up: its lease expires whenever the controller is away. Needs $units.
 may_be_primary() {
@@ -35,7 +36,12 @@ stop_redis_unless() { # ATTEMPT
   local unit shown pids
   { read -r unit <"$run/redis-unit"; } 2>/dev/null || return 1
   look_at_redis "$unit"
-  case $shown in *=active*) ;; '') unit_processes "$unit" || return 1 ;; *) return 1 ;; esac
+  case $shown in
+    *=active*) ;;
+    *=deactivating*) end_failed_stop; return ;;
+    '') unit_processes "$unit" || return 1 ;;
+    *) return 1 ;;
+  esac
   ! "$1" || return 0
   stop_in_order "$unit" watchdog
   return 1
@@ -43,14 +49,30 @@ stop_redis_unless() { # ATTEMPT
 look_at_redis() { shown=$(systemd show --property=LoadState,ActiveState,MainPID -- "$1"); } # UNIT: $shown
 
 # The stop job keeps systemd from restarting Redis. It waits for the units that stop first, so the signal goes ahead of it.
-# Redis is never killed: what it has not saved may be the only copy.
 stop_in_order() { # UNIT BY; after look_at_redis
   local pids="${shown#*MainPID=}" jobs='' aliases='' permit_patience=0.4
   pids=${pids%%"$newline"*}
   is_number "$pids" || unit_processes "$1"
+  uptime_now
+  hundredths "$up"
+  note stopped-at "$hundredths"
   note stopped-redis "$2 $pids"
   within 1 request_stop "$1"
   signal_processes TERM
+}
+
+# A Redis that cannot save gives up its stop, and accepts writes again. One that is silent or has its temporary file may
+# still be saving the only copy of some writes. Fails unless Redis has been closed after all.
+end_failed_stop() { # after look_at_redis
+  local by pids at left
+  find_stopped_redis && { read -r at <"$run/stopped-at"; } 2>/dev/null && is_number "$at" || return 1
+  case $shown$newline in *"MainPID=$pids$newline"*) ;; *) return 1 ;; esac
+  time_until $((at + stop_limit))
+  [ $left -le 0 ] || return 1
+  refuse_writes
+  case $? in 0) return 0 ;; 124) return 1 ;; esac
+  [ ! -d "/proc/$pids/cwd/." ] || [ -e "/proc/$pids/cwd/temp-$pids.rdb" ] || signal_processes KILL
+  return 1
 }
 
 # Fails unless the watchdog has stopped Redis.

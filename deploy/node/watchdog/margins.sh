@@ -22,3 +22,5 @@ unhurried_stop=280
 waker_silence=500
 # How long a primary whose promised waker is locked out may be without a renewal and a replica: as long as a hold lasts.
 alone_limit=250
+# A stop that has failed shows after so long: Redis first waits 10 s for its replicas, with writes paused.
+stop_limit=1100

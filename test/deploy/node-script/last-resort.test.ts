@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { rm } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
@@ -85,6 +85,29 @@ describe('a Redis that turns the watchdog and its waker away', { concurrency: 4 
       assert.equal(await stage.stateOf(redisUnit), 'inactive');
       assert.match((await stage.get(`${run}/stopped-redis`)) ?? '', /^watchdog \d+\n$/);
     });
+
+  it('is killed if it goes on because its last save has failed, but not while it saves', async (t) => {
+    const { stage, primary, client, replica, renew, setting, lockOutWaker, exited } = await dormantNode(t);
+    const folder = (await setting('dir')) ?? '';
+    const file = join(folder, (await setting('dbfilename')) ?? '');
+    await client.call('CONFIG', 'SET', 'save', '3600 1000000');
+    await rm(file, { force: true });
+    await mkdir(file);
+    await lockOutWaker();
+    await replica.kill();
+    await renew(1);
+    await until('its save has failed', async () => /can't exit/.test(primary.log), patiently);
+    const unfinished = join(folder, `temp-${primary.pid}.rdb`);
+    await writeFile(unfinished, '');
+    await stage.unit(redisUnit, 'deactivating', { MainPID: String(primary.pid) });
+    await stage.put(`${run}/stopped-at`, '0\n');
+    const asked = async () => ((await stage.get('state/log')) ?? '').split(`MainPID -- ${redisUnit}`).length;
+    const before = await asked();
+    await until('it has checked again', async () => (await asked()) >= before + 3, patiently);
+    assert.notEqual(primary.pid, undefined);
+    await rm(unfinished);
+    await exited();
+  });
 
   it('keeps its clients and programs while its replica hears it, also under a restarted watchdog', async (t) => {
     const { stage, renew, restart, lockOutWaker, promise, write } = await dormantNode(t);
