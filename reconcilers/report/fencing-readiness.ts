@@ -86,7 +86,10 @@ export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   if (isDependable(node.powerFence)) return undefined;
   const whom = data === undefined ? 'the controller' : 'new connections';
   const fact = `Redis on ${name} turns ${whom} away, so a failover cannot rely on its write fence.`;
-  const cure = 'Raise maxclients, close leaked connections, or fix the login.';
+  const cure =
+    data === undefined
+      ? 'Close leaked connections or fix the login: until then, the controller cannot change a setting there.'
+      : 'Raise maxclients, or close leaked connections.';
   const reason = Reason.WriteFenceUnproven;
   if (closing === 'byStop') {
     const seconds = Math.ceil(refusalByLeaseMs({ ...lease, closing }) / 1000);

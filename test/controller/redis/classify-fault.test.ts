@@ -28,7 +28,7 @@ test('a command that redis.conf renames is named, without the words that were se
 
 test('a Redis whose connections are all in use is told as that, with what helps', () => {
   const view = viewOfErrorReply('ERR max number of clients reached');
-  const detail = 'all its connections are in use: end some clients there, or raise maxclients';
+  const detail = 'all its connections are in use: end some clients there, and then raise maxclients';
   assert.deepEqual(view, { state: 'unusable', detail });
   assert.equal(redisTrouble(view), `cannot be used (${detail})`);
 });

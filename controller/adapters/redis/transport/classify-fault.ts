@@ -103,7 +103,7 @@ export function wordsOfErrorReply(message: string): string {
   if (missing !== undefined)
     return `it has no command '${missing}', which Understudy needs: look for rename-command in its redis.conf`;
   if (message.startsWith('ERR max number of clients reached'))
-    return 'all its connections are in use: end some clients there, or raise maxclients';
+    return 'all its connections are in use: end some clients there, and then raise maxclients';
   if (firstWord(message) !== 'NOPERM') return message;
   return `its user lacks a right that docs/redis-acl.md lists: ${message}`;
 }

@@ -165,7 +165,7 @@ function why(login: SshLogin, cause: unknown, keyPlace: string): Unreached {
   const name = loginName(login);
   if (level === 'client-authentication') {
     const keys = login.agent === undefined ? '' : ', nor one of your ssh-agent';
-    const detail = `${name} does not take the key of ${keyPlace}${keys}. Add its public key to ~${login.user}/.ssh/authorized_keys there, and check that sshd allows that user (AllowUsers).`;
+    const detail = `${name} does not take the key of ${keyPlace}${keys}. Add its public key to ~${login.user}/.ssh/authorized_keys there, with the forced command that the manual gives, and check that sshd allows that user (AllowUsers).`;
     return { state: 'unusable', detail, refusesKey: true };
   }
   const setting = algorithmSettings.find(([pattern]) => pattern.test(message));
