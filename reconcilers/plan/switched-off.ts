@@ -64,7 +64,7 @@ function foundOff({ name }: NodeFacts, fence: FenceSpec): Finding {
 export function switchedOff(group: Pick<GroupFacts, 'drained'>, node: NodeFacts): Finding | undefined {
   const fence = node.spec?.fence;
   if (fence === undefined || !isSilent(node)) return undefined;
-  if (node.powerFence?.offByOrder === false)
+  if (node.fence?.proof === 'PoweredOff' && node.powerFence?.offByOrder === false)
     return isDrained(group, node) ? undefined : foundOff(node, fence);
   if (!isSwitchedOff(node) && !isBooting(node)) return undefined;
   const state =
