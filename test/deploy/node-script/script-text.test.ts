@@ -3,11 +3,6 @@ import { test } from 'node:test';
 import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
 
 for (const name of ['understudy-node', 'understudy-node-install', 'understudy-survey']) {
-  test(`${name} fits into one argument, which Linux limits to 128 KiB`, async () => {
-    const { text } = await NodeScript.read(name);
-    assert.ok(Buffer.byteLength(`UNDERSTUDY_NODE_TEXT=${text}`) < 128 * 1024);
-  });
-
   test(`${name} flushes a file only with sync -d, since uutils otherwise flushes every disk`, async () => {
     assert.equal((await NodeScript.read(name)).text.match(/.*\bsync ["$/].*/g), null);
   });

@@ -29,7 +29,7 @@ async function inline(text: string, folder: string): Promise<string> {
   return lines.join('\n');
 }
 
-/** A piped script is one argument, which Linux limits to 128 KiB. Here-documents stay as they are. */
+/** A piped script is sent with each call. Here-documents stay as they are. */
 const withoutLayout = (code: string): string =>
   code.replace(
     /(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n|(?<=^\w+\(\) [{(](?: .*; \})?) #.*|^ +|^\n/gm,

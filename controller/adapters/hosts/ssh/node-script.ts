@@ -19,9 +19,9 @@ export interface ScriptCall {
   readonly limitSeconds: number;
 }
 
-/** Keeps the script's text from the command line, which other users of the host can read. */
-const loader =
-  'n=$1 t=$2; shift 2; S=$(head -c "$n") && export UNDERSTUDY_NODE_TEXT="$S" && exec "$(command -v gnutimeout || echo timeout)" -k 1 "$t" sh -c "$S" understudy-node "$@"';
+/** The script's text is in no argument and no environment: Linux limits each to 128 KiB, and other users can read arguments. */
+const loader = 'UNDERSTUDY_NODE_TEXT=$(head -c "$1") && shift && eval "$UNDERSTUDY_NODE_TEXT"';
+const limiter = 'exec "$(command -v gnutimeout || echo timeout)" -k 1 "$@"';
 
 /** Each script is assembled once, however many groups use it. */
 const assembled = new Map<string, Promise<string>>();
@@ -56,8 +56,9 @@ export class NodeScript {
     const { verb, words, input = '', limitSeconds } = call;
     if (mode === 'forced') return { command: ['understudy-node', verb, ...words].join(' '), stdin: input };
     const length = String(Buffer.byteLength(this.text));
-    const shell = shellCommand(['sh', length, String(limitSeconds), verb, ...words]);
+    const script = ['sh', '-c', loader, 'understudy-node', length, verb, ...words];
+    const shell = shellCommand(['sh', String(limitSeconds), ...script]);
     const sudo = user === 'root' ? '' : 'sudo -n ';
-    return { command: `${sudo}sh -c ${shellQuote(loader)} ${shell}`, stdin: this.text + input };
+    return { command: `${sudo}sh -c ${shellQuote(limiter)} ${shell}`, stdin: this.text + input };
   }
 }
