@@ -18,7 +18,7 @@ export interface LeaseTerms {
    */
   readonly seconds: number;
   readonly epoch: number;
-  /** Redis answered the last probe, so the watchdog leaves a dormant write fence to the controller for `leaseTimes.fenceHoldMs`. */
+  /** Redis replies, so the watchdog leaves a dormant write fence to the controller for `leaseTimes.fenceHoldMs`. */
   readonly holdsFence?: true;
 }
 
@@ -44,7 +44,8 @@ export function renewals(
     const remembered = nodeMemory(memory, name);
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
     if (!concerns || remembered.hostAnswers !== true) continue;
-    const holdsFence = remembered.previousView !== undefined;
+    // No promotion relies on the dormant fence of a Redis that turns connections away, and nobody could lift it once awake.
+    const holdsFence = remembered.previousView !== undefined || remembered.turnsAway === true;
     due.set(name, {
       seconds: isWanted ? leaseSeconds : 0,
       epoch: epochOf(status),

@@ -82,6 +82,19 @@ for (const [which, change] of Object.entries(controllers))
     );
   });
 
+for (const [which, change] of Object.entries(controllers))
+  test(`under a controller that ${which}, a full primary accepts writes after its standby has crashed`, async () => {
+    const group = await watchedGroup();
+    const { world } = group;
+    await fill(group);
+    await change(group);
+    endProcess(world.get('b'), 'crashed', world.now);
+    await runLoop(group, 45, { afterPass: () => assert.ok(takesWrites(world.get('a'), world.now)) });
+    cut(group, true);
+    await promotionSeconds(group);
+    assert.ok(isShut(world.get('a'), world.now));
+  });
+
 test('a controller that knows the full primary only from status waits for the stop of its Redis', async () => {
   const group = await watchedGroup();
   await fill(group);
