@@ -10,7 +10,7 @@ import { read, root } from './pages.ts';
 
 const writersByPage: Record<string, Record<string, () => string>> = {
   'docs/design/failover.md': { analysis: analysisRows },
-  'docs/maintenance.md': { exclusions: exclusionTable },
+  'docs/reference/concurrent-work.md': { exclusions: exclusionTable },
   'docs/reference/handover.md': { 'hand-over': handOverDiagram },
 };
 
