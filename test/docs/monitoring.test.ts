@@ -12,7 +12,8 @@ import { codeBlocks } from './code-blocks.ts';
 // Its shell blocks run on real hosts: test/e2e/lab/controller-service.lab.ts.
 const root = join(import.meta.dirname, '../..');
 const page = readFileSync(join(root, 'docs/monitoring.md'), 'utf8');
-const blocks = codeBlocks('monitoring.md');
+const blocks = (language: string): string[] =>
+  ['monitoring.md', 'reference/notifications.md'].flatMap((name) => codeBlocks(name)(language));
 
 const group = `apiVersion: understudy.dev/v1alpha1
 kind: FailoverGroup
@@ -22,7 +23,7 @@ spec:
   nodes: [{name: ct100, redis: {host: a}}, {name: ct101, redis: {host: b}}]
 `;
 
-test('every notify block of docs/monitoring.md is a valid part of a group', () => {
+test('every notify block of docs/monitoring.md and its reference is a valid part of a group', () => {
   const all = blocks('yaml').filter((block) => block.startsWith('notify:'));
   assert.equal(all.length, 4);
   for (const block of all) {
