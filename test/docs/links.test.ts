@@ -40,15 +40,31 @@ test('every page that a message, comment or manifest refers to exists', () => {
   assert.deepEqual(links.filter(isBroken), []);
 });
 
+/** Pages with the rarer cases of one guide, which leads to them. */
+const guideOf: Readonly<Record<string, string>> = {
+  'docs/reference/backups.md': 'docs/backups.md',
+  'docs/reference/clients.md': 'docs/clients.md',
+  'docs/reference/concurrent-work.md': 'docs/maintenance.md',
+  'docs/reference/config-rewrite.md': 'docs/config-management.md',
+  'docs/reference/notifications.md': 'docs/monitoring.md',
+  'docs/reference/redis-users.md': 'docs/redis-acl.md',
+  'docs/reference/removing-nodes.md': 'docs/maintenance.md',
+  'docs/reference/security.md': 'docs/security.md',
+  'docs/upgrading-older-releases.md': 'docs/upgrading.md',
+};
+
 function indexOf(page: string): string {
   if (page.startsWith('docs/design/')) return 'ARCHITECTURE.md';
-  return page === 'docs/upgrading-older-releases.md' ? 'docs/upgrading.md' : 'README.md';
+  return guideOf[page] ?? 'README.md';
 }
 
 test('the README leads to every guide and reference, and ARCHITECTURE.md to every design page', () => {
   for (const page of pages.filter((path) => path.startsWith('docs/'))) {
     const index = indexOf(page);
-    assert.ok(linksOf(index).includes(page), `${index} does not link to ${page}`);
+    assert.ok(
+      linksOf(index).some((link) => link.split('#')[0] === page),
+      `${index} does not link to ${page}`,
+    );
   }
 });
 
