@@ -98,10 +98,16 @@ function planText(kind: DrillKind, { currentPrimary: from = 'the primary', nodes
 }
 
 const words: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
-  Watch: () => 'a client of the group begins to write',
-  Strike: ({ from }) => `ending it on ${from}`,
+  Watch: () => 'starting a test client that writes',
+  Strike: ({ kind, from }) => {
+    if (kind === 'power-off') return `powering ${from} off`;
+    return `killing ${kind === 'kill-programs' ? 'the programs' : 'Redis'} on ${from}`;
+  },
   TakeOver: ({ to }) => `waiting until ${to} is primary`,
-  Restore: ({ from }) => `waiting until all is whole again on ${from}`,
+  Restore: ({ kind, from }) =>
+    kind === 'kill-programs'
+      ? `waiting until the programs run again on ${from}`
+      : `waiting until ${from} is back as a standby and in sync`,
   Return: ({ from }) => `moving the primary back to ${from}`,
 };
 
@@ -122,8 +128,11 @@ function reportOf(drill: DrillRecord, targetSeconds: number, programs: DrillDown
 }
 
 const stepNames: Readonly<Record<DrillStep, (drill: DrillRecord) => string>> = {
-  Watch: () => 'a client wrote while all was well',
-  Strike: ({ from }) => `ended without warning on ${from}`,
+  Watch: () => 'a test client began to write',
+  Strike: ({ kind, from }) => {
+    if (kind === 'power-off') return `${from} was powered off`;
+    return `${kind === 'kill-programs' ? 'the programs were' : 'Redis was'} killed on ${from}`;
+  },
   TakeOver: () => 'another node was primary, with the programs',
   Restore: ({ kind, from }) =>
     kind === 'kill-programs' ? 'the programs ran again' : `${from} was a standby again`,
