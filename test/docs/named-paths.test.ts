@@ -62,7 +62,7 @@ test("the README's group is valid, also with the guides' virtual IP, drill and b
 });
 
 test('every fence in the guide is valid', () => {
-  const fences = codeBlocks('power-fencing.md')('yaml');
+  const fences = ['power-fencing.md', 'reference/fences.md'].flatMap((page) => codeBlocks(page)('yaml'));
   assert.equal(fences.length, 4);
   for (const fence of fences) {
     const node = `    - name: ct102\n      redis: {host: 10.92.3.29}\n      ssh: {host: 10.92.3.29, user: understudy}\n${fence}`;
