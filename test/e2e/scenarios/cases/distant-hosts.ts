@@ -15,7 +15,7 @@ import { outlasts } from './network.ts';
 
 const tlsPort = 6380;
 const clients = 3_000;
-/** docs/requirements.md: for how long a primary may refuse writes when it loses its standby. */
+/** docs/guarantees.md: for how long a primary may refuse writes when it loses its standby. */
 const refusalMs = 5_000;
 
 /** The commands that begin and end each. */
