@@ -17,6 +17,7 @@ import { recordGuard } from './record-guard.ts';
 import { recordNode } from './record-node.ts';
 import { recordRequests, recordStateDirectory } from './record-state.ts';
 import { releaseFile, surfaceDigest } from './releases.ts';
+import { recordBookkeeping } from './stored/record-bookkeeping.ts';
 import { recordFenceOrder } from './stored/record-fence-order.ts';
 import { recordGit } from './stored/record-git.ts';
 import { recordJournal } from './stored/record-journal.ts';
@@ -56,6 +57,7 @@ const formats = [
   ['stored snapshots', 'controller/loop/connect/connect-snapshots.ts', recordSnapshots],
   ['a backup in two parts', 'controller/adapters/backup/join-parts.ts', recordParts],
   ['a fence order', 'crd/status/power-fence-status.ts', recordFenceOrder],
+  ['bookkeeping', 'crd/status/internal-status.ts', recordBookkeeping],
   ['meaning', 'reconcilers/notices/trouble-record.ts', recordMeaning],
   ['the public surface', 'package.json', recordSurface],
 ] as const;

@@ -6,7 +6,10 @@ import type { Deployment } from '../deployment.ts';
 import { lostLeaves } from '../json-leaves.ts';
 
 /** Checks that a status file in the group's folder can be read and written without losing a field. */
-export async function assertStatusOpensWhole(group: Deployment, name = 'group.status.json'): Promise<void> {
+export async function assertStatusOpensWhole(
+  group: Pick<Deployment, 'path'>,
+  name = 'group.status.json',
+): Promise<void> {
   const statusIn = async (file: string): Promise<unknown> =>
     JSON.parse(await readFile(group.path(file), 'utf8')).status;
   const { record, problem } = await readStatusFile(group.path(name));
