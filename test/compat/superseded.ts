@@ -1,4 +1,4 @@
-/** Entries of c05b4ec that c86ff7c contradicts, by prefix, each with the name under which docs/upgrading-older-releases.md explains it. */
+/** Entries of c05b4ec that c86ff7c contradicts, by prefix, each with the name under which docs/reference/releases.md explains it. */
 export const superseded: Readonly<Record<string, string>> = {
   'flag understudy node install --data default': '--data',
   'flag understudy node uninstall --data default': '--data',

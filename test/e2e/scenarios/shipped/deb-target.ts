@@ -168,7 +168,9 @@ class DebTarget implements Target {
 
   async downgradePackage(checkout: string, rewritesConfig: boolean): Promise<void> {
     await this.#uploadPackage(checkout);
-    const [validate, stop, install, rewrite, ...rest] = blocksOf(guide('upgrading'), 'Downgrade');
+    const [validate, stop, install, rewrite, ...rest] = ['upgrading', 'upgrading-older-releases'].flatMap(
+      (page) => blocksOf(guide(page), 'Downgrade'),
+    );
     assert.ok(validate && stop && install && rewrite && rest.length === 0);
     for (const { script } of [validate, stop, ...(rewritesConfig ? [rewrite] : []), install])
       await this.#on(unattended(script));
