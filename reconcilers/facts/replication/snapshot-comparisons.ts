@@ -23,14 +23,20 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
   const { status, now, wall } = group;
   const reports = group.reports.snapshotReports;
   const restoredAt = lastRestoreAt(group);
-  return preservedCopies(group).map(({ pendingUntil: recordedUntil, ...snapshot }) => {
+  const all = preservedCopies(group);
+  return all.map(({ pendingUntil: recordedUntil, ...snapshot }) => {
     const { content, failures = 0 } = reports?.find((one) => isSameSnapshot(one, snapshot)) ?? {};
+    const isNew = reports !== undefined && isJustPreserved(group, snapshot, all);
+    const pendingUntil = isNew ? stamp(wall, now + longestPendingMs) : recordedUntil;
+    const isAwaited =
+      pendingUntil !== undefined && failures < mostFailures && instantOf(wall, pendingUntil) > now;
+    const listed = isAwaited ? { ...snapshot, pendingUntil } : snapshot;
     const isWanted =
       content !== undefined &&
       instantOf(wall, content.time) >= restoredAt &&
       isToCompare(snapshot, restoredAt, wall);
     const comparison =
-      isWanted && canJudge(group, snapshot) ? judged(group, snapshot, content) : snapshot.comparison;
+      isWanted && canJudge(group, snapshot) ? judged(group, listed, content) : snapshot.comparison;
     const compared = {
       ...snapshot,
       ...(comparison && { comparison }),
@@ -38,11 +44,29 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
         precaution: true,
       }),
     };
-    const isNew = reports !== undefined && !status.preserved?.some((one) => isSameSnapshot(one, snapshot));
-    const pendingUntil = isNew ? stamp(wall, now + longestPendingMs) : recordedUntil;
-    if (pendingUntil === undefined || isFinal(compared) || failures >= mostFailures) return compared;
-    return instantOf(wall, pendingUntil) > now ? { ...compared, pendingUntil } : compared;
+    return isAwaited && !isFinal(compared) ? { ...compared, pendingUntil } : compared;
   });
+}
+
+/**
+ * Whether it is the result of a copy that was under way. Any other snapshot that status lacks may have been reported as
+ * staying, in a status that was lost together with the record of its lost writes.
+ */
+function isJustPreserved(
+  group: GroupFacts,
+  snapshot: PreservedSnapshot,
+  all: readonly PreservedSnapshot[],
+): boolean {
+  const { preserved = [], findings = [] } = group.status;
+  const { node, onController } = snapshot;
+  if (preserved.some((one) => isSameSnapshot(one, snapshot))) return false;
+  const newest = all.find(
+    (one) => one.node === node && one.onController === onController && !isDamagedFiles(one),
+  );
+  const wasCopying =
+    nodeOf(group, node).memory.preserving !== undefined ||
+    findings.some(({ reason, subject }) => reason === Reason.PreservingData && subject === node);
+  return wasCopying && newest?.path === snapshot.path;
 }
 
 /** When (ms) a restore has last changed the primary's data, or 0. The clock of a command may be ahead. */
@@ -69,6 +93,7 @@ export const isToCompare = (snapshot: PreservedSnapshot, restoredAt: number, wal
 const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>
   isDamagedFiles({ path }) || (comparison !== undefined && comparison.result !== 'Redundant');
 
+/** It has not been reported yet. Only such a snapshot is ever deleted as redundant. */
 export const isPending = ({ pendingUntil }: PreservedSnapshot): boolean => pendingUntil !== undefined;
 
 /** The comparison has shown that the primary has every key and function library of the snapshot. */
@@ -119,7 +144,7 @@ function resultOf(
   if (content.missingKeys + content.changedKeys > 0) return 'KeysDiffer';
   if (content.hasOtherFunctions) return 'FunctionsDiffer';
   // Status has said that it stays until it is dismissed.
-  if (isFinal(snapshot)) return 'PrimaryHasMore';
+  if (!isPending(snapshot)) return 'PrimaryHasMore';
   if (!content.hasPrimaryMore) return 'Redundant';
   // Without a key to restore, the snapshot can still be the only record of deletions that the primary has lost.
   const mayLackWrites =

@@ -10,8 +10,9 @@ import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { machine, openSwitchover, primaryView, replicaOf } from '../../reconcilers/group-of.ts';
 
 const snapshot: PreservedSnapshot = { node: 'b', path: '/b.rdb', bytes: 90, epoch: 3 };
-const recorded = (result: SnapshotComparison['result'], at = 0): Status => ({
-  preserved: [{ ...snapshot, comparison: { time: isoTime(at), result, missingKeys: 0, changedKeys: 0 } }],
+const pending = { ...snapshot, pendingUntil: isoTime(300_000) };
+const recorded = (result: SnapshotComparison['result'], listed: PreservedSnapshot = pending): Status => ({
+  preserved: [{ ...listed, comparison: { time: isoTime(0), result, missingKeys: 0, changedKeys: 0 } }],
 });
 
 interface Probe {
@@ -76,6 +77,13 @@ test('a snapshot is deleted once, after status has recorded it as redundant', as
   assert.deepEqual(removed, []);
   for (const _ of [1, 2, 3]) await probe({ status: recorded('Redundant') });
   assert.deepEqual([jobs.length, removed], [1, ['/b.rdb']]);
+});
+
+test('a snapshot that status has reported as staying is not deleted', async () => {
+  const { removed, probe, compare } = watched();
+  await compare();
+  await probe({ status: recorded('Redundant', snapshot) });
+  assert.deepEqual(removed, []);
 });
 
 test('a new controller does not compare a snapshot again that stays', async () => {

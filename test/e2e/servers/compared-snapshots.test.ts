@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { compareSnapshot } from '../../../controller/adapters/backup/keys/compare-snapshot.ts';
@@ -86,6 +86,16 @@ test('a key that the primary has at its first probe may be a lost deletion, so t
   );
   assert.partialDeepStrictEqual(comparison, { result: 'PrimaryHasMore', missingKeys: 0, changedKeys: 0 });
   assert.ok(existsSync(path));
+
+  await t.test('also under a rebuilt controller, which knows nothing of that restart', async () => {
+    await group.killController();
+    await rm(join(group.folder, 'group.status.json'));
+    await group.a.call('DEL', 'later');
+    group.startController();
+    const found = await group.until('a new comparison', ({ preserved }) => preserved?.[0]?.comparison);
+    assert.equal(found.result, 'PrimaryHasMore');
+    assert.ok(existsSync(path));
+  });
 });
 
 /** Saves the primary after `before`, and compares that file with it after `after`. */

@@ -5,6 +5,7 @@ import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import type { Observation, PrimaryView } from '../../../../reconcilers/facts/observation.ts';
 import { isSameSnapshot, keptId } from '../../../../reconcilers/facts/replication/kept-copies.ts';
 import {
+  isPending,
   isToCompare,
   lastRestoreAt,
 } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
@@ -118,6 +119,7 @@ export class SnapshotWatch {
         });
       // Only the result of this very comparison allows the deletion, and only once it is on record.
       else if (
+        isPending(snapshot) &&
         snapshot.comparison?.result === 'Redundant' &&
         snapshot.comparison.time === of.proof.content.time
       )

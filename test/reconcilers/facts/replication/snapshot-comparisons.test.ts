@@ -8,6 +8,7 @@ import type {
 } from '../../../../crd/status.ts';
 import type { GroupFacts } from '../../../../reconcilers/facts/group-facts.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
+import type { NodeMemory } from '../../../../reconcilers/facts/memory.ts';
 import type { HostCopy } from '../../../../reconcilers/facts/observation.ts';
 import { comparedSnapshots } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import { preservedSnapshots } from '../../../../reconcilers/findings/diverged-data.ts';
@@ -47,9 +48,10 @@ interface Terms {
   readonly status?: Status;
   readonly copy?: Partial<HostCopy>;
   readonly primary?: NodeTerms;
+  readonly memory?: NodeMemory;
 }
 
-function groupWith({ content, failures = 0, status, copy, primary = {} }: Terms): GroupFacts {
+function groupWith({ content, failures = 0, status, copy, primary = {}, memory = {} }: Terms): GroupFacts {
   const { preserved = [pending] } = status ?? {};
   const listed = preserved.length === 0 ? [snapshot] : preserved;
   const copies = listed.map(({ path }) => ({
@@ -60,10 +62,26 @@ function groupWith({ content, failures = 0, status, copy, primary = {} }: Terms)
     offset: 10,
     ...copy,
   }));
-  const nodes = { ct100: primary, ct101: { host: machine('stopped', { copies }) } };
+  const nodes = { ct100: primary, ct101: { host: machine('stopped', { copies }), memory } };
   const report = { ...snapshot, failures, content: content && { ...equal, ...content } };
   return { ...groupOf({ nodes, status: { ...status, preserved } }), reports: { snapshotReports: [report] } };
 }
+
+const copying: NodeMemory = {
+  preserving: {
+    step: 'copying',
+    runId: 'run',
+    replicationId: 'id-0',
+    offset: 10,
+    at: now,
+    heldUntil: now,
+    failures: 0,
+  },
+};
+const preservingOn = (subject: string): Status => ({
+  preserved: [],
+  findings: [{ reason: 'PreservingData', severity: 'info', subject, message: '' }],
+});
 
 const subset = { hasPrimaryMore: true };
 const after = (change: Partial<TransitionRecord>): Terms => ({
@@ -82,6 +100,8 @@ const backWith = (keys: number): Terms => ({
 const results: readonly (readonly [string, Terms, SnapshotComparison['result'] | undefined])[] = [
   ['it equals the primary', { content: {} }, 'Redundant'],
   ['it equals the primary after a loss', { ...after({ lostBytes: 9 }), content: {} }, 'Redundant'],
+  ['status has said that it stays', { content: {}, status: { preserved: [snapshot] } }, 'PrimaryHasMore'],
+  ['status has lost it', { content: {}, status: { preserved: [] } }, 'PrimaryHasMore'],
   ['a key is missing', { content: { missingKeys: 1 } }, 'KeysDiffer'],
   ['a key has changed', { content: { changedKeys: 1 } }, 'KeysDiffer'],
   ['a library differs', { content: { hasOtherFunctions: true } }, 'FunctionsDiffer'],
@@ -124,7 +144,10 @@ for (const [what, terms, result] of results)
   });
 
 const findings: readonly (readonly [string, Terms, boolean])[] = [
-  ['it is new', { status: { preserved: [] } }, false],
+  ['it is new', { status: { preserved: [] }, memory: copying }, false],
+  ['the previous controller was preserving it', { status: preservingOn('ct101') }, false],
+  ['a rebuilt controller finds it', { status: { preserved: [] } }, true],
+  ['it is found while another node is preserved', { status: preservingOn('ct102') }, true],
   ['it is redundant', { content: {} }, false],
   ['one comparison has failed', { failures: 1 }, false],
   ['three have failed', { failures: 3 }, true],
@@ -138,6 +161,18 @@ for (const [what, terms, isReported] of findings)
     const severities = preservedSnapshots(groupWith(terms)).map(({ severity }) => severity);
     assert.deepEqual(severities, isReported ? ['warning'] : []);
   });
+
+test('of the snapshots that appear during a copy, only the newest may be deleted', () => {
+  const group = groupWith({
+    status: { preserved: [snapshot, { ...snapshot, path: '/old.rdb' }] },
+    memory: copying,
+  });
+  const found = comparedSnapshots({ ...group, status: { ...group.status, preserved: [] } });
+  assert.deepEqual(
+    found.filter(({ pendingUntil }) => pendingUntil).map(({ path }) => path),
+    ['/new.rdb'],
+  );
+});
 
 test('a snapshot with nothing to restore is only information', () => {
   const preserved = [{ ...snapshot, comparison: { ...differing, result: 'PrimaryHasMore' as const } }];
