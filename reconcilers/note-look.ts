@@ -116,6 +116,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     demotedFor: node.primary === undefined ? before.demotedFor : undefined,
     lastUsers: data?.users === undefined ? before.lastUsers : { users: data.users, version: data.version },
     preserving: preservingAfterLook(before.preserving, node, now),
+    unwritable: unwritableNow(node),
     closed: closedNow(before.closed, node, now),
     hostSilentSince: isHostHeard ? undefined : (before.hostSilentSince ?? now),
     lastRenewal: isHostHeard ? undefined : lastRenewalNow(group, node),
@@ -163,6 +164,11 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     ...keysNow(group, node),
   };
   return filledFrom(before, noted);
+}
+
+function unwritableNow({ host, memory: { unwritable, hostAnswers } }: NodeFacts): NodeMemory['unwritable'] {
+  const isBack = host.state === 'answers' && hostAnswers === false;
+  return unwritable !== undefined && isBack ? { ...unwritable, isHostBack: true } : unwritable;
 }
 
 /** A restart is over when Redis or the host answers again. */

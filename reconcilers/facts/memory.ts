@@ -63,6 +63,8 @@ export interface Unwritable extends Attempts {
   readonly includedFile?: string;
   /** CONFIG REWRITE is unsafe there, and `message` says why. */
   readonly isSkipped?: boolean;
+  /** Its host has come back since, so the cause may be gone. */
+  readonly isHostBack?: true;
 }
 
 /** Diverged data of a node, set aside before it was overwritten. */

@@ -26,9 +26,11 @@ export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Fi
 const triesAgain = 'The controller tries again by itself, at least every 5 minutes.';
 
 function notWritten(
-  { name: node, data, spec }: NodeFacts,
-  { message, errno, includedFile, isSkipped }: Unwritable,
+  { name: node, data, spec, host }: NodeFacts,
+  { message, errno, includedFile, isSkipped, isHostBack }: Unwritable,
 ): Advice | string {
+  if (isSkipped === true && isHostBack === true && host.state === 'answers')
+    return `${node}'s role and settings are not saved yet, so after a restart Redis would have its old ones. Its host answers again, and the controller saves them as soon as its Redis has its role.`;
   if (isSkipped === true)
     return `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings. ${message} ${triesAgain}`;
   const file = data?.configFile;

@@ -9,6 +9,7 @@ import {
   withNodeMemory,
 } from '../../facts/memory.ts';
 import { withFields } from '../../fields.ts';
+import { Reason } from '../../reasons.ts';
 import { hasTrait } from '../action-order.ts';
 
 /** Actions that set something on a node and then have its config file written. A controller may die between the two. */
@@ -72,12 +73,16 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
     // A second primary is written once it is a replica.
     (node.primary === undefined || node.name === status.currentPrimary) &&
     !isPutOff(node, now) &&
-    // A role is written at once: the node may die at any moment.
-    (node.memory.isRoleWritten === false || !isUnsettled(node, now));
+    // A role is written at once: the node may die at any moment. Only a write ends the report of a failed one.
+    (node.memory.isRoleWritten === false || hasFailedWrite(node, status) || !isUnsettled(node, now));
   return unsaved
     .filter((name) => nodes.some((node) => node.name === name && isDue(node)))
     .map((node) => ({ kind: 'persistRole', node }));
 }
+
+const hasFailedWrite = ({ name, memory }: NodeFacts, { findings = [] }: GroupFacts['status']): boolean =>
+  memory.unwritable !== undefined ||
+  findings.some(({ reason, subject }) => reason === Reason.ConfigFileNotWritten && subject === name);
 
 /** Longest wait (ms) before the next try, when a server could not write its file. */
 const longestPutOffMs = 300_000;
@@ -86,7 +91,7 @@ const longestWithHookMs = 10_000;
 
 function isPutOff({ memory, host }: NodeFacts, now: number): boolean {
   const { unwritable } = memory;
-  if (unwritable === undefined) return false;
+  if (unwritable === undefined || unwritable.isHostBack === true) return false;
   const longestMs = host.state === 'answers' && host.hasStartHook ? longestWithHookMs : longestPutOffMs;
   return now < unwritable.at + backoffMs(unwritable.count + 1, 1000, longestMs);
 }

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Outcome } from '../../../../reconcilers/action.ts';
-import type { Memory } from '../../../../reconcilers/facts/memory.ts';
-import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
+import type { Memory, NodeMemory } from '../../../../reconcilers/facts/memory.ts';
+import { emptyMemory, withNodeMemory } from '../../../../reconcilers/facts/memory.ts';
 import type { Situation } from '../../../../reconcilers/facts/situation.ts';
 import { noteOutcome } from '../../../../reconcilers/note-outcome.ts';
 import {
   includedDetail,
+  noteWrite,
+  skippedDetail,
   unsavedDetail,
   unsavedWrites,
 } from '../../../../reconcilers/plan/settings/config-files.ts';
@@ -164,6 +166,32 @@ test('a role in an included file is reported with the line to delete', async () 
   const found = readiness(reconcile({ ...set(before, decision), memory }));
   assert.equal(found?.reason, 'ConfigFileNotWritten');
   assert.match(found?.message ?? '', /'replicaof a 6379' from \/etc\/redis\/role\.conf.*Delete that line/);
+});
+
+/** The first pass after a partition in which b's start record could not be stored. */
+async function afterPartition(known: NodeMemory, isRedisUp = true): Promise<Decision> {
+  const situation = await (await settledGroup(['a', 'b'])).situation();
+  const { now, observation } = situation;
+  const detail = { [unsavedDetail]: 'its host does not answer over SSH.', [skippedDetail]: 1 };
+  let memory = withNodeMemory(situation.memory, 'b', { ...known, hostAnswers: false });
+  for (const _ of [1, 2, 3, 4])
+    memory = noteWrite(memory, { kind: 'persistRole', node: 'b' }, { kind: 'done', detail }, now);
+  const nodes = observation.nodes.map((node) =>
+    node.name === 'b' && !isRedisUp ? { ...node, redis: { state: 'loading' as const } } : node,
+  );
+  return reconcile({ ...situation, memory, observation: { ...observation, nodes } });
+}
+
+test('a save that has failed is repeated as soon as the host is back, even if a setting may change again', async () => {
+  for (const known of [{}, { passingSetAt: Number.MAX_SAFE_INTEGER }])
+    assert.ok(kinds(await afterPartition(known)).includes('persistRole b'));
+});
+
+test('a host that answers again is no longer blamed for a save that has to wait', async () => {
+  const { status } = await afterPartition({}, false);
+  const found = status.findings?.find(({ reason }) => reason === 'ConfigFileNotWritten');
+  assert.match(found?.message ?? '', /Its host answers again/);
+  assert.doesNotMatch(found?.message ?? '', /SSH/);
 });
 
 function withFiles(situation: Situation): Situation {
