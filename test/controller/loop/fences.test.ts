@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import { fenceOf } from '../../reconcilers/group-of.ts';
 import { lost } from '../../support/node/outcomes.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { isPastGate } from '../../support/node/unit.ts';
 import { isolate } from '../../support/world/events.ts';
 import { RunningLoop } from './running-loop.ts';
@@ -71,6 +72,21 @@ test('a fence is asked every 30 s at rest, and at once when a node goes', async 
   loop.group.world.power('b', false);
   await loop.run(2_000);
   assert.ok(asked > 2);
+});
+
+test('no fence is asked during the failover after a crash of Redis, since the host still answers', async () => {
+  let asked = 0;
+  const loop = await fencedLoop(({ isOff }) => ({
+    isOff: () => {
+      asked += 1;
+      return isOff();
+    },
+  }));
+  await loop.run(40_000);
+  asked = 0;
+  endProcess(loop.group.world.get('a'), 'crashed', loop.group.world.now);
+  await loop.run(2_000);
+  assert.deepEqual([loop.group.status.currentPrimary, asked], ['b', 0]);
 });
 
 test('a slow fence rests for twice the time of its answer, however often a node comes and goes', async () => {

@@ -1,4 +1,4 @@
-import type { FenceAnswer, Observation } from '../../../../reconcilers/facts/observation.ts';
+import type { FenceAnswer, NodeObservation, Observation } from '../../../../reconcilers/facts/observation.ts';
 import { powerOf } from '../../../../reconcilers/fencing/fence-answers.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { FencePort } from '../../../ports/fence.ts';
@@ -7,6 +7,10 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 /** The time (ms) between two questions. It doubles from the shortest to the longest while nothing changes. */
 const shortestMs = 1_000;
 const longestMs = 30_000;
+
+/** On a host that answers, the state of Redis says nothing about the fence. And its agent would slow the failover down. */
+const signOfMachine = ({ redis, host }: NodeObservation): string =>
+  host.state === 'answers' ? host.state : `${redis.state} ${host.state}`;
 
 interface Watched {
   isAsking: boolean;
@@ -27,7 +31,7 @@ interface Watched {
 export class FenceWatch {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #watched = new Map<string, Watched>();
-  /** Which nodes answered the last probe, and since when (ms). A container that has moved comes back with a wrong fence. */
+  /** Which machines answered the last probe, and since when (ms). A container that has moved comes back with a wrong fence. */
   #nodes = { picture: '', since: 0 };
 
   constructor(clock: Pick<Clock, 'now'>) {
@@ -39,7 +43,7 @@ export class FenceWatch {
     const fenced = [...nodes.values()].filter(({ fence }) => fence !== undefined);
     if (fenced.length === 0) return {};
     const now = this.#clock.now();
-    const picture = seen.nodes.map(({ redis, host }) => `${redis.state} ${host.state}`).join();
+    const picture = seen.nodes.map(signOfMachine).join();
     if (picture !== this.#nodes.picture) this.#nodes = { picture, since: now };
     const fences: Record<string, FenceAnswer> = {};
     for (const { name, fence } of fenced) {
