@@ -29,6 +29,7 @@ unit_processes() { # UNIT...: $pids
   set -f
   [ -n "$pids" ]
 }
+each_has_processes() { local unit pids; for unit; do unit_processes "$unit" || return 1; done; } # UNIT...
 members_in_slice() { # FOLDER UNIT...: more $pids
   local slice="$1" unit inner
   shift

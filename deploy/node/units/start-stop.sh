@@ -3,7 +3,11 @@
 permit() { forget_exit "$1" && { [ -d "$run/permits" ] || mkdir -p "$run/permits"; } && : >"$run/permits/$1"; }
 withdraw() { # UNIT...
   local unit
-  for unit; do [ ! -e "$run/permits/$unit" ] || rm -f "$run/permits/$unit"; done
+  for unit; do
+    shift
+    [ ! -e "$run/permits/$unit" ] || set -- "$@" "$run/permits/$unit"
+  done
+  [ $# = 0 ] || rm -f "$@"
 }
 
 try_start() { # UNIT...
@@ -27,7 +31,7 @@ start_units() { # UNIT...
   # A gate that was left shut would hold a program for good.
   open_gates "$@"
   # What holds the clients' address need not wait for Redis any more.
-  rm -f "$run/expects-address"
+  [ ! -e "$run/expects-address" ] || rm -f "$run/expects-address"
   case "$# $1" in '1 understudy-address-'*) ! start_address "$1" || return 0 ;; esac
   try_start "$@"
   missing=''
@@ -107,7 +111,7 @@ shut_out() { # UNIT...
 
 # Not those that wait behind their gates: they have done nothing yet, and go on waiting.
 stop_units() { # UNIT...
-  local kept n groups unit word loads actives results jobs
+  local kept='' n groups unit word loads actives results jobs pids
   for unit; do
     shift
     is_behind_gate "$unit" || set -- "$@" "$unit"
@@ -118,11 +122,17 @@ stop_units() { # UNIT...
   # Timers come before their jobs, so that no run begins in between.
   find_jobs "$@"
   set -- "$@" $jobs
-  look_at "$@"
-  note_loaded "$@"
-  kept=$groups
-  # Also what is down already: a start of it may be queued.
-  systemd stop -- "$@" >/dev/null 2>&1
+  # The next copies wait for this, and a question to systemd takes as long as the stop. Units that run under their own names
+  # need none: they have stopped when systemd has done the job and their control groups are empty.
+  if each_has_processes "$@"; then
+    systemd stop -- "$@" >/dev/null 2>&1 && ! unit_processes "$@" && return
+  else
+    look_at "$@"
+    note_loaded "$@"
+    kept=$groups
+    # Also what is down already: a start of it may be queued.
+    systemd stop -- "$@" >/dev/null 2>&1
+  fi
   look_at "$@"
   n=0
   for unit; do
@@ -130,7 +140,7 @@ stop_units() { # UNIT...
     nth $n $actives
     is_ended "$word" || unknown "$unit is still stopping"
   done
-  groups=$kept
+  groups=$kept$groups
   end_leftovers "$@"
   forget_jobs "$@"
 }

@@ -126,6 +126,21 @@ onShells('stop', (stage) => {
     assert.equal((await ended)[1], 'SIGKILL');
   });
 
+  it('asks systemd nothing more once it has stopped a unit whose control group is then empty', async () => {
+    const place = `root/sys/fs/cgroup/bots.slice/${equity}/cgroup.procs`;
+    const stop = async (onStop: string) => {
+      await stage().unit(equity, 'active', { 'on-stop': onStop });
+      await stage().put(place, '0\n');
+      await stage().put('state/log', '');
+      return verdict(await stage().run(['stop', group, '1', equity]));
+    };
+    assert.equal(await stop(`: >../../../${place}`), 'done');
+    assert.equal(await stage().get('state/log'), `systemctl stop -- ${equity}\n`);
+    const stillStopping = `unknown ${equity} is still stopping`;
+    assert.equal(await stop(`: >../../../${place}; exit 124`), stillStopping, 'its ExecStopPost= is to come');
+    assert.equal(await stop(':'), stillStopping, 'systemctl has ignored the request');
+  });
+
   it('does not call a unit stopped whose processes cannot be killed', async () => {
     await stage().unit(equity, 'active', { ControlGroup: `/system.slice/${equity}` });
     await stage().put(`root/sys/fs/cgroup/system.slice/${equity}/cgroup.procs`, '0\n');
