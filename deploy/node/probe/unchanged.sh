@@ -5,7 +5,11 @@ kept_for='' kept_until=0 kept_turns='' kept_bus='' kept_files='' last_states='' 
 # As enter_group and find_lasting_facts.
 keep_lasting_facts() { # GROUP REDISUNIT UNIT...
   local question="$*" turns bus left states
-  [ "$kept_for" != "$question" ] || ! is_unchanged || return 0
+  if [ "$kept_for" = "$question" ]; then
+    ! is_unchanged || return 0
+    kept_for=''
+    ! has_only_redis_ended || { look_at_ended_redis "$2" && return; }
+  fi
   kept_for=''
   # Before anything is read. The clock of files is coarse, which errs towards asking again.
   mark=$channel_mark

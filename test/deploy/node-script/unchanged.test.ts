@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir, rm, statfs, symlink, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it, type TestContext } from 'node:test';
+import { unitView } from '../../../controller/adapters/hosts/ssh/unit-show.ts';
 import { until } from '../../support/redis/until.ts';
 import { bootId, group } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
@@ -20,13 +21,15 @@ onShells('probes at rest', (stage) => {
   const path = (file: string) => join(stage().folder, file);
   const wake = (turns: number) => stage().put('root/proc/1/schedstat', `9 9 ${turns}\n`);
 
-  async function channel(t: TestContext) {
+  async function channel(t: TestContext, { runsProgram = false } = {}) {
     await rm(path('stubs/sleep'));
     for (const [file, text] of Object.entries({
       [`root/etc/understudy/${group}.conf`]: `unit ${unit}\nredis-unit ${redis}\n`,
       'root/proc/1/stat': '1 (systemd) S 0\n',
       'root/proc/77/schedstat': '50000000 0 1\n',
       'root/proc/77/cwd': '',
+      'root/proc/78/cwd': '',
+      'root/proc/79/cwd': '',
       'root/run/systemd/units/other': '',
       [bus]: 'usage_usec 1\n',
       [dropIn]: '',
@@ -37,9 +40,10 @@ onShells('probes at rest', (stage) => {
     for (const file of sharedFiles) await stage().put(file, '');
     await symlink('0', path(logind));
     await wake(1);
-    await stage().unit(unit);
+    await (runsProgram ? stage().unit(unit, 'active', { MainPID: '78' }) : stage().unit(unit));
     await stage().unit(redis, 'active', { MainPID: '77' });
     await stage().forced(`arm ${group} 1 1010.00 ${bootId} ab 3 6379 - ${unit}`, { stdin: '\n\n' });
+    await stage().put(`state/units/understudy-lease-${group}.service/MainPID`, '79\n');
     const held = await stage().serve();
     t.after(() => held.close());
     const probe = (more = '') => held.ask(`1 observe ${group} ${redis} ${unit} ${more}`);
@@ -90,6 +94,62 @@ onShells('probes at rest', (stage) => {
     }
     await rm(path('root/proc/77/cwd'));
     assert.ok(await asksSystemd(), 'a zombie');
+  });
+
+  /** The end of Redis, as the kernel and systemd show it. `status`: that of its zombie, if there still is one. */
+  async function endRedis(status?: number) {
+    await rm(path('root/proc/77/cwd'));
+    const zombie = `77 (redis (a) b) Z ${'0 '.repeat(48)}${status}\n`;
+    if (status !== undefined) await stage().put('root/proc/77/stat', zombie);
+    await stage().put('root/run/systemd/units/another', '');
+    await stage().unit(redis, 'inactive', { MainPID: '0' });
+    await stage().put('state/log', '');
+  }
+  const unitsIn = (reply: string) =>
+    reply
+      .split(/^unit \d\n/m)
+      .slice(1)
+      .map((block, index) => unitView(`${index}`, block.split('\n'), 1_000))
+      .map((view) => `${view?.state} ${view?.result} ${view?.life}`);
+  const askedFor = async () => (await stage().get('state/log'))?.match(/(?<= -- ).*/g) ?? [];
+  const everything = `${redis} ${unit} understudy-lease-${group}.service`;
+
+  it('report a Redis that was killed without waiting for systemd, and ask it at the next probe', async (t) => {
+    const { probe } = await channel(t, { runsProgram: true });
+    await endRedis(9);
+    assert.deepEqual(unitsIn(await probe()), ['stopping signal undefined', 'running success 78']);
+    assert.deepEqual(await askedFor(), []);
+    await probe();
+    assert.deepEqual(await askedFor(), [everything]);
+  });
+
+  for (const [how, status] of Object.entries({ exited: 0, 'got SIGTERM': 15, 'is gone': undefined }))
+    it(`ask systemd about Redis alone if it ${how}`, async (t) => {
+      const { probe } = await channel(t, { runsProgram: true });
+      await endRedis(status);
+      assert.deepEqual(unitsIn(await probe()), ['stopped success undefined', 'running success 78']);
+      assert.deepEqual(await askedFor(), [redis]);
+    });
+
+  const otherChanges = {
+    'a program has ended': () => rm(path('root/proc/78/cwd')),
+    'the watchdog has ended': () => rm(path('root/proc/79/cwd')),
+    'a drop-in was edited': () => stage().put(dropIn, 'edited'),
+  };
+  for (const [change, make] of Object.entries(otherChanges))
+    it(`ask about everything after a crash if ${change} too`, async (t) => {
+      const { probe } = await channel(t, { runsProgram: true });
+      await make();
+      await endRedis(9);
+      await probe();
+      assert.deepEqual(await askedFor(), [everything]);
+    });
+
+  it('ask about everything after a crash if a program may have started', async (t) => {
+    const { probe } = await channel(t);
+    await endRedis(9);
+    await probe();
+    assert.deepEqual(await askedFor(), [everything]);
   });
 
   it('pass over a ping to systemd only where it announces its changes', async (t) => {
