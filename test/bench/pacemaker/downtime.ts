@@ -7,10 +7,11 @@ import { type NodeName, nodeNames, otherThan } from '../../e2e/scenarios/group-d
 import { missingKeys } from '../../e2e/scenarios/held-keys.ts';
 import { longestPauseMs } from '../../e2e/scenarios/longest-pause.ts';
 import { until } from '../../support/redis/until.ts';
-import { type Contest, type Counted, counted, within } from '../contest.ts';
+import { type Contest, type Counted, counted, ratioOf, within } from '../contest.ts';
 import { startRemoteClient } from '../lab/remote-client.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import type { Cluster } from './cluster.ts';
+import { type CrashSteps, crashSteps, medianSteps } from './crash-steps.ts';
 import { sum } from './machine-cost.ts';
 import { bothHealthy, forBoth, type System, sideBySide, systems } from './side-by-side.ts';
 
@@ -32,6 +33,8 @@ export interface DowntimeResult {
   readonly bench: 'pacemaker';
   readonly runs: number;
   readonly events: Readonly<Record<string, Record<System, Counted<Downtime<Percentiles>>>>>;
+  /** Of Understudy's crashes: the median of each step, and how many times as long Pacemaker's programs wait. */
+  readonly crash?: { readonly steps: CrashSteps; readonly pacemakerTimesPrograms: number | undefined };
 }
 
 type Cause = (cluster: Cluster, primary: NodeName) => Promise<unknown>;
@@ -56,6 +59,7 @@ export function benchPacemaker(
 ): Promise<DowntimeResult> {
   return sideBySide('failover', contest, async (clusters) => {
     const events: Record<string, Record<System, Counted<Downtime<Percentiles>>>> = {};
+    const traces: CrashSteps[] = [];
     for (const [event, cause] of Object.entries(causes)) {
       if (only?.includes(event) === false) continue;
       const samples: Record<System, Downtime<number>[]> = { understudy: [], pacemaker: [] };
@@ -63,10 +67,15 @@ export function benchPacemaker(
         const healthy = await bothHealthy(contest, clusters);
         for (const system of run % 2 === 1 ? systems : systems.toReversed()) {
           const start = healthy[system];
+          const sinceMs = monotonicMs();
           const sample =
             start && (await contest.attempt(system, () => measure(start.cluster, start.primary, cause)));
           if (sample !== undefined) samples[system].push(sample);
           contest.progress(`${event} ${run}/${runs}, ${system}: ${JSON.stringify(sample) ?? 'failed'}`);
+          if (start && sample && event === 'crash' && system === 'understudy') {
+            traces.push(await crashSteps(start.cluster.lab, start.primary, sinceMs));
+            contest.progress(`its steps: ${JSON.stringify(traces.at(-1))}`);
+          }
         }
         if (event !== 'move')
           await forBoth(contest, healthy, (_, { cluster, primary }) => repair(cluster, primary));
@@ -77,7 +86,9 @@ export function benchPacemaker(
       };
     }
     await bothHealthy(contest, clusters);
-    return { bench: 'pacemaker' as const, runs, events };
+    const [theirs, ours] = [events.crash?.pacemaker.programGapMs, events.crash?.understudy.programGapMs];
+    const crash = { steps: medianSteps(traces), pacemakerTimesPrograms: ratioOf(theirs?.p50, ours?.p50) };
+    return { bench: 'pacemaker' as const, runs, events, ...(traces.length > 0 && { crash }) };
   });
 }
 

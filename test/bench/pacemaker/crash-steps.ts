@@ -1,0 +1,58 @@
+/** Where the programs' downtime after a crash of Redis goes, from the logs of the bots, the controller and systemd. */
+import { type BotEventKind, monotonicMs, readBotRecords } from '../../e2e/lab/bot-log.ts';
+import type { Lab } from '../../e2e/lab/lab.ts';
+import { shell } from '../../e2e/lab/shell.ts';
+import { type NodeName, otherThan } from '../../e2e/scenarios/group-document.ts';
+import { percentile } from '../percentile.ts';
+import { thirdMachine } from './cluster.ts';
+
+/** When each step ended (ms), counted from the last write of a program on the old primary. Of two programs, the later counts. */
+export type CrashSteps = Readonly<Record<string, number>>;
+
+/** SD_MESSAGE_UNIT_STARTED */
+const unitStarted = '39f53479d3a045ac8e11786248231fbf';
+
+export async function crashSteps(lab: Lab, from: NodeName, sinceMs: number): Promise<CrashSteps> {
+  const to = otherThan(from);
+  const wallOffsetMs = Date.now() - monotonicMs();
+  const journal = async (node: string, filter: string): Promise<Record<string, string>[]> => {
+    const since = ((sinceMs + wallOffsetMs) / 1_000).toFixed(3);
+    const lines = await shell(lab, node, `journalctl -o json --since @${since} ${filter}`);
+    return lines.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
+  };
+  const logged = (await journal(thirdMachine, '_SYSTEMD_UNIT=understudy.service')).flatMap(
+    ({ MESSAGE = '' }) => (MESSAGE.startsWith('{') ? [JSON.parse(MESSAGE) as Record<string, string>] : []),
+  );
+  const loggedAt = (field: string, value: string): number =>
+    Date.parse(logged.find((line) => line[field] === value)?.time ?? '') - wallOffsetMs;
+  const spawned = (await journal(to, `MESSAGE_ID=${unitStarted}`))
+    .filter(({ UNIT = '' }) => UNIT.startsWith('quantshift-'))
+    .map((entry) => Number(entry._SOURCE_REALTIME_TIMESTAMP) / 1_000 - wallOffsetMs);
+  const botsAt = (node: NodeName, kind: BotEventKind, index: 0 | -1): number =>
+    Math.max(
+      ...readBotRecords(lab, [node]).map(
+        ({ events }) => events.filter((event) => event.kind === kind).at(index)?.atMs ?? Number.NaN,
+      ),
+    );
+  const crashedAt = botsAt(from, 'acked', -1);
+  const steps = {
+    confirmed: loggedAt('reason', 'PrimaryProcessDead'),
+    recorded: loggedAt('action', 'record'),
+    promoted: loggedAt('action', 'promote'),
+    programsSignalled: botsAt(from, 'stop', -1),
+    provedStopped: loggedAt('action', 'stopUnits'),
+    programsSpawned: Math.max(...spawned),
+    programsLoaded: botsAt(to, 'start', 0),
+    firstWrites: botsAt(to, 'acked', 0),
+  };
+  return Object.fromEntries(Object.entries(steps).map(([step, at]) => [step, Math.round(at - crashedAt)]));
+}
+
+export function medianSteps(runs: readonly CrashSteps[]): CrashSteps {
+  const median = (step: string): number =>
+    percentile(
+      runs.map((steps) => steps[step] ?? Number.NaN),
+      50,
+    );
+  return Object.fromEntries(Object.keys(runs[0] ?? {}).map((step) => [step, median(step)]));
+}
