@@ -246,6 +246,8 @@ export interface UnitView {
   readonly restarts: number;
   /** Its main process: another one means that it was started again in between. */
   readonly life?: number;
+  /** It is `starting`, but has no process yet: its start waits for another unit. */
+  readonly isQueued?: boolean;
   /** Seconds since its main process ended; undefined while it runs or never ran. */
   readonly endedSeconds?: number;
   /** How its latest finished run ended, where the host knows. It outlasts a restart by the supervisor. */

@@ -1,6 +1,6 @@
 # Asks systemd for what a probe reports of Redis, the programs and the watchdog.
 
-shown_properties=Id,LoadState,ActiveState,SubState,Result,NRestarts,UnitFileState,Restart,MainPID,TasksCurrent,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,InactiveEnterTimestampMonotonic,TimeoutStopUSec,Type,RemainAfterExit
+shown_properties=Id,LoadState,ActiveState,SubState,Result,Job,NRestarts,UnitFileState,Restart,MainPID,TasksCurrent,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,InactiveEnterTimestampMonotonic,TimeoutStopUSec,Type,RemainAfterExit
 
 # Sets $blocks and $job_blocks for the reply, $mains and $environments for look_at_gates, $watches and $watch_pid.
 ask_for_states() { # REDISUNIT UNIT...

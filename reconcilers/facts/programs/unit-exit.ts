@@ -28,7 +28,8 @@ export const processSince = ({ lifeSince, upSince }: EndingRun): number => lifeS
 export const awaitsRestart = ({ state, result, endedSeconds }: UnitView): boolean =>
   state === 'starting' && (result !== 'success' || endedSeconds !== undefined);
 
-export const isBetweenRuns = (unit: UnitView): boolean => isUnitDown(unit) || awaitsRestart(unit);
+export const isBetweenRuns = (unit: UnitView): boolean =>
+  isUnitDown(unit) || awaitsRestart(unit) || unit.isQueued === true;
 
 /** systemd forgets the result at the next start. Without the host's record, nothing shows that the program failed. */
 export const resultOfExit = ({ result, lastExit }: UnitView): string =>

@@ -64,7 +64,7 @@ export function runAfter(before: UnitRun | undefined, unit: UnitView, now: numbe
   const same = before !== undefined && isSameLife(before, unit) ? before : undefined;
   const seen = seenAs(unit, same);
   const restingSince = (before?.seen === 'down' ? before.restingSince : undefined) ?? now;
-  const isOverdue = isUnitDown(unit) && now - restingSince >= restartedWithinMs;
+  const isOverdue = (isUnitDown(unit) || unit.isQueued === true) && now - restingSince >= restartedWithinMs;
   const isResting = !isEnding && !isOverdue && rests(before, tally, unit);
   const upSince = isUp(unit) || (isResting && !endsAtOnce(tally)) ? tally.upSince : now;
   const lifeSince = same === undefined || same.seen === 'down' || seen === 'down' ? now : processSince(same);
@@ -204,7 +204,7 @@ const endsOf = (unit: UnitView): number =>
   unit.restarts + (unit.state === 'failed' || awaitsRestart(unit) ? 1 : 0);
 
 const isUp = (unit: UnitView): boolean =>
-  unit.state === 'running' || (unit.state === 'starting' && !awaitsRestart(unit));
+  unit.state === 'running' || (unit.state === 'starting' && !isBetweenRuns(unit));
 
 /** Its last run ended at once, though without an error. */
 export const endsAtOnce = (run: UnitRun | undefined): boolean => (run?.quickExits ?? 0) > 0;

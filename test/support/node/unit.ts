@@ -35,6 +35,8 @@ export interface SimUnit {
   gate?: 'closed' | 'open';
   /** How long it takes to reach its gate after a start, in ms. */
   gateAfterMs?: number;
+  /** Until then (ms), its start waits for another unit. */
+  queuedUntil?: number;
   /** It is not Type=notify, so only its trial proves it. */
   hasTrial?: boolean;
   /** Of the unit that holds the virtual IP. */
@@ -85,7 +87,7 @@ function restart(unit: SimUnit, now: number): void {
 
 export function start(unit: SimUnit, now: number): void {
   unit.restarts = 0;
-  enter(unit, 'running', now);
+  enter(unit, unit.queuedUntil === undefined ? 'running' : 'starting', now);
   if (unit.endsWith !== undefined) exit(unit, unit.endsWith === 0 ? 'success' : 'exit-code', now);
 }
 
@@ -109,15 +111,18 @@ export function terminate(unit: SimUnit): void {
 }
 
 /** When (ms) its state changes without a command. */
-export function nextChangeAt({ state, kind, since, stopMs }: SimUnit): number {
-  if (state === 'starting') return since + restartMs;
+export function nextChangeAt({ state, kind, since, stopMs, queuedUntil }: SimUnit): number {
+  if (state === 'starting') return queuedUntil ?? since + restartMs;
   if (state === 'stopping') return since + stopMs;
   return state === 'running' && kind === 'crashes' ? since + loadMs : Number.POSITIVE_INFINITY;
 }
 
 export function supervise(unit: SimUnit, now: number): void {
   if (now < nextChangeAt(unit)) return;
-  if (unit.state === 'starting') restart(unit, now);
+  if (unit.state === 'starting' && unit.queuedUntil !== undefined) {
+    delete unit.queuedUntil;
+    start(unit, now);
+  } else if (unit.state === 'starting') restart(unit, now);
   else enter(unit, unit.state === 'running' ? 'starting' : 'stopped', now);
 }
 
@@ -130,7 +135,8 @@ export function unitView(name: string, unit: SimUnit, now: number): UnitView {
     restarts,
     restartsItself,
     // Between two starts by systemd the result of the last one stands.
-    ...(state === 'starting' ? { result: 'exit-code' } : {}),
+    ...(state === 'starting' &&
+      (unit.queuedUntil === undefined ? { result: 'exit-code' } : { isQueued: true })),
     ...(lastExit === undefined ? {} : { lastExit }),
     ...(lastExit === undefined || state === 'running'
       ? {}

@@ -3,7 +3,7 @@ import type { HostView, LeaseView, UnitView } from '../../../../reconcilers/fact
 import { copyOfLine, listedCopies } from '../../../ports/files/copy-index.ts';
 import { remoteText } from './remote-text.ts';
 import { assignmentIn, journalIn } from './start-report.ts';
-import { timerView, unitView } from './unit-show.ts';
+import { programView, timerView, unitView } from './unit-show.ts';
 
 /** The result of one `observe` of the node's script. */
 export interface NodeLook extends Omit<Extract<HostView, { state: 'answers' }>, 'state'> {
@@ -44,7 +44,7 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
     const own = shown.get(index) ?? [];
     const view = isTimer(name)
       ? timerView(name, { lines: own, jobs: jobs.get(index) ?? [], unguarded }, uptime)
-      : unitView(name, own, uptime);
+      : (index === 0 ? unitView : programView)(name, own, uptime);
     const gate = gates.get(index);
     if (view === undefined) return view;
     return {

@@ -115,7 +115,7 @@ interface ShownTimer {
 /** A timer and its job as one unit, which has stopped only when both have. undefined: the lines are incomplete. */
 export function timerView(name: string, shown: ShownTimer, uptime: number): UnitView | undefined {
   const timer = unitView(name, shown.lines, uptime);
-  const jobs = shown.jobs.flatMap((lines) => jobView(lines, uptime) ?? []);
+  const jobs = shown.jobs.flatMap((lines) => programView(shownValue(lines, 'Id') ?? '', lines, uptime) ?? []);
   if (timer === undefined || jobs.length < shown.jobs.length) return undefined;
   const current = jobs.find((job) => job.name === shownValue(shown.lines, 'Unit'));
   const view = current === undefined ? timer : { ...timer, job: jobFacts(current, shown) };
@@ -131,11 +131,12 @@ export function timerView(name: string, shown: ShownTimer, uptime: number): Unit
   return { ...view, state: 'stopping', ...(isStartable ? { onlyJobRuns: true } : {}) };
 }
 
-function jobView(lines: readonly string[], uptime: number): UnitView | undefined {
-  const view = unitView(shownValue(lines, 'Id') ?? '', lines, uptime);
-  // A start that waits for the job's dependencies leaves it inactive.
-  const isQueued = /^[1-9]/.test(shownValue(lines, 'Job') ?? '');
-  return view !== undefined && isQueued && !mayRun(view) ? { ...view, state: 'starting' } : view;
+/** As `unitView`. A start that waits for another unit, such as Redis, leaves a program inactive, with its last result. */
+export function programView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
+  const view = unitView(name, lines, uptime);
+  if (view === undefined || mayRun(view) || !/^[1-9]/.test(shownValue(lines, 'Job') ?? '')) return view;
+  const { endedSeconds: _earlierRun, ...queued } = view;
+  return { ...queued, state: 'starting', result: 'success', isQueued: true };
 }
 
 const jobFacts = (

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { nodeLook } from '../../../../controller/adapters/hosts/ssh/node-look.ts';
 import { unitView } from '../../../../controller/adapters/hosts/ssh/unit-show.ts';
 import { shown } from './forced-node.ts';
 
@@ -98,4 +99,19 @@ test("the last exit comes from the node's record, or else from systemd while it 
   assert.equal(view({ ...recorded, LastJob: '810' })?.lastExit?.isOwn, false);
   assert.deepEqual(view({ ...down, ...times('') })?.lastExit, { result: 'success', ranSeconds: 7.5 });
   assert.equal(view({ NRestarts: '2' })?.lastExit, undefined);
+});
+
+test('a program whose start waits for another unit is starting, and has not ended again', () => {
+  const waiting = { ...down, Job: '812', ExecMainExitTimestampMonotonic: '90000000' };
+  const look = nodeLook(
+    [
+      ...['uptime 100', 'epoch 1', `boot ${'0'.repeat(36)}`, 'lease absent'],
+      ...['unit 0', ...shown('redis.service', waiting), 'unit 1', ...shown('bot.service', waiting)],
+      ...['unit 2', ...shown('idle.service', { ...waiting, Job: '' })],
+    ],
+    ['redis.service', 'bot.service', 'idle.service'],
+  );
+  const [bot, idle] = look?.units ?? [];
+  assert.deepEqual([bot?.state, bot?.isQueued, bot?.endedSeconds], ['starting', true, undefined]);
+  assert.deepEqual([idle?.state, look?.redisUnit?.state], ['stopped', 'stopped']);
 });

@@ -79,3 +79,15 @@ test('one failed load, after an exit at the gate, leaves FailoverReady True', as
     assert.equal(bot.state, 'running');
   }
 });
+
+test('a start that waits behind Redis is no failed load, and does not use up the time to reach the gate', async () => {
+  const { group, bot } = await warmGroup();
+  const { runs } = bot;
+  const queuedUntil = group.world.now + 130_000;
+  Object.assign(bot, { state: 'stopped', gateAfterMs: 5_000, queuedUntil });
+  while (group.world.now < queuedUntil + 10_000) {
+    await step(group);
+    assert.equal(readiness(group), 'WouldSucceed');
+  }
+  assert.deepEqual([bot.state, bot.runs], ['running', runs + 1]);
+});
