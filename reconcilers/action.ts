@@ -268,6 +268,8 @@ export type Outcome =
       readonly newerEpoch?: number;
       /** InvalidSetting: the settings that were refused. The action's other settings are in force. */
       readonly settings?: readonly string[];
+      /** InvalidSetting: the refused settings that Redis takes only at start. */
+      readonly startOnly?: readonly string[];
     }
   | { readonly kind: 'unknown'; readonly reason: string; readonly message: string };
 

@@ -51,6 +51,8 @@ export interface AcceptedSetting {
 }
 
 interface RefusedConfig extends Attempts {
+  /** The settings that Redis takes only at start. */
+  readonly startOnly?: readonly string[];
   readonly settings: Readonly<Record<string, string>>;
   readonly message: string;
 }

@@ -125,7 +125,7 @@ reasons:
       ground: choice
   SettingRefused:
     meaning: Redis rejects a setting in `spec.redis.config`.
-    remedy: Correct or remove the setting.
+    remedy: Correct or remove the setting. One that Redis takes only at start belongs in its config file, or in the Redis chart's `startConfig`.
     repaired:
       ground: choice
       detail: only you know the intended value

@@ -28,6 +28,7 @@ import { dropLink, forceResync, killReplica } from './replication-link.ts';
 import { LastLook, pauseCommands } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
 import type { NoAnswer } from './transport/classify-fault.ts';
+import { isStartOnlyReply } from './transport/classify-fault.ts';
 import { type Connection, foreignView, garbledView } from './transport/connection.ts';
 import type { Deadline } from './transport/deadline.ts';
 import { HeldConnection } from './transport/held-connection.ts';
@@ -302,7 +303,9 @@ export class RedisNode implements Required<RedisNodePort> {
   async setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome> {
     for (const [name, value] of Object.entries(settings)) {
       const outcome = await this.#change(['config', 'SET', name, value]);
-      if (outcome.kind !== 'done') return { ...outcome, message: `${name}: ${outcome.message}` };
+      if (outcome.kind === 'done') continue;
+      const place = isStartOnlyReply(outcome.message) && { startOnly: [name] };
+      return { ...outcome, ...place, message: `${name}: ${outcome.message}` };
     }
     return { kind: 'done' };
   }

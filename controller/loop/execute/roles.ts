@@ -1,4 +1,11 @@
-import { type Action, type EffectOf, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
+import {
+  type Action,
+  type EffectOf,
+  type Outcome,
+  type Refused,
+  refused,
+  unknown,
+} from '../../../reconcilers/action.ts';
 import { fenceOff, hasWriteFence, isClosedSinceStart } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { hasOnlyExpired } from '../../../reconcilers/lineage/expiry.ts';
@@ -205,18 +212,23 @@ export function applyConfig(
 
 /** A server stops at the first value that it refuses. The settings are then sent one by one, so that the others apply. */
 async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, string>>): Promise<Outcome> {
-  const isInvalid = (outcome: Outcome): outcome is Extract<Outcome, { kind: 'refused' }> =>
+  const isInvalid = (outcome: Outcome): outcome is Refused =>
     outcome.kind === 'refused' && outcome.reason === RedisReason.InvalidSetting;
   const all = await redis.setConfig(settings);
   if (!isInvalid(all) || Object.keys(settings).length === 1) return all;
-  const refusals = new Map<string, string>();
+  const refusals = new Map<string, Refused>();
   for (const [name, value] of Object.entries(settings)) {
     const outcome = await redis.setConfig({ [name]: value });
-    if (isInvalid(outcome)) refusals.set(name, outcome.message);
+    if (isInvalid(outcome)) refusals.set(name, outcome);
     else if (outcome.kind !== 'done') return outcome;
   }
   if (refusals.size === 0) return done;
-  return { ...all, message: [...refusals.values()].join('; '), settings: [...refusals.keys()] };
+  const each = [...refusals.values()];
+  const [message, startOnly] = [
+    each.map((one) => one.message).join('; '),
+    each.flatMap((one) => one.startOnly ?? []),
+  ];
+  return { ...all, message, settings: [...refusals.keys()], startOnly };
 }
 
 export function admitReplicas(

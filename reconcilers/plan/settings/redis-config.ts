@@ -7,6 +7,7 @@ import { logSettings } from '../../facts/causes/redis-log.ts';
 import { awakeFence, fenceSetting, fenceValues, isDormant } from '../../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '../../facts/memory.ts';
+import { chartPodOf } from '../../facts/pods.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
 import { keepalive, withoutOldKeepalive } from './imposed-keepalive.ts';
@@ -178,19 +179,38 @@ function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Findi
   return isOpen ? { reason: Reason.SettingRefused, message } : undefined;
 }
 
-function whyNotSet(
-  { data: view, memory }: NodeFacts,
-  config: FailoverGroupSpec['redis']['config'],
-): string | undefined {
+/** Directives of a config file that CONFIG GET does not show. */
+const directives: readonly string[] = ['include', 'loadmodule', 'rename-command', 'user'];
+
+function startOnlyAdvice(node: NodeFacts, names: readonly string[]): string {
+  const value = names.every((name) => name === 'loadmodule') ? 'modules' : 'startConfig';
+  const place =
+    chartPodOf(node) === undefined
+      ? 'the config file of Redis on each node, where a restart applies it'
+      : `the Redis chart's value ${value}`;
+  return `Redis takes ${names.join(', ')} only at start. Move that from spec.redis.config to ${place}.`;
+}
+
+function whyNotSet(node: NodeFacts, config: FailoverGroupSpec['redis']['config']): string | undefined {
+  const { data: view, memory } = node;
   if (view === undefined) return undefined;
   const names = Object.keys(config);
   const refused = memory.refusedConfig;
-  if (refused !== undefined && names.some((name) => refused.settings[name] === config[name]))
-    return `${refused.message.replace(/\.?$/, '.')} Fix that value, or remove it. The controller tries again, less and less often.`;
+  const open = names.filter((name) => refused?.settings[name] === config[name]);
+  if (refused !== undefined && open.length > 0) {
+    const startOnly = open.filter((name) => refused.startOnly?.includes(name));
+    const fix = `Fix ${startOnly.length === 0 ? 'that value' : 'any other value'}, or remove it. The controller tries again, less and less often.`;
+    return [
+      refused.message.replace(/\.?$/, '.'),
+      ...(startOnly.length === 0 ? [] : [startOnlyAdvice(node, startOnly)]),
+      ...(startOnly.length === open.length ? [] : [fix]),
+    ].join(' ');
+  }
   // A server that shows no settings at all does not let the controller run CONFIG GET.
   const unknown = names.find((name) => view.config[name] === undefined);
-  return unknown === undefined || view.config[fenceSetting] === undefined
-    ? undefined
+  if (unknown === undefined || view.config[fenceSetting] === undefined) return undefined;
+  return directives.includes(unknown)
+    ? startOnlyAdvice(node, [unknown])
     : `it does not know ${unknown}. Fix that name, or remove it.`;
 }
 
@@ -212,7 +232,8 @@ export function refuseConfig(
   const earlier = nodeMemory(memory, node).refusedConfig;
   const settings = { ...earlier?.settings, ...those(true) };
   const count = (earlier?.count ?? 0) + 1;
-  return withNodeMemory(memory, node, { refusedConfig: { settings, count, at, message } });
+  const startOnly = [...new Set([...(earlier?.startOnly ?? []), ...(refusal.startOnly ?? [])])];
+  return withNodeMemory(memory, node, { refusedConfig: { settings, startOnly, count, at, message } });
 }
 
 /** After Redis accepted the settings of an applyConfig: the values that it shows next count as the ones that were set. */

@@ -129,6 +129,10 @@ export function reasonOfErrorReply(message: string): RedisReason {
   return RedisReason.CommandRefused;
 }
 
+/** The reply to CONFIG SET for a setting that cannot change while Redis runs. 6.2 says the same of an unknown one. */
+export const isStartOnlyReply = (reply: string): boolean =>
+  /can't set (immutable|protected) config|Unsupported CONFIG parameter/.test(reply);
+
 /** Redis ends the reply to a failed CONFIG REWRITE with the text of strerror(3). */
 const errnos: Readonly<Record<string, string>> = {
   'Permission denied': 'EACCES',

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
-import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
+import type { EffectOf } from '../../../../reconcilers/action.ts';
+import { derive } from '../../../../reconcilers/facts/derive.ts';
+import { emptyMemory, nodeMemory } from '../../../../reconcilers/facts/memory.ts';
 import { noteOutcome } from '../../../../reconcilers/note-outcome.ts';
+import { refuseConfig, refusedSetting } from '../../../../reconcilers/plan/settings/redis-config.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import { settledGroup } from '../../../support/world/sim-steps.ts';
 import { withRedis } from '../../with-redis.ts';
@@ -143,3 +146,32 @@ test('a refused setting is reported by who has not tried it, too, until the spec
   assert.equal(ready(seen.generation), 'SettingRefused');
   assert.notEqual(ready(seen.generation + 1), 'SettingRefused');
 });
+
+for (const [place, host, advice] of [
+  ['a pod of the chart', 'redis-0.redis-pods.shop.svc', /only at start.*chart's value startConfig/],
+  ['a machine', '10.0.0.1', /only at start.*config file of Redis/],
+] as const)
+  test(`a setting that Redis takes only at start is given its place on ${place}`, async () => {
+    const group = derive(await (await settledGroup(['a', 'b'])).situation());
+    const [node] = group.nodes;
+    assert.ok(node?.spec);
+    const spec = { ...node.spec, redis: { host, port: 6379 } };
+    const said = (name: string, startOnly?: string[]): string => {
+      const settings = { [name]: '32' };
+      const action = { kind: 'applyConfig', node: 'a', settings } as EffectOf<'applyConfig'>;
+      const refusal = {
+        kind: 'refused',
+        reason: 'InvalidSetting',
+        message: 'ERR no',
+        startOnly: startOnly ?? [],
+      } as const;
+      const memory = startOnly ? nodeMemory(refuseConfig(emptyMemory, action, refusal, 0), 'a') : node.memory;
+      const nodes = [{ ...node, spec, memory, host: { state: 'none' } as const }];
+      const redis = { ...group.spec.redis, config: settings };
+      return refusedSetting({ ...group, nodes, spec: { ...group.spec, redis } })?.message ?? '';
+    };
+    assert.match(said('databases', ['databases']), advice);
+    assert.match(said('rename-command'), advice);
+    assert.match(said('maxmemory', []), /Fix that value/);
+    assert.match(said('maxmemmory'), /Fix that name/);
+  });
