@@ -169,10 +169,6 @@ function closed(incident: Incident, earlier: readonly Draft[], context: Context)
   const unalerted = sinks.filter(
     ({ name }) => !drafts.some((draft) => isLast(draft) && draft.to.includes(name)),
   );
-  // What one webhook gets, every other gets too, unless it filters that kind out.
-  const webhooks = sinks.filter(({ isWebhook }) => isWebhook);
-  const sharing = (kind: Draft['kind']) =>
-    webhooks.some((one) => one.kind === kind) ? webhooks.filter(({ kinds }) => kinds.includes(kind)) : [];
   const subject = `outage-${incident.outages.at(-1)?.startTime ?? incident.since}`;
   const news = [...Map.groupBy(unalerted, ({ kind }) => kind)].map(
     ([kind, all]): Draft => ({
@@ -182,10 +178,16 @@ function closed(incident: Incident, earlier: readonly Draft[], context: Context)
       severity,
       title,
       text,
-      to: [...new Set([...all, ...sharing(kind)])].map(({ name }) => name),
+      to: all.map(({ name }) => name),
     }),
   );
-  const summarised = drafts.map((draft) => (isLast(draft) ? { ...draft, title, text } : draft));
+  // One summary ends all of a sink's problems, unless it keeps an alert open for each.
+  const needs = (name: string, at: number): boolean =>
+    people.recipients.some((one) => one.name === name && one.keepsAlerts) ||
+    drafts.findIndex((draft) => isLast(draft) && draft.to.includes(name)) === at;
+  const summarised = drafts.map((draft, at) =>
+    isLast(draft) ? { ...draft, title, text, to: draft.to.filter((name) => needs(name, at)) } : draft,
+  );
   const alerts = joined({ troubles, drafts: summarised }, webhookAlerts(context), context);
   return { incident: undefined, troubles: alerts.troubles, drafts: [...earlier, ...alerts.drafts, ...news] };
 }

@@ -77,4 +77,12 @@ export const sinceLatest: readonly (Documented & { readonly now: Meaning })[] = 
       },
     },
   },
+  {
+    documented: ['webhook', 'summary', 'once'],
+    now: {
+      'a failover with a lost write: it has returned': {
+        'webhook gets dev.understudy.protection news outage-TIME with a snapshot': absent,
+      },
+    },
+  },
 ];

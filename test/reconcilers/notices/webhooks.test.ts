@@ -12,6 +12,7 @@ import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
 const urlFrom = { env: 'URL' };
 const hook: SinkSpec = { name: 'hook', webhook: { urlFrom } };
 const chat: SinkSpec = { name: 'chat', slack: { urlFrom } };
+const pager: SinkSpec = { name: 'pager', alertmanager: { urlFrom } };
 
 /** Nobody delivers them, so they stay in the outbox. */
 const sentTo = ({ notices }: Status, name: string): Notice[] =>
@@ -58,11 +59,20 @@ test('a webhook and a sink for people get the same together as alone', async () 
     assert.deepEqual(shown(together, sink.name), shown(await afterLossyFailover([sink]), sink.name));
 });
 
+test('a webhook gets the summary once, whatever another webhook filters out', async () => {
+  const filtered: SinkSpec = { ...hook, name: 'filtered', on: ['ProtectionLost'] };
+  const status = await afterLossyFailover([hook, filtered]);
+  const summaries = (name: string) =>
+    outline(sentTo(status, name).filter(({ text }) => text.startsWith('The incident lasted')));
+  assert.deepEqual(summaries('hook'), ['PrimaryChanged news outage']);
+  assert.deepEqual(summaries('filtered'), ['ProtectionLost news outage']);
+});
+
 const start = Date.parse('2026-12-24T12:00:00Z');
 
 /** Status after each list of findings has stood for its seconds. */
 function after(status: Status, ...stages: readonly [number, ReportedFinding[]][]): Status {
-  const spec = { ...simSpec(['a', 'b']), notify: [hook, chat] };
+  const spec = { ...simSpec(['a', 'b']), notify: [hook, chat, pager] };
   let now = start;
   for (const [seconds, findings] of stages)
     for (const end = now + seconds * 1000; now < end; now += 1000)
@@ -93,6 +103,24 @@ test('an incident holds back no problem and no recovery from a webhook', () => {
     'ActionNeeded resolved primary',
     'ProtectionLost firing protection',
   ]);
+});
+
+test('a summary that ends two alerts reaches a chat once, and resolves both where alerts stay open', () => {
+  const programDown: ReportedFinding = {
+    reason: 'UnitsNotRunning',
+    subject: 'a',
+    severity: 'critical',
+    condition: 'UnitsPlaced',
+    message: 'bot is not running.',
+  };
+  const status = after({}, [300, [standbyDown, programDown]], [100, []]);
+  const resolved = (name: string) => sentTo(status, name).filter(({ state }) => state === 'resolved');
+  assert.equal(sentTo(status, 'chat').filter(({ state }) => state === 'firing').length, 2);
+  assert.deepEqual(
+    resolved('chat').map(({ text }) => text.startsWith('The incident lasted')),
+    [true],
+  );
+  assert.equal(resolved('pager').length, 2);
 });
 
 test('a finding that people get under its cause is also an event of its own for a webhook', () => {
