@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import { isDistinctive, maskValue, redacted } from './mask.ts';
 import { nearest } from './nearest-name.ts';
 import { valueAt } from './partial-check.ts';
+import { plural } from './plural.ts';
 import { type Path, shortened } from './problem.ts';
 import { secretParameters } from './spec/fence-agent-rules.ts';
 import { type SchemaField, schemaFieldAt } from './spec/schema-fields.ts';
@@ -130,7 +131,7 @@ function wrongType(path: Path, expected: string, subject: Subject): Explanation 
 function limit(issue: z.core.$ZodIssue & { origin: string }, bound: number | bigint, side: string): string {
   if (issue.origin === 'string' && bound === 1) return 'must not be empty';
   if (issue.origin === 'string') return `must have ${side} ${bound} characters`;
-  if (issue.origin === 'array') return `must have ${side} ${bound} ${bound === 1 ? 'entry' : 'entries'}`;
+  if (issue.origin === 'array') return `must have ${side} ${plural(bound, 'entry', 'entries')}`;
   return `must be ${side} ${bound}`;
 }
 

@@ -1,3 +1,4 @@
+import { plural } from '../../crd/plural.ts';
 import { type Ailment, asAilment, asObstacle, type WithFix, withDefaults } from '../doctor/ailment.ts';
 import { leftoverFindings, rewriteNotes } from '../doctor/config-leftovers.ts';
 import { theController } from '../facts/advice.ts';
@@ -114,7 +115,7 @@ const followsStranger: Obstacle = (host, hosts, again) => {
 const twoPrimaries: Obstacle = (host, hosts) => {
   const primary = primaryAmong(hosts);
   if (primary === undefined || host === primary || isReplica(host) || keysOf(host) === 0) return undefined;
-  const message = `${host.name} is a primary with data of its own (${keysOf(host)} keys; ${primary.name} has ${keysOf(primary)}). Only one of them can stay: the controller will ask you whose data to keep. The other's is copied aside.`;
+  const message = `${host.name} is a primary with data of its own (${plural(keysOf(host), 'key')}; ${primary.name} has ${keysOf(primary)}). Only one of them can stay: the controller will ask you whose data to keep. The other's is copied aside.`;
   return { reason: 'two-primaries', message };
 };
 

@@ -1,4 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import { forCount } from '../../crd/plural.ts';
 import type { NodeStatus } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -83,6 +84,6 @@ function finding(
   { what, node }: Readonly<Record<'what' | 'node', string>>,
 ): Finding {
   const names = units.map(({ name }) => name).join(', ');
-  const advice = say`${names} ${units.length === 1 ? 'is' : 'are'} ${what}. To set ${units.length === 1 ? 'it' : 'them'} up, run: ${installNode(target, node)}`;
+  const advice = say`${names} ${forCount(units.length, 'is', 'are')} ${what}. To set ${forCount(units.length, 'it', 'them')} up, run: ${installNode(target, node)}`;
   return { reason: Reason.UnitNotSetUp, ...advice };
 }

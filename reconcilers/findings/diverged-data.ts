@@ -1,3 +1,4 @@
+import { plural } from '../../crd/plural.ts';
 import type { PreservedSnapshot } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { joined, say } from '../facts/advice.ts';
@@ -65,16 +66,16 @@ function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
   const diff = say`To list the keys that differ, run: ${understudy(group, 'diff', id)}`;
   if (!isLargerDataSet(snapshot))
     return say`${node} had data that the primary may lack. ${stays} ${diff}\nTo copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;
-  const [own, present] = [String(comparison?.keys), String(comparison?.primaryKeys)];
+  const [own, present] = [plural(comparison?.keys ?? 0, 'key'), String(comparison?.primaryKeys)];
   const restore =
     group.spec.backup === undefined
       ? understudy(group, 'restore', id, '--to', 'DIRECTORY')
       : understudy(group, 'restore', id);
   const lines = [
-    say`There are two data sets: ${node} had ${own} keys, and the primary ${present} when they were compared. ${stays} ${diff}`,
+    say`There are two data sets: ${node} had ${own}, and the primary ${present} when they were compared. ${stays} ${diff}`,
     say`To keep both, with the primary's value where both have a key, run: ${understudy(group, 'restore', id, '--keys', '*')}`,
-    say`To back up the primary's data and replace it with the ${own} keys, run: ${restore}`,
-    say`After either restore, or to give up the ${own} keys, run: ${dismiss}`,
+    say`To back up the primary's data and replace it with the ${own}, run: ${restore}`,
+    say`After either restore, or to give up the ${own}, run: ${dismiss}`,
   ];
   return joined(lines, '\n');
 }

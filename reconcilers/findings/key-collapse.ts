@@ -1,4 +1,5 @@
 import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
+import { plural } from '../../crd/plural.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -69,7 +70,7 @@ export function keysCollapsed(group: GroupFacts): Found | undefined {
   const { time, keys, backup } = group.status.keyCollapse;
   const reason = Reason.KeysCollapsed;
   const until = stampSecond(group.wall, instantOf(group.wall, time) + longestMs);
-  const fact = `By ${time} the primary had lost most of its ${keys} keys`;
+  const fact = `By ${time} the primary had lost most of its ${plural(keys, 'key')}`;
   // Still a warning, so that it is notified: clients may have written other keys.
   if (areKeysBack(group, group.status.keyCollapse)) {
     const message = `The keys are back, judging by their count. ${fact}, and it has at least 90% of that number again. This warning ends by itself.`;

@@ -1,3 +1,4 @@
+import { plural } from '../../crd/plural.ts';
 import type { Status } from '../../crd/status.ts';
 import type { EffectOf } from '../action.ts';
 import { say } from '../facts/advice.ts';
@@ -168,7 +169,7 @@ function notCopied(group: GroupFacts, node: NodeFacts, primary: string, why: str
   const ways =
     offer === undefined
       ? say`${also === '' ? 'To give that data up' : `To give up that data${also}`} instead, run: ${acceptDataOf(group, primary)}`
-      : say`There are two data sets: ${name} has ${offer.keys} keys, and ${primary} had ${offer.primaryKeys} when that was found.\nTo make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}\nTo give up the data of ${name}${also}, run: ${acceptDataOf(group, primary)}`;
+      : say`There are two data sets: ${name} has ${plural(offer.keys, 'key')}, and ${primary} had ${offer.primaryKeys} when that was found.\nTo make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}\nTo give up the data of ${name}${also}, run: ${acceptDataOf(group, primary)}`;
   const advice = say`${name} has data that ${primary} does not have, and ${why} The controller tries again. ${ways}`;
   return { reason: Reason.PreserveImpossible, ...advice, asksForData: true, uncopied: name };
 }

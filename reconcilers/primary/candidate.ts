@@ -1,3 +1,4 @@
+import { plural } from '../../crd/plural.ts';
 import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';
@@ -233,6 +234,6 @@ export function tooSmallFor(
   if ((data?.usedMemoryBytes ?? 0) <= limit * (wasTooSmall ? roomAgain : 1)) return undefined;
   const wanted = present.maxMemoryBytes ?? 0;
   const command = lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'maxmemory', String(wanted)]);
-  const advice = say`${name}'s data takes more memory than its maxmemory allows (${limit} bytes; ${from} has ${wanted === 0 ? 'no limit' : wanted}): as the primary it would evict keys or refuse writes. Set spec.redis.config.maxmemory, or run on ${name}: ${command}`;
+  const advice = say`${name}'s data takes more memory than its maxmemory allows (${plural(limit, 'byte')}; ${from} has ${wanted === 0 ? 'no limit' : wanted}): as the primary it would evict keys or refuse writes. Set spec.redis.config.maxmemory, or run on ${name}: ${command}`;
   return { reason: Reason.CandidateTooSmall, ...advice };
 }

@@ -1,5 +1,6 @@
 /** A primary that has stopped cleanly has saved its writes, so no standby that lacks any replaces it (docs/design/failover.md). */
 
+import { plural } from '../../crd/plural.ts';
 import type { CleanStop } from '../../crd/status/internal-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import type { Check } from '../checklist.ts';
@@ -99,7 +100,7 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
   const isKnown = stop.isComplete === true || heardSinceLastProbe(node, from, group);
   if (isKnown && !lacksWrites) return undefined;
   const fact = lacksWrites
-    ? `${name} lacks about ${bytes} bytes of writes that ${from.name} saved when it stopped`
+    ? `${name} lacks about ${plural(bytes, 'byte')} of writes that ${from.name} saved when it stopped`
     : `${name} was not connected when ${from.name} stopped, so it may lack the last writes that ${from.name} saved`;
   return {
     reason: lacksWrites ? Reason.CandidateTooFarBehind : Reason.CandidateStalenessUnknown,

@@ -65,7 +65,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
     if (alive !== undefined && !planned && !lacksMostOf(pastOf(group), data, alive)) return undefined;
     return orGiveUp(candidacy, {
       reason: Reason.CandidateHistoryUnknown,
-      message: `The data of ${node.name} is not a copy of ${from.name}'s.`,
+      message: `Nothing shows that ${node.name} has the writes of ${from.name}: its data may be an older copy, or unrelated.`,
     });
   }
   // safeguard: max-lag

@@ -122,7 +122,7 @@ reasons:
     remedy: Wait.
     repaired: notAFault
   AdoptionCompleted:
-    meaning: The controller adopted a primary that it did not promote.
+    meaning: The controller adopted a primary that it did not promote, or one that a full restore has loaded.
     repaired: notAFault
   ChangeRolledBack:
     meaning: A switchover could not finish and was rolled back.

@@ -1,4 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import { forCount } from '../../crd/plural.ts';
 import { ipsOf } from '../../crd/spec/address-spec.ts';
 import { type Check, firstAmong } from '../checklist.ts';
 import { joined, say } from '../facts/advice.ts';
@@ -59,7 +60,7 @@ export const isSetUpOtherwise: Check<{ readonly group: GroupFacts }> = ({ group 
     ? [say`To tell the nodes, run: ${setup}`]
     : inOrder.map(({ name }) => say`To tell ${name}, run: ${installNode(group, name)}`);
   const names = inOrder.map(({ name }) => name).join(' and ');
-  const advice = say`spec.address has changed, and ${names} ${untold.length === 1 ? 'does' : 'do'} not know it yet. Once the primary's host knows it, clients no longer reach Redis at the old address. In this order:\n${joined([...howToListen(group), ...commands], '\n')}`;
+  const advice = say`spec.address has changed, and ${names} ${forCount(untold.length, 'does', 'do')} not know it yet. Once the primary's host knows it, clients no longer reach Redis at the old address. In this order:\n${joined([...howToListen(group), ...commands], '\n')}`;
   return { reason: Reason.AddressNotServed, ...advice };
 };
 

@@ -1,5 +1,6 @@
 import type { Severity } from '../../crd/finding-status.ts';
 import type { Notice } from '../../crd/notice-status.ts';
+import { forCount } from '../../crd/plural.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { Outage } from '../../crd/status/outage-status.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
@@ -14,7 +15,8 @@ type Move = Pick<Transition, 'kind' | 'from' | 'to' | 'cause'>;
 
 /** Causes whose words name the node that was primary. The others have a title in ./reasons. */
 const causes: Readonly<Record<string, (node: string) => string>> = {
-  [Reason.PrimaryProcessDead]: (node) => `Redis on ${node} had died`,
+  // Without a host's report, a clean stop has this cause too.
+  [Reason.PrimaryProcessDead]: (node) => `Redis on ${node} had exited`,
   [Reason.PrimaryStopped]: (node) => `Redis on ${node} was stopped`,
   [Reason.PrimaryPortClosed]: (node) => `Redis on ${node} took no connections`,
   [Reason.PrimaryHung]: (node) => `Redis on ${node} hung`,
@@ -46,7 +48,7 @@ export const causeText = (cause: string, node = 'the primary'): string =>
 const why = (cause: string, node: string | undefined): string =>
   switchoverCause(cause).origin === 'operator' ? 'as requested' : `because ${causeText(cause, node)}`;
 
-/** What moves where, and why: `Failover a → b, because Redis on a had died`. */
+/** What moves where, and why: `Failover a → b, because Redis on a had exited`. */
 export function changeSummary({ kind, from, to, cause }: Move): string {
   const route = from === undefined ? `to ${to}` : `${from} → ${to}`;
   return `${kind} ${route}, ${why(cause, from ?? to)}`;
@@ -69,13 +71,21 @@ interface ChangeText {
 export function describeChange(record: TransitionRecord): ChangeText {
   const title = titleOf(record);
   return {
-    summary: isOwnRestart(record) ? title : changeSummary(record),
+    summary: isOwnRestart(record) ? title : summaryOf(record),
     title,
     severity: severityOf(record),
     downtime: downtimeTexts(record.outage, writeGap(record), record.unitsSeconds),
     losses: [...lossTexts(record), ...lockedOutTexts(record)],
     timeline: timelineOf(record),
   };
+}
+
+/** The stored kind `Adoption` also stands for records in which nothing was adopted. */
+function summaryOf(record: TransitionRecord): string {
+  const { from, to, cause } = record;
+  if (cause === Reason.StoppedByWatch) return `The watchdog of ${to} stopped its programs`;
+  if (cause !== Reason.Restored) return changeSummary(record);
+  return `Restore of a backup on ${to}${from === undefined ? '' : `, which replaced ${from} as primary`}`;
 }
 
 const lockedOutTexts = ({ userDifferences: texts }: TransitionRecord): string[] =>
@@ -213,7 +223,10 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
   const base = resumed === undefined || promoteSeconds === undefined ? decided : resumed - promoteSeconds;
   const steps: readonly (readonly [string, number | undefined])[] = [
     ['detected', detected],
-    [`${kind.toLowerCase()} started`, decided === (detected ?? 0) ? undefined : decided],
+    [
+      `${record.cause === Reason.Restored ? 'restore' : kind.toLowerCase()} started`,
+      decided === (detected ?? 0) ? undefined : decided,
+    ],
     ['fenced', fenceSeconds === undefined ? undefined : base + fenceSeconds],
     ['promoted', promoteSeconds === undefined ? resumed : base + promoteSeconds],
     ['programs started', at(outage?.unitsStartTime)],
@@ -238,24 +251,28 @@ export function lossTexts(record: TransitionRecord): string[] {
   return [...lines, `a snapshot of the old primary is kept at ${record.preserved}${size}`];
 }
 
+const counted = (count: number, noun: string): string =>
+  `${formatCount(count)} ${forCount(count, noun, `${noun}s`)}`;
+
 function missedTexts({ disconnectedSubscribers: count }: TransitionRecord): string[] {
   if (count === undefined) return [];
-  const who = count === 1 ? '1 subscriber' : `${formatCount(count)} subscribers`;
+  const who = counted(count, 'subscriber');
   return [`${who} had to reconnect, and may have missed messages`];
 }
 
 function lostText(record: TransitionRecord): string {
   const { kind, lostBytes = 0, lostBytesExact, lostBytesKnown, lostKeys, unreplicatedSeconds } = record;
-  const bytes = `${formatCount(lostBytes)} bytes of writes`;
-  if (lostKeys !== undefined) return `about ${formatCount(lostKeys)} keys lost (at least ${bytes})`;
+  const bytes = `${counted(lostBytes, 'byte')} of writes`;
+  if (lostKeys !== undefined) return `about ${counted(lostKeys, 'key')} lost (at least ${bytes})`;
   const nothing = record.disconnectedSubscribers === undefined ? 'nothing lost' : 'no writes lost';
   if (lostBytesExact !== false) return lostBytes === 0 ? nothing : `${bytes} lost`;
   const known = lostBytes === 0 ? 'nothing known to be lost' : `at least ${bytes} lost`;
   if (kind !== 'Failover') return known;
   if (lostBytesKnown !== true) return lostBytes === 0 ? known : `up to about ${bytes} may be lost (estimate)`;
   if (unreplicatedSeconds === 0) return known;
-  const last = unreplicatedSeconds === undefined ? 'the last' : `up to ${unreplicatedSeconds} s of`;
-  return `${known} (${last} writes may be missing${lostBytes === 0 ? '' : ' too'})`;
+  const last =
+    unreplicatedSeconds === undefined ? 'the last writes' : `up to ${unreplicatedSeconds} s of writes`;
+  return `${known} (${last} may be missing${lostBytes === 0 ? '' : ' too'})`;
 }
 
 /** The snapshots that hosts have deleted for lack of disk space between two records of status, with a message per node. */

@@ -1,4 +1,5 @@
 import type { Notice } from '../../crd/notice-status.ts';
+import { plural } from '../../crd/plural.ts';
 import type { RepairRecord } from '../../crd/spec/repair-spec.ts';
 import type { PreservedSnapshot, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
@@ -254,7 +255,7 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
     const { node, path: at, bytes, comparison } = snapshot;
     const place = `${node}:${at}`;
     if (isDamagedFiles(snapshot)) {
-      const text = `Damaged data files of ${node} were set aside in ${place} (${bytes} bytes).`;
+      const text = `Damaged data files of ${node} were set aside in ${place} (${plural(bytes, 'byte')}).`;
       return known.has(place) ? [] : [{ event: done('info', Reason.DataPreserved, text) }];
     }
     const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
@@ -262,7 +263,7 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
     const event = done(
       'info',
       Reason.DataPreserved,
-      `${what} was copied to ${place} (${bytes} bytes).${found}`,
+      `${what} was copied to ${place} (${plural(bytes, 'byte')}).${found}`,
     );
     if (settled.includes(snapshot)) return [{ event, notice: keptNews(snapshot, found, after) }];
     // An old snapshot is listed again when its host has fewer.

@@ -1,3 +1,4 @@
+import { forCount } from '../../crd/plural.ts';
 import type { TransitionKind } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -127,7 +128,7 @@ function whyNotDrained(
   const others = othersThan(group.nodes, { name: current });
   const [other] = others;
   const names = others.map(({ name }) => name).join(' and ');
-  const verb = others.length === 1 ? 'is' : 'are';
+  const verb = forCount(others.length, 'is', 'are');
   const rest = hasLeft ? `${names} ${verb} drained` : `so ${verb} ${names}`;
   const advice = say`${fact}, and ${rest}: no node is left for the primary. ${other === undefined ? '' : howToUndrain(group, other.name)}`;
   return { reason: Reason.NodeDrained, ...advice };

@@ -1,3 +1,4 @@
+import { forCount } from '../../crd/plural.ts';
 import { joined, say } from '../facts/advice.ts';
 import { userGaps } from '../facts/clients/locked-out.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
@@ -62,7 +63,7 @@ export function whyNotCompared(
   const who =
     silent.length === 0
       ? 'No primary is known'
-      : `${silent.join(', ')} ${silent.length === 1 ? 'does' : 'do'} not answer`;
+      : `${silent.join(', ')} ${forCount(silent.length, 'does', 'do')} not answer`;
   return `${who}, so the settings cannot be compared.`;
 }
 

@@ -1,4 +1,5 @@
 import { didYouMean } from '../../../crd/nearest-name.ts';
+import { plural } from '../../../crd/plural.ts';
 import type { PreservedSnapshot, Status } from '../../../crd/status.ts';
 import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { isDamagedFiles, keptId, placeOf } from '../../../reconcilers/facts/replication/kept-copies.ts';
@@ -88,7 +89,7 @@ function storedCopy(terms: StoreTerms, backup: Backup): Copy {
   }
   return {
     id,
-    about: `${isInFuture(backup) ? 'dated in the future' : `${formatAge(time, Date.now())} old`}, ${keys} keys${isGood(backup) ? '' : ', not verified'}`,
+    about: `${isInFuture(backup) ? 'dated in the future' : `${formatAge(time, Date.now())} old`}, ${plural(keys, 'key')}${isGood(backup) ? '' : ', not verified'}`,
     memoryBytes,
     rdbBytes,
     offset: backup.offset,

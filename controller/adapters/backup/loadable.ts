@@ -1,3 +1,4 @@
+import { plural } from '../../../crd/plural.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { failureAt } from './failures.ts';
@@ -54,7 +55,7 @@ export async function whyNotLoadable(summary: RdbSummary, node: GroupNode): Prom
   try {
     const databases = await limitOf(client, 'databases');
     if (databases < summary.databases)
-      return `${node.name} has ${databases} databases, but the data needs ${summary.databases}. Raise "databases" in its redis.conf.`;
+      return `${node.name} has ${plural(databases, 'database')}, but the data needs ${summary.databases}. Raise "databases" in its redis.conf.`;
     const loaded = await modulesOf(client);
     const missing = summary.modules.filter(
       (type) => !loaded.some((name) => knownModules[type]?.includes(name) ?? !builtInModules.includes(name)),

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from 'pg';
 import { secretsIn } from '../../../crd/mask.ts';
+import { plural } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import { namesIn, replaceNames, type SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import { isTimer } from '../../../crd/spec/unit-spec.ts';
@@ -157,7 +158,7 @@ async function transact(
       `the statement changes no row for ${[...missing].join(', ')}: $unit is the name without .service.`,
     );
   await client.query(isTrial ? 'ROLLBACK' : 'COMMIT');
-  return { kind: 'delivered', detail: `${rows} ${rows === 1 ? 'row' : 'rows'}` };
+  return { kind: 'delivered', detail: plural(rows, 'row') };
 }
 
 /** What a person can do about it. */

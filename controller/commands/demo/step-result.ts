@@ -1,3 +1,5 @@
+import { forCount, plural } from '../../../crd/plural.ts';
+
 /** What a step cost. Times in ms; undefined where there was nothing of the kind. */
 export interface StepResult {
   readonly name: string;
@@ -36,12 +38,15 @@ export function faultsOf(results: readonly StepResult[]): string[] {
     ...(overlapMs === 0 ? [] : [`${name}: a bot ran twice for ${overlapMs} ms`]),
     ...(lostWrites === 0 || name === 'failover'
       ? []
-      : [`${name}: ${lostWrites} acknowledged writes were lost`]),
+      : [`${name}: ${plural(lostWrites, 'acknowledged write was', 'acknowledged writes were')} lost`]),
   ]);
   const lost = results.find(({ name }) => name === 'failover')?.lostWrites ?? 0;
   for (const { name, keptWrites, countedLostBytes } of results) {
     if (keptWrites === undefined) continue;
-    if (keptWrites !== lost) faults.push(`${name}: ${keptWrites} of ${lost} lost writes were preserved`);
+    if (keptWrites !== lost)
+      faults.push(
+        `${name}: ${keptWrites} of ${plural(lost, 'lost write')} ${forCount(keptWrites ?? 0, 'was', 'were')} preserved`,
+      );
     if (lost > 0 && (countedLostBytes ?? 0) === 0) faults.push(`${name}: the lost writes were not counted`);
   }
   return faults;

@@ -1,10 +1,11 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import { forCount, plural } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import { joined, say } from '../../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { type Advice, hasMoved, Reason } from '../../../reconcilers/reasons.ts';
-import { formatAge, plural } from '../../../reconcilers/report/quantities.ts';
+import { formatAge } from '../../../reconcilers/report/quantities.ts';
 import { type Account, causeOf } from './conditions.ts';
 
 export interface Headline {
@@ -64,7 +65,7 @@ function troubleOf(
 
 function summaryOf({ currentPrimary: primary, findings }: Account, spec: FailoverGroupSpec): string {
   const standbys = spec.nodes.map(({ name }) => name).filter((name) => name !== primary);
-  const sync = `${standbys.join(', ')} ${standbys.length === 1 ? 'is' : 'are'} in sync`;
+  const sync = `${standbys.join(', ')} ${forCount(standbys.length, 'is', 'are')} in sync`;
   const programs = spec.units.filter(({ name }) => !isAddressUnit(name));
   const running = programs.filter(
     ({ name }) => !findings.some(({ reason, subject }) => reason === Reason.UnitHeld && subject === name),
@@ -72,7 +73,7 @@ function summaryOf({ currentPrimary: primary, findings }: Account, spec: Failove
   const units =
     programs.length === 0
       ? ''
-      : `, ${plural(running, 'program')} ${running === 1 ? 'runs' : 'run'} on ${primary}`;
+      : `, ${plural(running, 'program')} ${forCount(running, 'runs', 'run')} on ${primary}`;
   const leads = spec.address === undefined ? '' : ` ${spec.address.ip.replace(/\/.*/, '')} leads there.`;
   return `${primary} is primary, ${sync}${units}.${leads}`;
 }

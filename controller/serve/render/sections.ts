@@ -1,4 +1,5 @@
 import { commitText } from '../../../crd/git-source.ts';
+import { forCount, plural } from '../../../crd/plural.ts';
 import type { RolloutRecord, RolloutStep } from '../../../crd/requests/rollout-request.ts';
 import type { DrillRecord } from '../../../crd/spec/drill-spec.ts';
 import type {
@@ -45,7 +46,7 @@ const titled = (title: string, lines: Section['lines']): Section[] =>
 function hungLines({ hungUnits = [] }: Status): string[] {
   const acted = hungUnits.filter(({ restarts }) => restarts > 0);
   return acted.map(({ name, since, restarts, moved }) => {
-    const times = restarts === 1 ? 'once' : `${restarts} times`;
+    const times = forCount(restarts, 'once', `${restarts} times`);
     return `${name}, no heartbeat since ${formatTime(since)}: restarted ${times}${moved === true ? ', then the primary moved' : ''}`;
   });
 }
@@ -133,7 +134,7 @@ const repairLines = ({ repairs = [] }: Status, now: number): string[] =>
   repairs
     .filter(({ time }) => now - Date.parse(time) < recentMs)
     .map((repair) => {
-      const attempts = repair.attempts === 1 ? '' : ` (${repair.attempts} attempts)`;
+      const attempts = repair.attempts > 1 ? ` (${plural(repair.attempts, 'attempt')})` : '';
       return `${formatTime(repair.time)}  ${repairText(repair).title}${attempts}`;
     });
 
@@ -172,7 +173,7 @@ function inProgressLine(open: Transition, now: number): string {
 
 function attemptLines(attempt: FailedAttempt, situation: Moment): Advice[] {
   const { now } = situation;
-  const times = attempt.count === 1 ? '' : ` (attempt ${attempt.count})`;
+  const times = forCount(attempt.count, '', ` (attempt ${attempt.count})`);
   const due = waitsForPerson(attempt)
     ? say`To try again, run: ${understudy(situation, 'switchover', attempt.to)}`
     : Date.parse(attempt.retryTime) > now

@@ -1,3 +1,4 @@
+import { plural } from '../../../crd/plural.ts';
 import { isSame } from '../is-same.ts';
 import type { AclUser, ClientView } from './client-view.ts';
 import { type CommandComparison, missingRights } from './user-rights.ts';
@@ -66,7 +67,7 @@ function lackOf(
     });
   const rules = [...new Set(missing)];
   if (rules.length === 0) return undefined;
-  const more = rules.length > namedRules ? ` and ${rules.length - namedRules} more rules` : '';
+  const more = rules.length > namedRules ? ` and ${plural(rules.length - namedRules, 'more rule')}` : '';
   return `lacks ${rules.slice(0, namedRules).join(' ')}${more}`;
 }
 
@@ -75,5 +76,7 @@ const gapText = ({ user, lack }: UserGap, node: string): string => `the ACL user
 /** At most five, so that a message stays short. */
 export function gapTexts(gaps: readonly UserGap[], node: string): string[] {
   const texts = gaps.slice(0, 5).map((gap) => gapText(gap, node));
-  return gaps.length > 5 ? [...texts, `${gaps.length - 5} more users differ on ${node}`] : texts;
+  return gaps.length > 5
+    ? [...texts, `${plural(gaps.length - 5, 'more user differs', 'more users differ')} on ${node}`]
+    : texts;
 }

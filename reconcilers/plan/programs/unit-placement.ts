@@ -1,3 +1,4 @@
+import { forCount } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import type { Effect, EffectOf } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
@@ -118,7 +119,7 @@ function notProved(group: GroupFacts, unproved: readonly NodeFacts[]): Finding {
     const advice = say`${where} The lease there stops them by ${end} at the latest. To start them sooner, ${first}${rest}`;
     return { reason: Reason.WaitingForLease, ...advice, retryInMs };
   }
-  const advice = say`${where} Bring ${names.length === 1 ? 'that host' : 'those hosts'} back. Or ${first}${rest}`;
+  const advice = say`${where} Bring ${forCount(names.length, 'that host', 'those hosts')} back. Or ${first}${rest}`;
   return { reason: Reason.UnitsNotProvedStopped, ...advice };
 }
 
@@ -140,7 +141,7 @@ function cannotBeKeptRunning(node: string, unit: string): Finding {
 function crashLoop(group: Pick<GroupFacts, 'spec' | 'held'>, node: NodeFacts): Finding | undefined {
   const names = unitsToRun(group).filter((name) => isCrashLooping(node, name));
   if (names.length === 0) return undefined;
-  const advice = say`${names.join(', ')} on ${node.name} ${names.length === 1 ? 'keeps' : 'keep'} ending soon after each start. ${unitLog(node, names[0] ?? '')}`;
+  const advice = say`${names.join(', ')} on ${node.name} ${forCount(names.length, 'keeps', 'keep')} ending soon after each start. ${unitLog(node, names[0] ?? '')}`;
   return { reason: Reason.UnitsNotRunning, ...advice };
 }
 

@@ -1,3 +1,4 @@
+import { forCount } from '../../../crd/plural.ts';
 import type { Effect, EffectOf } from '../../action.ts';
 import { runOn, say } from '../../facts/advice.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
@@ -7,7 +8,7 @@ import { type Clocks, stampSecond } from '../../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 
 /** The verb after a list of units. */
-export const isOrAre = (units: readonly unknown[]): string => (units.length === 1 ? 'is' : 'are');
+export const isOrAre = (units: readonly unknown[]): string => forCount(units.length, 'is', 'are');
 
 /** How long a host may take to kill a unit after its time to stop is over (ms). */
 const killMs = 5_000;

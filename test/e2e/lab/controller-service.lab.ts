@@ -271,7 +271,7 @@ test('docs/maintenance.md and docs/backups.md: an upgrade, a drill, backups, los
   assert.ok(single && whole);
   await lab.redis('n27', 'DEL', 'order:1');
   const said = await on(controller, single.script.replaceAll('kept', 'latest'));
-  assert.match(said, /lacks 1 keys:\n {2}order:1[\s\S]*1 keys were copied/);
+  assert.match(said, /lacks 1 key:\n {2}order:1[\s\S]*1 key was copied/);
   assert.match(await on(controller, whole.script), /ct101 is primary[\s\S]*ct100 is primary/);
   assert.equal(await lab.redis('n27', 'GET', 'order:1'), 'one');
   await sees(converged);

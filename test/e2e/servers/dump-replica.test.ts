@@ -115,7 +115,7 @@ const changes: readonly (readonly [string, (replica: RedisServer) => Promise<unk
     'loses its keys at the same offset',
     (replica) =>
       replica.call('CONFIG', 'SET', 'replica-read-only', 'no').then(() => replica.call('FLUSHALL')),
-    /has 1 keys, but 0 were read/,
+    /has 1 key, but 0 were read/,
   ],
   ['restarts', (replica) => replica.restart(), /closed|ECONNRESET|EPIPE|destroyed/],
 ];

@@ -136,6 +136,20 @@ test('a replica that was never seen in sync may not, unless its history shows th
   assert.equal(reason(situation({}, unseen)), undefined);
 });
 
+test('data of an unknown history is not said to be foreign, since it may be an older copy', () => {
+  const group = derive(situation({ replicationId: 'other' }));
+  const finding = whyNotTakeOver({
+    group,
+    node: nodeOf(group, 'b'),
+    from: nodeOf(group, 'a'),
+    planned: false,
+  });
+  assert.match(
+    finding?.message ?? '',
+    /^Nothing shows that b has the writes of a: its data may be an older copy/,
+  );
+});
+
 test('a replica of something else may not, nor one of another history', () => {
   assert.equal(
     reason(situation({ of: { host: 'z', port: 1 }, replicationId: 'other' })),

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
 import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { analysisTable } from '../../../reconcilers/primary/analysis.ts';
+import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { switchoverCauses } from '../../../reconcilers/transition/switchover-causes.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 import { groupOf } from '../group-of.ts';
@@ -97,4 +98,15 @@ test('a program that exits or hangs on a local host is pointed to its log file',
   const texts = changeNotices({}, after, { spec: simSpec(['ct100', 'ct101']) }).map(({ text }) => text);
   assert.equal(texts.length, 2);
   for (const text of texts) assert.match(text, /tail \/ct100\/.understudy\/logs\/bot.service.log$/);
+});
+
+test('a restore and a stop by the watchdog are stored as adoptions, but not called so', () => {
+  const summary = (cause: string, from?: string): string => {
+    const time = '2026-11-22T11:59:00Z';
+    const times = { startTime: time, completionTime: time };
+    return describeChange({ kind: 'Adoption', cause, from, to: 'b', epoch: 2, ...times }).summary;
+  };
+  assert.equal(summary('Restored'), 'Restore of a backup on b');
+  assert.equal(summary('Restored', 'a'), 'Restore of a backup on b, which replaced a as primary');
+  assert.equal(summary('StoppedByWatch'), 'The watchdog of b stopped its programs');
 });

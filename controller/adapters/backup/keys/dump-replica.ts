@@ -1,3 +1,4 @@
+import { forCount, plural } from '../../../../crd/plural.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { RdbStream } from '../../../ports/rdb-stream.ts';
 import { parseInfo, positionOfInfo } from '../../redis/probe/info.ts';
@@ -56,7 +57,9 @@ async function* partsOf(keys: LiveKeys, runId: string, start: State): AsyncGener
       const written = yield* entriesOf(keys);
       // Redis refuses to load a file that has a key twice.
       if (written !== count)
-        throw new Error(`database ${database} has ${count} keys, but ${written} were read`);
+        throw new Error(
+          `database ${database} has ${plural(count, 'key')}, but ${written} ${forCount(written, 'was', 'were')} read`,
+        );
     }
     if (summaryOf(await stateOf(keys, runId)) !== summaryOf(start))
       throw new Error('its data changed while it was read');

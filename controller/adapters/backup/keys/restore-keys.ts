@@ -1,3 +1,4 @@
+import { forCount, plural } from '../../../../crd/plural.ts';
 import { formatBytes } from '../../../../reconcilers/report/quantities.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -58,7 +59,7 @@ export async function restoreKeys(
     const state =
       counts.restored + inFlight === 0
         ? 'Nothing was changed.'
-        : `${counts.restored} of ${total} keys were copied to ${primary.name}${unknown}. The command can be repeated.`;
+        : `${counts.restored} of ${plural(total, 'key')} ${forCount(counts.restored, 'was', 'were')} copied to ${primary.name}${unknown}. The command can be repeated.`;
     throw new UnderstudyError(cause.code, `${cause.message}\n${state}`, { cause });
   }
 }
@@ -146,7 +147,7 @@ class MemoryGuard {
     if (evicted > 0)
       throw new UnderstudyError(
         'BackupFailed',
-        `${name} evicted ${evicted} keys during the restore. ${advice}`,
+        `${name} evicted ${plural(evicted, 'key')} during the restore. ${advice}`,
       );
     if (info('maxmemory') > 0 && bytes > free)
       throw new UnderstudyError(

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { copyFile, mkdir, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { plural } from '../../../../crd/plural.ts';
 import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
 import { wordsOf } from '../../../ports/error-code.ts';
 import { copyOfLine, divide, listedCopies } from '../../../ports/files/copy-index.ts';
@@ -122,7 +123,8 @@ async function copyWhole(source: string, target: string): Promise<void> {
   }
   const { size } = await stat(source);
   const { bavail, bsize } = await statfs(join(target, '..'));
-  if (bavail * bsize < size) throw new Error(`it takes ${size} bytes, and ${bavail * bsize} are free`);
+  if (bavail * bsize < size)
+    throw new Error(`it takes ${plural(size, 'byte')}, and the disk has ${bavail * bsize} free`);
   await copyFile(source, target);
 }
 

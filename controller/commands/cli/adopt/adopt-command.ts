@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { dnsLabel, dnsSubdomain } from '../../../../crd/field-formats.ts';
+import { plural } from '../../../../crd/plural.ts';
 import { groupDraft } from '../../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, configNotes, obstaclesOf } from '../../../../reconcilers/adopt/obstacles.ts';
 import { foundPrograms, isSingle } from '../../../../reconcilers/adopt/programs.ts';
@@ -125,7 +126,7 @@ export function whatIsThere(host: SurveyedHost, _at: number, hosts: readonly Sur
   const role = isReplica(host) ? `a replica of ${nameAt(info.follows, hosts)}` : 'a primary';
   const running = foundPrograms(hosts).filter((program) => isSingle(program) && program.on.includes(host));
   const programs = running.length === 0 ? '' : `, with ${running.map(({ unit }) => unit).join(', ')}`;
-  return `${name}: ${info.version ?? 'Redis'}, ${role}, ${info.keys} keys${programs}.`;
+  return `${name}: ${info.version ?? 'Redis'}, ${role}, ${plural(info.keys, 'key')}${programs}.`;
 }
 
 const nameAt = (address: string | undefined, hosts: readonly SurveyedHost[]): string =>

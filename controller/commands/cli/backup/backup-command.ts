@@ -1,3 +1,4 @@
+import { plural } from '../../../../crd/plural.ts';
 import { formatBytes } from '../../../../reconcilers/report/quantities.ts';
 import { type Backup, isGood, isRestorable } from '../../../adapters/backup/manifest.ts';
 import type { BackupChoice, BackupResult } from '../../../adapters/backup/manual-backup.ts';
@@ -24,9 +25,9 @@ export async function backupCommand(
 }
 
 function verdictOf(backup: Backup): string {
-  const { keys, problem, notLoaded } = backup;
+  const { keys = 'unknown', problem, notLoaded } = backup;
   if (!isRestorable(backup)) return `It failed verification: ${problem}`;
   if (!isGood(backup)) return `It is not verified, but can be restored: ${problem}`;
-  if (notLoaded === undefined) return `It was loaded again: ${keys} keys.`;
-  return `Its structure and checksums are verified: ${keys} keys.\nThe optional test load was skipped: ${notLoaded}`;
+  if (notLoaded === undefined) return `It was loaded again: ${plural(keys, 'key')}.`;
+  return `Its structure and checksums are verified: ${plural(keys, 'key')}.\nThe optional test load was skipped: ${notLoaded}`;
 }

@@ -1,3 +1,4 @@
+import { forCount, plural } from '../../../../crd/plural.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { compareKeys, type KeyNames } from '../../../adapters/backup/keys/compare-keys.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
@@ -33,12 +34,14 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
   ];
   const lines = [
     ...differences,
-    ...(expired === 0 ? [] : [`${expired} keys of ${id} have expired.`]),
+    ...(expired === 0
+      ? []
+      : [`${plural(expired, 'key')} of ${id} ${forCount(expired, 'has', 'have')} expired.`]),
     differences.length > 0
       ? `To copy keys back, run: ${storeCommand(target, options.to, 'restore', id, '--keys', 'PATTERN')}`
       : compared === 0
         ? `${id} has no such keys (${keys}), so nothing was compared.`
-        : `${name} has ${compared === 1 ? 'that key' : `these ${compared} keys`} of ${id}, with the same value.`,
+        : `${name} has ${forCount(compared, 'that key', `these ${plural(compared, 'key')}`)} of ${id}, with the same value.`,
   ];
   terminal.out(`${lines.join('\n')}\n`, differences.length > 0);
   return ExitCode.done;
@@ -48,7 +51,7 @@ function listed(what: string, names: KeyNames): string[] {
   if (names.count === 0) return [];
   const more = names.count > shown ? [`  … and ${names.count - shown} more`] : [];
   return [
-    `${what} ${names.count} keys:`,
+    `${what} ${plural(names.count, 'key')}:`,
     ...[...names.pages()].flat().map((name) => `  ${terminalText(name)}`),
     ...more,
   ];

@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { drillAnnotation } from '../../../../crd/annotations.ts';
+import { plural } from '../../../../crd/plural.ts';
 import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
 import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../../crd/spec/drill-spec.ts';
 import type { Status } from '../../../../crd/status.ts';
@@ -150,7 +151,7 @@ function clientLines({ drill, targetSeconds }: DrillReport): string[] {
         ? 'none lost'
         : `${lostWrites} lost`;
   return [
-    `A client wrote ${writes} times: ${lost}.`,
+    `A client wrote ${plural(writes, 'time')}: ${lost}.`,
     `It stood still for ${formatSeconds(clientGapSeconds ?? 0)}; the target is ${formatSeconds(targetSeconds)}.`,
   ];
 }

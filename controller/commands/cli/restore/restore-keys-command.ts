@@ -1,4 +1,5 @@
 import { keysRestoredAnnotation } from '../../../../crd/annotations.ts';
+import { forCount, plural } from '../../../../crd/plural.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { restoreKeys } from '../../../adapters/backup/keys/restore-keys.ts';
 import { wordsOf } from '../../../ports/error-code.ts';
@@ -24,12 +25,16 @@ export async function restoreKeysCommand(
   const text = [
     restored + kept + expired === 0
       ? `No key of ${id} matches ${terminalText(options.keys)}, so nothing was copied. To list the keys that differ, run: ${storeCommand(compared, options.to, 'diff', id)}`
-      : `${restored} keys were copied to ${name}.`,
-    ...(expired === 0 ? [] : [`${expired} have expired.`]),
+      : `${plural(restored, 'key was', 'keys were')} copied to ${name}.`,
+    ...(expired === 0 ? [] : [`${expired} ${forCount(expired, 'has', 'have')} expired.`]),
     ...(kept === 0
       ? []
       : [
-          `${kept} were left alone, since ${name} has them. To overwrite them, and give up their newer values, add --replace.`,
+          forCount(
+            kept,
+            `1 was left alone, since ${name} has it. To overwrite it, and give up its newer value, add --replace.`,
+            `${kept} were left alone, since ${name} has them. To overwrite them, and give up their newer values, add --replace.`,
+          ),
         ]),
   ].join(' ');
   return printOutcome(terminal, options, done(text, { id, ...result }));

@@ -1,3 +1,4 @@
+import { forCount } from '../../../../crd/plural.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { wrap } from '../../../serve/render/wrap.ts';
 import type { StepResult } from '../step-result.ts';
@@ -116,7 +117,10 @@ function writes({ rates, ackedWrites, results }: Scene): string[] {
     `${indent}${paint.yellow(line)} ${fit(`${Math.round(now).toLocaleString('en')} writes/s`, frameColumns - sparkColumns - 2)}`,
     indent +
       paint.dim(
-        fit(`4 clients, ${ackedWrites.toLocaleString('en')} writes confirmed${cost}`, frameColumns - 1),
+        fit(
+          `4 clients, ${ackedWrites.toLocaleString('en')} ${forCount(ackedWrites, 'write', 'writes')} confirmed${cost}`,
+          frameColumns - 1,
+        ),
       ),
   ];
 }

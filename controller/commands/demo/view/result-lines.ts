@@ -1,4 +1,5 @@
 import Table from 'cli-table3';
+import { plural } from '../../../../crd/plural.ts';
 import { wrap } from '../../../serve/render/wrap.ts';
 import { faultsOf, type StepResult } from '../step-result.ts';
 import { formatMs, paint } from './styled.ts';
@@ -74,6 +75,6 @@ function lossLines(results: readonly StepResult[]): string[] {
   const lost = results.find(({ name }) => name === 'failover')?.lostWrites ?? 0;
   const kept = results.find(({ keptWrites }) => keptWrites !== undefined)?.keptWrites;
   if (kept === undefined || lost === 0) return [];
-  const text = `The demo cut replication before the crash, so ${lost} writes never reached the standby. When the crashed server came back, Understudy preserved its data in a snapshot. The demo loaded that snapshot and found ${kept === lost ? 'all' : 'only'} ${kept} of them.`;
+  const text = `The demo cut replication before the crash, so ${plural(lost, 'write')} never reached the standby. When the crashed server came back, Understudy preserved its data in a snapshot. The demo loaded that snapshot and found ${kept === lost ? 'all' : 'only'} ${kept} of them.`;
   return ['', ...wrap(text, textColumns)];
 }

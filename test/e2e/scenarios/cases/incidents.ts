@@ -63,7 +63,7 @@ export const incidents: readonly Scenario<'deb'>[] = [
     about: "The primary's Redis is killed",
     cause: (site, { primary }) => site.crash(primary, redisUnit),
     counts: [2],
-    story: /Redis on ct\d+ had died/,
+    story: /Redis on ct\d+ had exited/,
     mayLose: true,
   }),
   incident({
