@@ -36,6 +36,8 @@ export interface Context extends Clocks {
   readonly recipients: readonly Recipient[];
   /** The command that lists the group's findings. */
   readonly statusCommand: string;
+  /** When the outage began that nothing has announced yet. The programs' grace period counts from then. */
+  readonly programsDownSince?: string;
   /** The incident that is not over yet. */
   readonly incident?: Incident | undefined;
 }
@@ -127,13 +129,15 @@ function lasting(
     findings.some((one) => !wasNotified(known, one));
   const unchanged = { ...known, reasonSince: known.since };
   const trouble = sent === undefined ? known : isChanged ? differing(known, context) : unchanged;
+  const downSince = subject === 'units' && severity === 'critical' ? context.programsDownSince : undefined;
   const due = recipients.filter(({ name, kinds, afterMs }) => {
     const isTold = told.includes(name);
     const since = isTold || sent === undefined ? trouble.reasonSince : trouble.since;
     const usualMs = graceMs ?? (severity === 'critical' ? criticalGraceMs : afterMs);
     const waitMs = Math.max(usualMs, isHeld(known, findings, name, context) ? heldMs : 0);
     const isWanted = isTold ? isChanged : kinds.includes(kind) && !known.summarised?.includes(name);
-    return isWanted && now - instantOf(wall, since) >= waitMs;
+    const from = Math.min(instantOf(wall, since), instantOf(wall, (isTold ? undefined : downSince) ?? since));
+    return isWanted && now - from >= waitMs;
   });
   if (due.length === 0) return { trouble };
   const all = recipients.filter((one) => due.includes(one) || told.includes(one.name));

@@ -10,6 +10,7 @@ import { instantOf, stamp } from '../facts/time/wall-clock.ts';
 import { withFields } from '../fields.ts';
 import { type News, type Occurrence, occurrencesOf, type Target } from '../report/occurrences.ts';
 import { notificationsOf } from './incident.ts';
+import { withProgramOutage } from './program-outage.ts';
 import { recipientsOf } from './recipients.ts';
 import { remindersOf } from './reminders.ts';
 import type { Draft } from './trouble-record.ts';
@@ -35,7 +36,7 @@ export function withNotices(
   const recipients = recipientsOf(notify);
   const news = changeNotices(before, after, situation);
   const statusCommand = operatorCommand(situation, 'status');
-  const context = { status: after, recipients, now, wall, statusCommand };
+  const context = withProgramOutage({ status: after, recipients, now, wall, statusCommand });
   const { incident, troubles, drafts } = notificationsOf(news, context);
   const { reminders, drafts: repeated } = remindersOf(troubles, context);
   const fresh = [...drafts, ...repeated].filter(({ to }) => to.length > 0);

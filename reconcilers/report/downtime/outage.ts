@@ -6,6 +6,7 @@ import { isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { isBehindGate, type UnitView } from '../../facts/observation.ts';
+import { processEvidence } from '../../facts/process-evidence.ts';
 import { isUnreadable, lastBeatAt } from '../../facts/programs/heartbeat.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
 import { programsOf } from '../../facts/programs/rolling-out.ts';
@@ -16,7 +17,7 @@ import { instantOf, pastInstantOf, restamp, stamp, type Wall } from '../../facts
 import { briefSeconds } from '../../findings/redis-limits.ts';
 import { lastingBlock } from '../../primary/blocked-writes.ts';
 import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
-import { hungPrograms } from '../../primary/hung-programs.ts';
+import { hungPrograms, startedUpProcess } from '../../primary/hung-programs.ts';
 import { branchedOff } from '../../primary/stale-primary.ts';
 import { Reason } from '../../reasons.ts';
 import { lostCopy } from '../../restore/only-copy.ts';
@@ -157,7 +158,9 @@ function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
 /** A group that has lost its only copy has no analysis. */
 function whyLost({ data, host }: NodeFacts): string {
   if (data !== undefined) return Reason.PrimaryRestartedStale;
-  return host.state === 'silent' ? Reason.PrimaryHostDown : Reason.PrimaryProcessDead;
+  if (host.state === 'silent') return Reason.PrimaryHostDown;
+  const says = processEvidence(host);
+  return says === 'stopping' || says === 'stoppedCleanly' ? Reason.PrimaryStopped : Reason.PrimaryProcessDead;
 }
 
 /** A replica dates its last contact in whole seconds, so that counts only where it differs by more than this (ms). */
@@ -186,6 +189,14 @@ const wantedPrograms = (pass: Pass) => programsOf(pass.spec).filter(({ name }) =
 const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
   status.heartbeats?.some(({ name }) => name === unit) === true;
 
+/** Whether this probe found a new process of a program with a heartbeat. `systemctl restart` often fits between two probes. */
+function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
+  const writer = pass.before.heartbeats?.find(({ name }) => name === unit)?.writer;
+  const run = primary.memory.unitRuns?.[unit];
+  if (writer === undefined || run?.life === undefined || run.upSince !== pass.now) return false;
+  return startedUpProcess(pass, primary, unit) === undefined;
+}
+
 /** Why the programs do not work beside a primary that accepts writes. */
 function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined): Fault | undefined {
   const { before, status, now, wall } = pass;
@@ -208,7 +219,10 @@ function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined):
     isCrashLooping(primary, unit.name) ||
     (memory.unitRuns?.[unit.name]?.exitedWith !== undefined && hasHeartbeat(pass, unit.name));
   const down = host.units.filter(
-    (unit) => wanted.some((one) => one.name === unit.name) && unit.runsOnce !== true && isDown(unit),
+    (unit) =>
+      wanted.some((one) => one.name === unit.name) &&
+      unit.runsOnce !== true &&
+      (isDown(unit) || (open === undefined && wasRestarted(pass, primary, unit.name))),
   );
   if (down.length === 0) return undefined;
   if (open !== undefined || before.currentPrimary !== name) return notRunning;

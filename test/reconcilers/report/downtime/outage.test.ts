@@ -5,6 +5,7 @@ import type { Notice } from '../../../../crd/notice-status.ts';
 import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
 import { endProcess, startProcess } from '../../../support/node/server.ts';
+import { start } from '../../../support/node/unit.ts';
 import { isolate } from '../../../support/world/events.ts';
 import { SimBots } from '../../../support/world/sim-bots.ts';
 import { addCheck } from '../../../support/world/sim-checks.ts';
@@ -227,7 +228,7 @@ test('an outage with two changes of primary names the node that failed, and coun
   group.annotations = { [failbackAnnotation]: String(group.status.epoch) };
   await bots.minutes(3);
   assert.equal(group.status.lastTransition?.from, 'b');
-  assert.match(told(group), /incident lasted.*because Redis on a had died.*No writes for 3\d s/s);
+  assert.match(told(group), /incident lasted.*because Redis on a had exited.*No writes for 3\d s/s);
 });
 
 test('a heartbeat in Redis is waited for, although the outage itself made it unreadable', async () => {
@@ -275,3 +276,82 @@ for (const [kind, loadMs, expected] of [
     await bots.minutes(2);
     assert.match(told(group), expected);
   });
+
+const pages = ({ status }: SimGroup): string[] =>
+  (status.notices?.outbox ?? [])
+    .filter(({ severity, state }) => severity === 'critical' && state !== 'news')
+    .map(({ state, subject }) => `${state} ${subject}`);
+
+/** As `systemctl restart` does: no probe finds them stopped. */
+function restartPrograms({ group: { world }, bots }: SimBots, loadMs: number): void {
+  for (const one of Object.values(bots)) one.loadMs = loadMs;
+  for (const unit of world.host('a').units.values()) start(unit, world.now);
+}
+
+for (const isControllerRestarted of [false, true])
+  test(`programs that are restarted between two probes${isControllerRestarted ? ', with the controller,' : ''} page once they have been down for 30 s`, async () => {
+    const bots = await withHeartbeats();
+    restartPrograms(bots, 40_000);
+    if (isControllerRestarted) bots.group.restart();
+    await bots.minutes(0.45);
+    assert.deepEqual(pages(bots.group), []);
+    await bots.minutes(0.1);
+    assert.deepEqual(pages(bots.group), ['firing units']);
+    await bots.minutes(2);
+    assertLasted(bots.group, 38, 51);
+    assert.deepEqual(pages(bots.group), ['firing units', 'resolved units']);
+    assert.match(told(bots.group), /incident lasted.*The programs were down for \d\d s/s);
+  });
+
+test('programs that work again soon after such a restart are reported, and page nobody', async () => {
+  const bots = await withHeartbeats();
+  restartPrograms(bots, 8_000);
+  await bots.minutes(2);
+  assert.match(told(bots.group), /The programs were down for/);
+  assert.deepEqual(pages(bots.group), []);
+});
+
+test('a restart of the controller alone is no outage', async () => {
+  const bots = await withHeartbeats();
+  const before = bots.group.status.outage;
+  bots.group.restart();
+  await bots.minutes(1);
+  assert.deepEqual(bots.group.status.outage, before);
+});
+
+for (const [stopSeconds, subject] of [
+  [20, 'units'],
+  [45, 'primary'],
+] as const)
+  test(`a stop of Redis for ${stopSeconds} s and the programs' start after it are one outage, which pages once`, async () => {
+    const bots = await withHeartbeats();
+    const { group } = bots;
+    group.edit({ failover: { ...group.spec.failover, stoppedGraceSeconds: 60 } });
+    for (const one of Object.values(bots.bots)) one.writes = false;
+    endProcess(group.world.get('a'), 'stopped', group.world.now);
+    await bots.minutes(stopSeconds / 60);
+    startProcess(group.world.get('a'), group.world.now);
+    restartPrograms(bots, 15_000);
+    for (const one of Object.values(bots.bots)) one.writes = true;
+    await bots.minutes(3);
+    assert.equal(group.status.currentPrimary, 'a');
+    assert.deepEqual(pages(group), [`firing ${subject}`, `resolved ${subject}`]);
+  });
+
+test('programs that load for long after a switchover page nobody', async () => {
+  const bots = await withHeartbeats();
+  for (const one of Object.values(bots.bots)) one.loadMs = 50_000;
+  bots.group.edit({ primary: 'b' });
+  await bots.minutes(2);
+  assertLasted(bots.group, 48, 61);
+  assert.deepEqual(pages(bots.group), []);
+});
+
+test('a clean stop that no host can tell from a crash is not called a death', async () => {
+  const group = await healthy();
+  group.world.host('a').hasRedisUnit = false;
+  endProcess(group.world.get('a'), 'stopped', group.world.now);
+  await runLoop(group, 60);
+  assert.equal(group.status.lastTransition?.cause, 'PrimaryProcessDead');
+  assert.match(told(group), /b is primary now, because Redis on a had exited/);
+});

@@ -1,0 +1,48 @@
+/** Programs that are down raise an alert, also while no finding says so (docs/design/status.md#notifications). */
+import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { Outage } from '../../crd/status/outage-status.ts';
+import { Reason } from '../reasons.ts';
+import { causeText } from '../report/change-lines.ts';
+import { lacksWrites } from '../report/downtime/outage.ts';
+import { formatTime } from '../report/quantities.ts';
+import { type Context, orderOf } from './trouble-record.ts';
+import { isAlarming, topicOf } from './troubles.ts';
+
+/** These have notifications of their own. */
+const announced: readonly string[] = [Reason.RestoreInProgress, Reason.ProgramHung, Reason.StoppedByWatch];
+
+/** The open outage, unless a change of primary, a drill, a rollout or another alert reports it. */
+function unannouncedOutage({ status, wall }: Context): Outage | undefined {
+  const { outage, transition, lastTransition, drills, rollouts, notices } = status;
+  if (outage === undefined || outage.endTime !== undefined || lacksWrites(outage)) return undefined;
+  const isOfWork = [lastTransition, drills?.last, rollouts?.last].some(
+    (work) => orderOf(wall, work?.completionTime) >= orderOf(wall, outage.startTime),
+  );
+  const hasAlert = notices?.troubles?.some(
+    ({ subject, as }) => (subject === 'primary' || subject === 'programs') && as?.severity === 'critical',
+  );
+  const isAtWork = (transition ?? drills?.open ?? rollouts?.open) !== undefined;
+  return isAtWork || isOfWork || hasAlert || announced.includes(outage.cause) ? undefined : outage;
+}
+
+/** A program that is starting or loading is no fault, so only the notifications get a finding for it. */
+export function withProgramOutage(context: Context): Context {
+  const outage = unannouncedOutage(context);
+  if (outage === undefined) return context;
+  const { status, statusCommand } = context;
+  const { findings = [], currentPrimary = '' } = status;
+  const dated = { ...context, programsDownSince: outage.startTime };
+  const own = findings.filter((one) => ['units', 'programs'].includes(topicOf(one).subject ?? ''));
+  // A program that has kept running may only be between two heartbeats.
+  const isStarting =
+    outage.unitsStartTime !== undefined || own.some(({ reason }) => reason === Reason.UnitsStarting);
+  if (!isStarting || own.some(isAlarming)) return dated;
+  const finding: ReportedFinding = {
+    reason: Reason.UnitsNotRunning,
+    subject: currentPrimary,
+    severity: 'critical',
+    condition: 'UnitsPlaced',
+    message: `A program on ${currentPrimary} is still starting or loading. The outage began at ${formatTime(outage.startTime)}, because ${causeText(outage.cause, outage.node)}. To see which, run: ${statusCommand}`,
+  };
+  return { ...dated, status: { ...status, findings: [...findings, finding] } };
+}
