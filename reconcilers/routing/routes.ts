@@ -2,6 +2,7 @@ import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { isSame } from '../facts/is-same.ts';
+import type { WriteBlock } from '../facts/observation.ts';
 import { isOriginal } from '../facts/replication/restoring.ts';
 import { epochOf } from '../facts/situation.ts';
 import { lacksWrites } from '../report/downtime/outage.ts';
@@ -9,6 +10,9 @@ import { recordedRival } from '../report/unconnected.ts';
 import { isPlanned } from '../transition/change.ts';
 import { type Knowledge, type NodeRole, rolesOf } from './node-roles.ts';
 import { type Reader, readersOf } from './readers.ts';
+
+/** unconfirmed: it was just promoted. unavailable: it does not answer, or status has a fault. */
+export type WriteObstacle = WriteBlock | 'noPrimary' | 'unconfirmed' | 'unavailable';
 
 /** Where the clients of a group go. */
 export interface Routes {
@@ -22,8 +26,8 @@ export interface Routes {
   readonly isKnown: boolean;
   /** Another primary may follow in a moment, so a client that asks now does well to wait for it. */
   readonly isInDoubt: boolean;
-  /** The primary accepts writes, as far as this controller knows. Only for those who ask: no route depends on it. */
-  readonly isWritable: boolean;
+  /** undefined: the primary accepts writes, as far as this controller knows. Only for those who ask: no route depends on it. */
+  readonly writeObstacle: WriteObstacle | undefined;
   /** Nodes that were primaries beside it, and so did not take over from it. */
   readonly extraPrimaries: readonly string[];
   /** Every node but the primary. */
@@ -62,7 +66,10 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
     outgoing: found === undefined ? ifSafe(unreachablePrimary(known, roles)) : undefined,
     isKnown,
     isInDoubt: isBlind || hasEnded(roles, primary) || (probe === undefined && isMoving(status, primary)),
-    isWritable: roles.some((node) => node.name === primary && acceptsWrites(node, status)),
+    writeObstacle: writeObstacle(
+      roles.find(({ name }) => name === primary),
+      status,
+    ),
     extraPrimaries: extraPrimaries(roles, primary, before),
     readers: readersOf(known, roles, primary, before?.readers).filter(({ name }) => isOwn(name)),
   };
@@ -147,17 +154,19 @@ const hasEnded = (roles: readonly NodeRole[], primary: string | undefined): bool
   roles.some(({ name, role, isPortClosed }) => name === primary && role === 'unknown' && isPortClosed);
 
 /** By its own answer. Without one, a linked replica or the record must show it as a primary, and status no fault. */
-function acceptsWrites({ role, view, isFenced }: NodeRole, status: Status): boolean {
-  if (view !== undefined) return view.role === 'primary' && view.writeBlock === undefined && !isFenced;
+function writeObstacle(primary: NodeRole | undefined, status: Status): WriteObstacle | undefined {
+  if (primary === undefined || primary.view?.role === 'replica') return 'noPrimary';
+  const { role, view, isFenced } = primary;
+  if (view?.role === 'primary') return view.writeBlock ?? (isFenced ? 'replicas' : undefined);
   const isFaulty = conditionOf(status, 'PrimaryAvailable')?.status === 'False' || lacksWrites(status.outage);
-  return role === 'primary' && !isFaulty;
+  return role === 'primary' && !isFaulty ? undefined : 'unavailable';
 }
 
 /** The routes after an action that promoted `primary`. Only the next probe shows that it accepts writes. */
 export function promotedRoutes(before: Routes, primary: string, epoch: number): Routes {
   const readers = before.readers.filter(({ name }) => name !== primary);
   const settled = { outgoing: undefined, isKnown: true, isInDoubt: false };
-  return { ...before, ...settled, epoch, primary, isWritable: false, readers };
+  return { ...before, ...settled, epoch, primary, writeObstacle: 'unconfirmed', readers };
 }
 
 /** The replicas for readers who name no node. */

@@ -1,4 +1,5 @@
 import type { NodeStatus } from '../../../crd/status.ts';
+import type { WriteObstacle } from '../../../reconcilers/routing/routes.ts';
 import type { Directory, ListedGroup } from './directory.ts';
 
 interface Question {
@@ -9,29 +10,64 @@ interface Question {
   readonly lag: number;
 }
 
-type Check = (question: Question) => boolean;
+/** Why the node fails the check, or undefined. Anyone may ask, so a reason quotes nothing from Redis or status. */
+type Check = (question: Question) => string | undefined;
 
-const isPrimary: Check = ({ group, node }) => group.primary === node;
-const isReplica: Check = ({ group, node, lag }) =>
-  group.readers.some(
-    ({ name, hasData, isLinked, lagBytes }) =>
-      name === node && hasData && (lag === Number.POSITIVE_INFINITY || (isLinked && lagBytes <= lag)),
-  );
-const isWritable: Check = (question) => isPrimary(question) && question.group.isWritable;
-/** Any limit on the lag asks for a link. */
-const hasLink: Check = (question) =>
-  isReplica({ ...question, lag: Math.min(question.lag, Number.MAX_SAFE_INTEGER) });
+const unreachable = 'Its Redis does not answer the controller.';
+const noPrimary = 'The group has no primary at the moment.';
+
+const isPrimary: Check = ({ group: { primary, isKnown }, node }) => {
+  if (primary === node) return undefined;
+  if (primary !== undefined) return `The primary is ${primary}.`;
+  return isKnown ? noPrimary : 'This controller cannot tell which node is the primary.';
+};
+
+const replicaCheck =
+  (needsLink: boolean): Check =>
+  ({ group, node, role, lag }) => {
+    if (group.primary === node) return 'It is the primary.';
+    const reader = group.readers.find(({ name }) => name === node);
+    if (reader?.hasData !== true)
+      return role === 'unknown' ? unreachable : "It is not a replica with the primary's data.";
+    if (!reader.isLinked && (needsLink || Number.isFinite(lag))) return 'Its link to the primary is down.';
+    return reader.lagBytes > lag
+      ? `It is ${reader.lagBytes} bytes behind, and the limit is ${lag}.`
+      : undefined;
+  };
+const isReplica = replicaCheck(false);
+const hasLink = replicaCheck(true);
+
+const writeObstacles: Readonly<Record<WriteObstacle, string>> = {
+  disk: 'It refuses writes, because it cannot save to disk (MISCONF).',
+  memory: 'It refuses writes, because it has reached maxmemory (OOM).',
+  replicas: 'It refuses writes, because too few replicas acknowledge them (NOREPLICAS).',
+  pause: 'Its writes are paused.',
+  failover: 'Its writes are paused for a handover.',
+  noPrimary,
+  unconfirmed: 'It was just promoted, and has not been probed since.',
+  unavailable: 'It does not answer, or status reports that it accepts no writes.',
+};
+
+const isWritable: Check = (question) => {
+  const { writeObstacle } = question.group;
+  return isPrimary(question) ?? (writeObstacle && writeObstacles[writeObstacle]);
+};
+
+const byRole =
+  (ofPrimary: Check, ofReplica: Check): Check =>
+  (question) =>
+    (question.group.primary === question.node ? ofPrimary : ofReplica)(question);
 
 /** What a proxy may ask about a node. The checks of its role have the names that Patroni gave them. */
 const checks: Readonly<Record<string, Check>> = {
   primary: isPrimary,
   'read-write': isPrimary,
   replica: isReplica,
-  'read-only': (question) => isPrimary(question) || isReplica(question),
-  health: ({ role }) => role !== 'unknown',
+  'read-only': byRole(isPrimary, isReplica),
+  health: ({ role }) => (role === 'unknown' ? unreachable : undefined),
   writable: isWritable,
   linked: hasLink,
-  working: (question) => isWritable(question) || hasLink(question),
+  working: byRole(isWritable, hasLink),
   // HAProxy's agent-check, whose last answer holds while the controller is away.
   agent: isPrimary,
 };
@@ -53,8 +89,8 @@ function bytesIn(text: string | null): number | undefined {
 }
 
 /**
- * `/GROUP/NODE/primary` and its like: 200, or 503 when it is not so. `?no=404` gives 404 instead, which HAProxy can tell from a
- * controller that is away. undefined: the path asks for something else.
+ * `/GROUP/NODE/primary` and its like: 200, or 503 with the reason in a second line. `?no=404` gives 404 instead, which HAProxy
+ * can tell from a controller that is away. undefined: the path asks for something else.
  */
 export async function healthAnswer(directory: Directory, url: string): Promise<HealthAnswer | undefined> {
   if (!URL.canParse(url, 'http://localhost')) return undefined;
@@ -78,8 +114,9 @@ export async function healthAnswer(directory: Directory, url: string): Promise<H
   const lag = bytesIn(searchParams.get('lag'));
   if (lag === undefined) return { status: 400, text: 'lag must be a size, such as 10MB' };
   const role = directory.roleOf(group.key, node);
-  const isSo = check({ group, node, role, lag });
-  if (isAgent) return { status: 200, text: isSo ? 'up' : 'down', isBare: true };
+  const why = check({ group, node, role, lag });
+  if (isAgent) return { status: 200, text: why === undefined ? 'up' : 'down', isBare: true };
   const text = `${node}: ${group.primary === node ? 'primary' : role}`;
-  return { status: isSo ? 200 : searchParams.get('no') === '404' ? 404 : 503, text };
+  if (why === undefined) return { status: 200, text };
+  return { status: searchParams.get('no') === '404' ? 404 : 503, text: `${text}\n${why}` };
 }

@@ -181,7 +181,7 @@ test('an operator who continues without the backed-up writes is told where they 
     await restoreUpTo(run, 'StopPrograms');
     crash(run, 'a');
     await run.wait(30_000);
-    assert.equal(routesOf({ spec: store.spec, status: store.status }).isWritable, false);
+    assert.notEqual(routesOf({ spec: store.spec, status: store.status }).writeObstacle, undefined);
     store.annotate({ [acceptDataOfAnnotation]: `a@${store.status.epoch}` });
     const summary = () => store.status.notices?.outbox?.find(({ text }) => text.startsWith('The incident'));
     await run.until('the summary', () => summary() !== undefined);

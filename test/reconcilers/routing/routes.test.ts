@@ -75,21 +75,21 @@ const annoyances: Readonly<Record<string, RedisView>> = {
   'has reached maxclients': { state: 'unusable', detail: 'max number of clients reached' },
 };
 
-for (const [what, redis, link, isWritable] of [
-  ['is healthy', primaryView(), standby, true],
-  ['has just missed a probe', silent, standby, false],
-  ['has lost its standby', primaryView(), refused, true],
-  ['cannot save, but takes writes', primaryView({ diskFailing: true }), standby, true],
-  ['answers MISCONF', primaryView({ diskFailing: true, writeBlock: 'disk' }), standby, false],
-  ['answers OOM', primaryView({ writeBlock: 'memory' }), standby, false],
-  ['is paused', primaryView({ writeBlock: 'pause' }), standby, false],
-  ['is fenced, before any trial write', { ...fenced, replicas: [] }, refused, false],
-  ['runs a long script', { state: 'busy' }, standby, false],
-  ['is dead, with no successor', refused, refused, false],
+for (const [what, redis, link, obstacle] of [
+  ['is healthy', primaryView(), standby, undefined],
+  ['has just missed a probe', silent, standby, 'unavailable'],
+  ['has lost its standby', primaryView(), refused, undefined],
+  ['cannot save, but takes writes', primaryView({ diskFailing: true }), standby, undefined],
+  ['answers MISCONF', primaryView({ diskFailing: true, writeBlock: 'disk' }), standby, 'disk'],
+  ['answers OOM', primaryView({ writeBlock: 'memory' }), standby, 'memory'],
+  ['is paused', primaryView({ writeBlock: 'pause' }), standby, 'pause'],
+  ['is fenced, before any trial write', { ...fenced, replicas: [] }, refused, 'replicas'],
+  ['runs a long script', { state: 'busy' }, standby, 'unavailable'],
+  ['is dead, with no successor', refused, refused, 'unavailable'],
 ] as const)
-  test(`a primary that ${what} is named, and ${isWritable ? 'is' : 'is not'} writable`, () => {
+  test(`a primary that ${what} is named, and ${obstacle === undefined ? 'is' : 'is not'} writable`, () => {
     const routes = routesOf(pass(seeing(redis, link)).known);
-    assert.deepEqual([routes.primary, routes.isWritable], ['ct100', isWritable]);
+    assert.deepEqual([routes.primary, routes.writeObstacle], ['ct100', obstacle]);
   });
 
 test('a primary that is cut off only from the controller is writable', () => {
@@ -97,18 +97,18 @@ test('a primary that is cut off only from the controller is writable', () => {
     one.type === 'PrimaryAvailable' ? { ...one, status: 'Unknown' as const } : one,
   );
   const status = { ...healthy.status, conditions };
-  assert.equal(routesOf(follower(silent, standby, { status })).isWritable, true);
+  assert.equal(routesOf(follower(silent, standby, { status })).writeObstacle, undefined);
 });
 
 test('a controller that does not lead takes from status whether the primary is writable', () => {
   const time = new Date(now).toISOString();
   const outage = { cause: Reason.PrimaryRefusesWrites, startTime: time, writesStopTime: time };
   const isWritable = (more: Status): boolean =>
-    routesOf({ spec: healthy.spec, status: { ...healthy.status, ...more } }).isWritable;
+    routesOf({ spec: healthy.spec, status: { ...healthy.status, ...more } }).writeObstacle === undefined;
   assert.equal(isWritable({}), true);
   assert.equal(isWritable({ outage }), false);
   assert.equal(isWritable({ outage: { ...outage, writesResumeTime: time } }), true);
-  assert.equal(routesOf(withoutProbe(pass(seeing(refused, refused)).known)).isWritable, false);
+  assert.equal(routesOf(withoutProbe(pass(seeing(refused, refused)).known)).writeObstacle, 'unavailable');
 });
 
 for (const [what, redis] of Object.entries(annoyances)) {

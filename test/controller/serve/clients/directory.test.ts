@@ -252,3 +252,20 @@ test('a query and a proxy check that come before the groups have been read wait 
   assert.match(JSON.stringify(await told), /"quantshift"/);
   assert.equal((await checked)?.status, 200);
 });
+
+const full = primaryView({ writeBlock: 'memory' });
+for (const [path, a, b, text] of [
+  ['a/writable', primaryView(), replicaOf('a'), /^a: primary$/],
+  ['a/writable', full, replicaOf('a'), /^a: primary\n.*maxmemory/],
+  ['a/working', full, replicaOf('a'), /^a: primary\n.*maxmemory/],
+  ['b/writable', full, replicaOf('a'), /^b: replica\nThe primary is a\.$/],
+  ['b/primary', full, replicaOf('a'), /^b: replica\nThe primary is a\.$/],
+  ['a/replica', full, replicaOf('a'), /^a: primary\nIt is the primary\.$/],
+  ['b/read-only', full, replicaOf('a', { link: 'syncing' }), /\n.*not a replica with the primary's data/],
+  ['b/linked?lag=1', primaryView({ offset: 90 }), replicaOf('a', { offset: 40 }), /\n.* 50 bytes behind/],
+] as const)
+  test(`the answer to /${path} reads ${text}`, async () => {
+    const { directory, decided } = directoryOf(ruledBy('a'));
+    decided(ruledBy('a'), { nodes: Object.entries({ a, b }).map(([name, redis]) => ({ name, redis })) });
+    assert.match((await healthAnswer(directory, `/quantshift/${path}`))?.text ?? '', text);
+  });
