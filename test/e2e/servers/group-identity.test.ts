@@ -87,7 +87,9 @@ for (const moved of [['a', 'b'], ['a']])
       );
       assert.doesNotMatch(message, /network/);
       assert.equal((await group.command('accept-mark', 'nonsense')).code, 2);
-      assert.notEqual((await group.command('accept-mark', '0'.repeat(16), '--timeout', '1')).code, 0);
+      const wrong = await group.command('accept-mark', '0'.repeat(16), '--timeout', '1');
+      assert.equal(wrong.code, 3);
+      assert.match(wrong.out + wrong.err, new RegExp(`accept-mark ${groupId}`));
       assert.equal((await group.status()).groupId, undefined);
       assert.equal((await group.command('accept-mark', groupId)).code, 0);
     }
