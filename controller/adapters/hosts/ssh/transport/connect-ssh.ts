@@ -1,6 +1,9 @@
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../../crd/failover-group.ts';
 import { fenceLimitMs } from '../../../../../crd/spec/fence-spec.ts';
 import { leaseSecondsOf } from '../../../../../crd/spec/policy-spec.ts';
+import { printed } from '../../../../../reconcilers/facts/advice.ts';
+import { setupOf } from '../../../../../reconcilers/facts/operator-command.ts';
+import { optionsOf } from '../../../../../reconcilers/facts/shell-word.ts';
 import { killAfterSecondsOf } from '../../../../../reconcilers/fencing/watchdog-times.ts';
 import type { NewLogins } from '../../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../../ports/secrets.ts';
@@ -28,7 +31,7 @@ export interface SshReach {
 
 /** Where the credentials of a group come from. Throws UnderstudyError when the spec names none. */
 export function sshLogins(
-  { spec, metadata: { namespace } }: FailoverGroup,
+  { spec, metadata: { name, namespace } }: FailoverGroup,
   secrets: Pick<SecretsPort, 'read'>,
 ): (target: SshTarget) => SshLogin {
   const { ssh } = spec;
@@ -45,7 +48,11 @@ export function sshLogins(
     ]);
     return { privateKey: privateKey.current, knownHosts: known.current.reveal() };
   };
-  return ({ host, port, user }) => ({ host, port, user, read, places });
+  const remedy = setupOf({ spec, commandOptions: optionsOf({ group: name }) });
+  return ({ host, port, user }) => {
+    const replacesKey = spec.nodes.some((node) => node.ssh?.host === host && node.ssh.port === port);
+    return { host, port, user, read, places, setup: remedy && { command: printed(remedy), replacesKey } };
+  };
 }
 
 /** Reads key, known hosts and the node's script once, to tell at once what is wrong with them. Throws UnderstudyError. */

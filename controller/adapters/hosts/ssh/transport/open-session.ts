@@ -183,14 +183,22 @@ function why(login: SshLogin, cause: unknown, keyPlace: string): Unreached {
 function unknownHost(login: SshLogin, hasAuthority: boolean): string {
   const name = knownHostsName(login.host, login.port);
   const authority = hasAuthority ? ' (its @cert-authority line is not supported)' : '';
-  return `The host key of ${name} is not in ${login.places.knownHosts}${authority}. Compare the key with the one on its console and add it: ${keyscan(login)}`;
+  const advice =
+    login.setup === undefined
+      ? `Compare the key with the one on its console and add it: ${keyscan(login)}`
+      : `To check the key and add it, run: ${login.setup.command}`;
+  return `The host key of ${name} is not in ${login.places.knownHosts}${authority}. ${advice}`;
 }
 
 function differentKey(login: SshLogin, key: Buffer, verdict: 'revoked' | 'different'): string {
   const name = knownHostsName(login.host, login.port);
   const shown = `${name} shows the ${remoteText(keyType(key))} key ${fingerprint(key)}`;
   if (verdict === 'revoked') return `${shown}, which is @revoked in ${login.places.knownHosts}.`;
-  return `${shown}, but ${login.places.knownHosts} has another one: the host was reinstalled, or another machine answers in its place. If you know why, replace its line there: ${keyscan(login)}`;
+  const advice =
+    login.setup?.replacesKey === true
+      ? `To check the new key and replace the old one, run: ${login.setup.command}`
+      : `If you know why, replace its line there: ${keyscan(login)}`;
+  return `${shown}, but ${login.places.knownHosts} has another one: the host was reinstalled, or another machine answers in its place. ${advice}`;
 }
 
 const keyscan = ({ host, port }: SshLogin): string =>

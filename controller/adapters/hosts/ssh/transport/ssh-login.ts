@@ -22,6 +22,8 @@ export interface SshLogin extends SshTarget {
   readonly read: () => Promise<SshCredentials>;
   /** Where the key and the known hosts come from, for messages: `spec.ssh.knownHostsFrom (/etc/…)`. */
   readonly places: { readonly privateKey: string; readonly knownHosts: string };
+  /** The `setup` command, if that manages the known hosts. It replaces only the keys of nodes. */
+  readonly setup?: { readonly command: string; readonly replacesKey: boolean } | undefined;
   /** Socket of an ssh-agent, whose keys are tried after the private key: for people, not for the controller. */
   readonly agent?: string;
   readonly lookup?: LookupFunction | undefined;
