@@ -44,18 +44,19 @@ export class LiveKeys {
 
   /** Checks that this process answers, and counts the keys without a TTL by database. Expired keys may linger on a replica. */
   async open(runId: string): Promise<ReadonlyMap<number, number>> {
-    const info = String(await this.#call('INFO'));
-    if (!info.includes(`\nrun_id:${runId}\r`)) throw new Error('the server has restarted');
-    this.#isRelative = /^redis_version:6\./m.test(info);
-    const fields = parseInfo(info);
-    this.#clockOffsetMs = Number(fields.get('server_time_usec')) / 1000 - performance.now();
-    this.hasExpiringHashes = countKeys(fields).expiringHashes > 0;
-    const lines = [...info.matchAll(/^db(\d+):keys=(\d+),expires=(\d+)/gm)];
+    const info = parseInfo(String(await this.#call('INFO')));
+    if (info.get('run_id') !== runId) throw new Error('the server has restarted');
+    this.#isRelative = info.get('redis_version')?.startsWith('6.') === true;
+    this.#clockOffsetMs = Number(info.get('server_time_usec')) / 1000 - performance.now();
+    const { keys, expiringHashes } = countKeys(info);
+    this.keys = keys;
+    this.hasExpiringHashes = expiringHashes > 0;
     const counts = new Map(
-      lines.map(([, db, keys, expires]) => [Number(db), Number(keys) - Number(expires)]),
+      [...info]
+        .filter(([field]) => field.startsWith('db'))
+        .map((line) => [Number(line[0].slice(2)), countKeys(new Map([line])).persistentKeys]),
     );
     this.databases = [...counts.keys()];
-    this.keys = lines.reduce((sum, [, , keys]) => sum + Number(keys), 0);
     return counts;
   }
 
