@@ -11,11 +11,18 @@ export function shellWord(word: string): string {
   return /^[\w./@%+=:,-]+$/.test(word) ? word : shellQuote(word);
 }
 
-/** The options that have a value, as arguments: `{ port: 22 }` gives `--port 22`. */
-export const optionsOf = (values: Readonly<Record<string, string | number | undefined>>): string[] =>
-  Object.entries(values).flatMap(([name, value]) =>
-    value === undefined ? [] : [`--${name}`, String(value)],
-  );
+/** `passwordFrom` gives `--password-from`. */
+export const flagOf = (key: string): string => `--${key.replace(/[A-Z]/g, (one) => `-${one.toLowerCase()}`)}`;
+
+/** Options as arguments: `{ port: 22, json: true, git: false }` gives `--port 22 --json --no-git`. A list repeats its option. */
+export const optionsOf = (values: Readonly<Record<string, unknown>>): string[] =>
+  Object.entries(values).flatMap(([key, value]) => wordsOf(key, value));
+
+function wordsOf(key: string, value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap((one) => wordsOf(key, one));
+  if (typeof value === 'boolean') return [flagOf(value ? key : `no-${key}`)];
+  return typeof value === 'string' || typeof value === 'number' ? [flagOf(key), String(value)] : [];
+}
 
 /** An argument list as a shell command. Every printed command is built by this. */
 export const commandLine = (args: readonly string[]): string => args.map(shellWord).join(' ');

@@ -1,10 +1,10 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { commandLine } from '../../../reconcilers/facts/shell-word.ts';
+import { commandLine, flagOf } from '../../../reconcilers/facts/shell-word.ts';
 import { resolveSecret } from '../../adapters/secrets/resolve-secret.ts';
 import type { Masker } from '../../ports/secret.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { flagOf, type GitSource, transportOf } from './git-options.ts';
+import { type GitSource, transportOf } from './git-options.ts';
 import { runTool, type Surroundings } from './run-tool.ts';
 
 /** What one call of git needs beyond the repository. */

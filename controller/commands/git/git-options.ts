@@ -1,5 +1,6 @@
 import { posix, resolve } from 'node:path';
 import type { SourceStatus } from '../../../crd/git-source.ts';
+import { flagOf } from '../../../reconcilers/facts/shell-word.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 /** The flags of `withGitFlags`. */
@@ -22,8 +23,6 @@ export interface GitSource extends GitOptions {
   /** As status names it. The URL has no HTTP user. */
   readonly place: Pick<SourceStatus, 'url' | 'branch' | 'path'>;
 }
-
-export const flagOf = (key: string): string => `--${key.replace(/[A-Z]/g, (one) => `-${one.toLowerCase()}`)}`;
 
 /** As Git reads a URL: a colon before the first slash means SSH. */
 export const transportOf = (url: string): string =>

@@ -5,13 +5,13 @@ import { blockingObstacles, obstaclesOf } from '../../../../reconcilers/adopt/ob
 import type { SurveyedHost } from '../../../../reconcilers/adopt/surveyed-host.ts';
 import { timingsFor } from '../../../../reconcilers/adopt/timings.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
 import { Reason, traitsOf } from '../../../../reconcilers/reasons.ts';
 import { serviceFolder } from '../../../adapters/stores/file/options-for-file.ts';
 import { isOwnMachine } from '../../../loop/pass/own-machine.ts';
 import { groupSchemaUrl } from '../../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { ailmentLines } from '../../../serve/render/ailment-lines.ts';
-import { flagOf } from '../../git/git-options.ts';
 import {
   linksBetween,
   linksFromHere,
@@ -40,14 +40,7 @@ export async function surveyTerms(
 }
 
 /** The flags of this command, to repeat it. Not --yes: a remedy adds a guess, such as a port, which the operator must see. */
-export function setupArguments({ yes: _yes, ...flags }: SetupFlags): string[] {
-  const wordsOf = (key: string, value: unknown): string[] => {
-    if (Array.isArray(value)) return value.flatMap((one) => wordsOf(key, one));
-    if (typeof value === 'boolean') return [flagOf(value ? key : `no-${key}`)];
-    return typeof value === 'string' || typeof value === 'number' ? [flagOf(key), String(value)] : [];
-  };
-  return Object.entries(flags).flatMap(([key, value]) => wordsOf(key, value));
-}
+export const setupArguments = (flags: SetupFlags): string[] => optionsOf({ ...flags, yes: undefined });
 
 export interface DraftedGroup extends ServiceGroup {
   /** The content of the file, if it does not exist yet. */

@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
+import { flagOf } from '../../../../../reconcilers/facts/shell-word.ts';
 import { KnownHosts, knownHostsName } from '../../../../adapters/hosts/ssh/transport/known-hosts.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
-import { checkGitOptions, flagOf, type GitOptions, transportOf } from '../../../git/git-options.ts';
+import { checkGitOptions, type GitOptions, transportOf } from '../../../git/git-options.ts';
 import { sshConfigOf } from '../../../operations/survey/ssh-program.ts';
 import {
   confirmNewKeys,

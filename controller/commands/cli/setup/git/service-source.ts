@@ -1,8 +1,8 @@
 import { isDeepStrictEqual, parseEnv } from 'node:util';
-import { commandLine, shellWord } from '../../../../../reconcilers/facts/shell-word.ts';
+import { commandLine, flagOf, shellWord } from '../../../../../reconcilers/facts/shell-word.ts';
 import { parseDuration } from '../../../../adapters/time/time-span.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
-import { flagOf, type GitOptions, transportOf } from '../../../git/git-options.ts';
+import { type GitOptions, transportOf } from '../../../git/git-options.ts';
 import { variableOf } from '../../option-variable.ts';
 import type { Change } from '../changes.ts';
 import { type Machine, readFiles, writeFiles } from '../database/machines.ts';
