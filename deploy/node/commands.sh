@@ -14,7 +14,10 @@ main() {
   enter_group "${1-}"
   shift
   case $verb in
-    observe) observe find_lasting_facts "$@" ;;
+    observe)
+      raise_priority
+      observe find_lasting_facts "$@"
+      ;;
     start | stop)
       [ $# -ge 2 ] || bad "$verb needs an epoch and units"
       epoch=$1

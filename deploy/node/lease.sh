@@ -1,5 +1,9 @@
 # Stores the lease, and starts and stops its watchdog.
 
+# Probes and the watchdog need little CPU, but need it in time. Every child inherits this, so no caller may start heavy
+# work; programs and Redis are children of systemd. An unprivileged container does not permit it.
+raise_priority() { renice -15 -p $$ >/dev/null 2>&1; }
+
 # A renewal overwrites the file, which needs no process. A shell reads byte by byte, so a value counts once it is read twice.
 read_lease() {
   local first=''

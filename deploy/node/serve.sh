@@ -50,6 +50,7 @@ end_when_silent() { # PARENT
 # the whole text would stay in the list of processes, where pgrep -f finds every word of it.
 serve() {
   local own_file statfs channel_mark="$root/run/understudy/.probed-$$"
+  raise_priority
   cd / || exit 1
   find_own_file
   remove_stale_marks

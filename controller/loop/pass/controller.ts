@@ -2,6 +2,7 @@ import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import { backoffMs } from '../../../reconcilers/backoff.ts';
 import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { ledgerOf } from '../../../reconcilers/facts/group-facts.ts';
+import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Overrides, Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Clocks } from '../../../reconcilers/facts/time/wall-clock.ts';
@@ -279,14 +280,17 @@ export class Controller {
       this.#groups.release(key);
       return this.#queue.addAfter(key, this.#owners.retryMs(stored));
     }
+    // A probe renews no lease of a host that has not answered the one before. An election, or a slow probe of an overloaded
+    // host, may have used up most of that lease.
+    const owesRenewal = [...renewals(group.spec, stored.status, memory).keys()].some(
+      (name) => nodeMemory(held.memory, name).hostAnswers !== true,
+    );
     held.status = stored.status;
     held.memory = memory;
     await this.#flushEvents(key, result);
     held.busy = result === 'idle' ? 0 : held.busy + 1;
     held.failures = result === 'failed' || held.busy > mostBusy ? held.failures + 1 : 0;
-    // The first probe renews no lease, and an election may have used up most of it.
-    const owesRenewal = pass === 1 && renewals(group.spec, stored.status, memory).size > 0;
-    if (held.failures > 0) this.#scheduleRetry(key, held, lookAgainInMs);
+    if (held.failures > 0 && !owesRenewal) this.#scheduleRetry(key, held, lookAgainInMs);
     else if (result === 'acted' || owesRenewal) this.#queue.add(key);
     else this.#scheduleProbe(key, held, lookAgainInMs);
   }

@@ -103,6 +103,7 @@ watch() {
   # Also for arm, which leaves a watchdog with the same terms running.
   read -r terms _ <"$run/terms"
   note started "$$ $terms"
+  within 0.5 raise_priority
   [ ! -x "$root/bin/bash" ] || keep_fence_waker &
   while [ -r "$run/terms" ]; do
     watch_once

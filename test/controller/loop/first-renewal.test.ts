@@ -5,6 +5,7 @@ import { simClock, simNodes } from '../../support/world/sim-ports.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import { GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
+import { RunningLoop } from './running-loop.ts';
 
 test('a new controller with nothing to do renews the leases without waiting for its next probe', async () => {
   const group = await settledGroup(['a', 'b'], 10);
@@ -26,4 +27,21 @@ test('a new controller with nothing to do renews the leases without waiting for 
   for (let turn = 0; turn < 10; turn += 1) await timers.moveTo(0);
   await controller.stop();
   assert.ok((world.host('a').leaseUntil ?? 0) > before);
+});
+
+test('a host that has missed a probe gets its renewal as soon as it answers again', async () => {
+  const loop = await RunningLoop.start();
+  const { world } = loop.group;
+  const host = loop.host('b');
+  const observe = host.observe.bind(host);
+  host.observe = async () => ({ state: 'silent' });
+  await loop.run(2_000);
+  let [answeredAt, renewedAt] = [0, 0];
+  host.observe = (terms) => {
+    answeredAt ||= world.now;
+    if (terms !== undefined) renewedAt ||= world.now;
+    return observe(terms);
+  };
+  await loop.run(3_000);
+  assert.ok(renewedAt >= answeredAt && renewedAt - answeredAt <= 200, `${renewedAt - answeredAt}`);
 });

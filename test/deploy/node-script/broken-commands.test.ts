@@ -61,7 +61,7 @@ for (const shell of shells)
     concurrency: 4,
   }, () => {
     for (const [fault, text] of Object.entries(faults)) {
-      for (const command of ['systemctl', 'redis-cli', 'timeout', 'sleep', 'tail', 'rm'])
+      for (const command of ['systemctl', 'redis-cli', 'timeout', 'sleep', 'tail', 'rm', 'renice'])
         it(`when ${command} ${fault}`, async (t) => {
           const { stage, fenced } = await expiredNode(t, shell);
           await stage.command(command, text);

@@ -73,6 +73,26 @@ onShells('the held channel', (stage) => {
     assert.match(await held.ask(`3 ${look} --lease 1012 ${bootId} 2`), /^lease armed 1012 ab$/m);
   });
 
+  it('has priority, like a probe of its own and the watchdog, but a copy has none', async (context) => {
+    await stage().run(['copy', group, '1', '2', '/var/lib/redis/dump.rdb', '-', '0']);
+    await stage().run(['read-copy', group, '/var/lib/redis/dump.rdb']);
+    const held = await serve(context);
+    const reniced = async () => ((await stage().get('state/reniced')) ?? '').split('\n').filter(Boolean);
+    await held.ask(`1 ${look}`);
+    await held.ask(`2 ${look}`);
+    assert.deepEqual(await reniced(), [`-15 -p ${held.pid}`]);
+    await stage().forced(`understudy-node ${look}`);
+    assert.equal((await reniced()).length, 2);
+    await stage().run(['watch', group]);
+    assert.equal((await reniced()).length, 3);
+  });
+
+  it('works without priority where that is not permitted', async (context) => {
+    await stage().command('renice', '#!/bin/sh\necho denied; echo denied >&2; exit 1\n');
+    const held = await serve(context);
+    assert.match(await held.ask(`1 ${look}`), /^understudy-node 2\nboot [\s\S]*\ndone\nend 1\n$/);
+  });
+
   it('checks every word as the forced command does, and evaluates nothing', async (context) => {
     const held = await serve(context);
     for (const mark of ['$(touch hit)', '`touch hit`', ';touch', '*', "'a'", '\t', 'ä']) {

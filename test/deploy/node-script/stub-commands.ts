@@ -103,6 +103,7 @@ export const stubCommands: Readonly<Record<string, string>> = {
   'systemd-run': begin + systemdRun,
   'redis-cli': begin + redisCli,
   sleep: begin + sleep,
+  renice: `${begin}echo "$*" >>"$state/reniced"`,
   getent: `${begin}echo "getent $*" >>"$state/log"; cat "$state/hosts" 2>/dev/null || exit 2`,
   hostname: `${begin}cat "$state/own-addresses" 2>/dev/null`,
 };

@@ -24,6 +24,11 @@ export class HeldProgram {
     this.#ssh = ssh;
   }
 
+  /** It has been started on this connection, and the host has room for it. */
+  get isInUse(): boolean {
+    return this.#channel !== undefined && this.#hasRoom;
+  }
+
   /**
    * One question at a time; `command` starts the program when it is not running. undefined: the program gives no answers
    * here. late: no answer came in time. The channel is closed then, so that a late answer is never taken for that to another

@@ -206,8 +206,11 @@ interface Reading {
   readonly heardAt: number;
 }
 
-/** A reply that took longer (ms) tells too little of the time at which it was given. */
-const longestTripMs = 1_000;
+/**
+ * A reply that took longer (ms) tells too little of the time at which it was given. No less than the limit of a probe: a
+ * slow host would answer every probe, and get no renewal.
+ */
+const longestTripMs = usualLookMs;
 /** An older reading (ms) is not relied on: a machine that was suspended meanwhile has counted less. */
 const longestAgeMs = 5_000;
 

@@ -376,6 +376,24 @@ test('after a long pause the time of the node is asked for before the lease is r
   assert.match(renewing, / observe .*--lease 101[0-5]\.\d\d /);
 });
 
+test('a host whose every reply takes most of the limit of a probe gets its lease', async (context) => {
+  const now = performance.now.bind(performance);
+  let skippedMs = 0;
+  context.mock.method(performance, 'now', () => now() + skippedMs);
+  const state = fresh();
+  const answer = forcedNode(state, ([verb]) => {
+    if (verb === 'observe') skippedMs += 1_050;
+    return undefined;
+  });
+  const server = await startServer(context, { answer });
+  const lease = { redisPort: 6379, peers: [], stopDeadlineSeconds: 2, seconds: 5 };
+  const host = hostAt(context, server.login(), { lease });
+  await until('the lease is armed', async () => {
+    await host.observe({ ...terms, seconds: 5 });
+    return state.lease.startsWith('armed');
+  });
+});
+
 test('a watch that is there is taken away when the group does without leases, and only by who says so', async (context) => {
   const state = { ...fresh(), lease: 'armed 2000.00 abc' };
   const server = await startServer(context, { answer: forcedNode(state) });

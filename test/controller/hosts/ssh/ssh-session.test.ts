@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openSession } from '../../../../controller/adapters/hosts/ssh/transport/open-session.ts';
-import { SshSession } from '../../../../controller/adapters/hosts/ssh/transport/ssh-session.ts';
+import { keepaliveMs, SshSession } from '../../../../controller/adapters/hosts/ssh/transport/ssh-session.ts';
 import { until } from '../../../support/redis/until.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { type SshServer, type SshServerOptions, say } from './ssh-server.ts';
@@ -164,4 +164,44 @@ test('a program that stays makes room for commands on a host that allows one ses
   assert.equal(await ask('one'), 'one\n');
   assert.equal((await session.run({ command: 'true', limitMs: 20_000 })).kind, 'ended');
   assert.equal(await ask('two'), undefined);
+});
+
+/** Longer than the pause after which a keepalive is sent, like a probe. */
+const probeMs = 2 * keepaliveMs;
+
+test('a late answer of a host that shows life costs no new login', async (context) => {
+  const { session, ask } = await heldBy(context);
+  await ask('one');
+  assert.equal(await ask('slow', probeMs), 'lost');
+  assert.equal(session.isOpen, true);
+  assert.equal(await ask('two'), 'two\n');
+});
+
+test('nor does a command that times out beside the program', async (context) => {
+  const { server, session, ask } = await heldBy(context);
+  await ask('one');
+  server.answer = () => undefined;
+  assert.equal((await session.run({ command: 'x', limitMs: probeMs })).kind, 'lost');
+  assert.equal(await ask('two'), 'two\n');
+  assert.equal(server.commands.length, 2);
+});
+
+test('a late answer of a host that shows no life ends the connection', async (context) => {
+  const { session, ask } = await heldBy(context);
+  await ask('one');
+  assert.equal(await ask('slow', 100), 'lost');
+  assert.equal(session.isOpen, false);
+});
+
+test('a connection ends when sessions that timed out may be in the way of a new one', async (context) => {
+  const options = { mostSessions: 2 };
+  const { server, session, ask } = await heldBy(context, options);
+  await ask('one');
+  server.answer = () => undefined;
+  await session.run({ command: 'x', limitMs: probeMs });
+  assert.equal(session.isOpen, true);
+  // Unlike this server, OpenSSH counts a session until its process has exited.
+  options.mostSessions = 0;
+  await session.run({ command: 'y', limitMs: probeMs });
+  assert.equal(session.isOpen, false);
 });

@@ -67,6 +67,7 @@ export async function changesPage(): Promise<string> {
       `${sentence(withCode(summary))} ${sentence(undo)}`,
       details.map((line) => `- ${withCode(line)}`).join('\n'),
     ]),
+    'The probes and the watchdog run at nice -15, so that an overloaded node keeps its lease. Redis and your programs keep their own priority.',
     "## On the controller's machine",
     table(
       ['What', 'How it is undone'],

@@ -56,6 +56,7 @@ export class SshSession {
   readonly #channels = new PQueue({ concurrency: mostChannels });
   readonly #held: HeldProgram;
   readonly #roundTrip: RoundTrip;
+  #hasTimedOut = false;
   /** Resolves when the connection has ended, whoever ended it. */
   readonly ended: Promise<'ended'>;
   isOpen = true;
@@ -121,14 +122,13 @@ export class SshSession {
     this.isAsked = true;
     try {
       return await this.#inTurn<Ran | undefined>(limitMs, async (deadline) => {
+        const heardBefore = this.#socket.bytesRead;
         const answer = await say(deadline);
         if (answer === 'cut') return lost('it ended without an answer');
         if (answer === 'starting') return lost('the node script is still starting');
         if (typeof answer === 'object') this.#roundTrip.noteReply(answer.heardAt - answer.sentAt);
         if (answer !== 'late') return answer && { kind: 'ended', code: 0, stderr: '', ...answer };
-        // A question brings nothing back before its answer, so this says nothing about the connection. While others wait
-        // on it, the keepalives decide whether it is dead.
-        if (this.#channels.pending <= 1) this.close();
+        this.#noteTimeout(heardBefore);
         return lost('there was no answer in time');
       });
     } finally {
@@ -197,6 +197,9 @@ export class SshSession {
         return lost('there was no answer in time');
       }
       if (result === 'busy') {
+        // OpenSSH counts a session until its process has exited, so one that timed out may be in the way.
+        if (this.#hasTimedOut && this.#channels.pending <= 1) this.close();
+        if (!this.isOpen) return lost('the connection was lost');
         this.#held.makeRoom();
         await delay(Math.min(retryMs, deadline.left));
         if (deadline.left > 0) continue;
@@ -253,10 +256,21 @@ export class SshSession {
     }
   }
 
-  /** A connection on which nothing came back is taken for dead, unless others wait on it, too. */
+  /** A live host at least accepts a command. */
   #abandon(channels: readonly ClientChannel[], heardBefore: number): void {
-    if (this.#channels.pending <= 1 || this.#socket.bytesRead === heardBefore) this.close();
-    else for (const channel of channels) channel.close();
+    if (this.#socket.bytesRead === heardBefore) this.close();
+    else this.#noteTimeout(heardBefore);
+    if (this.isOpen) for (const channel of channels) channel.close();
+  }
+
+  /**
+   * A timeout ends the connection, unless others wait on it, or it carries the probes of a host that is only slow: on an
+   * overloaded host, a new login can take longer than the lease lasts. The keepalives then decide whether it is dead.
+   */
+  #noteTimeout(heardBefore: number): void {
+    this.#hasTimedOut = true;
+    const isOnlySlow = this.#held.isInUse && this.#socket.bytesRead > heardBefore;
+    if (!isOnlySlow && this.#channels.pending <= 1) this.close();
   }
 }
 
