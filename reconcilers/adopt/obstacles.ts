@@ -1,4 +1,4 @@
-import { plural } from '../../crd/plural.ts';
+import { plural } from '../../crd/text/plural.ts';
 import { type Ailment, asAilment, asObstacle, type WithFix, withDefaults } from '../doctor/ailment.ts';
 import { leftoverFindings, rewriteNotes } from '../doctor/config-leftovers.ts';
 import { theController } from '../facts/advice.ts';

@@ -1,7 +1,7 @@
 import type { Notice } from '../../crd/notice-status.ts';
-import { plural } from '../../crd/plural.ts';
 import type { RepairRecord } from '../../crd/spec/repair-spec.ts';
 import type { PreservedSnapshot, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
+import { plural } from '../../crd/text/plural.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';

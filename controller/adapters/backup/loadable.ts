@@ -1,4 +1,4 @@
-import { plural } from '../../../crd/plural.ts';
+import { plural } from '../../../crd/text/plural.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { failureAt } from './failures.ts';

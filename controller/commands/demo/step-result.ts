@@ -1,4 +1,4 @@
-import { forCount, plural } from '../../../crd/plural.ts';
+import { forCount, plural } from '../../../crd/text/plural.ts';
 
 /** What a step cost. Times in ms; undefined where there was nothing of the kind. */
 export interface StepResult {

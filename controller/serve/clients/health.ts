@@ -1,4 +1,5 @@
 import type { NodeStatus } from '../../../crd/status.ts';
+import { plural } from '../../../crd/text/plural.ts';
 import type { WriteObstacle } from '../../../reconcilers/routing/routes.ts';
 import type { Directory, ListedGroup } from './directory.ts';
 
@@ -31,7 +32,7 @@ const replicaCheck =
       return role === 'unknown' ? unreachable : "It is not a replica with the primary's data.";
     if (!reader.isLinked && (needsLink || Number.isFinite(lag))) return 'Its link to the primary is down.';
     return reader.lagBytes > lag
-      ? `It is ${reader.lagBytes} bytes behind, and the limit is ${lag}.`
+      ? `It is ${plural(reader.lagBytes, 'byte')} behind, and the limit is ${lag}.`
       : undefined;
   };
 const isReplica = replicaCheck(false);

@@ -1,5 +1,4 @@
 import { commitText } from '../../../crd/git-source.ts';
-import { forCount, plural } from '../../../crd/plural.ts';
 import type { RolloutRecord, RolloutStep } from '../../../crd/requests/rollout-request.ts';
 import type { DrillRecord } from '../../../crd/spec/drill-spec.ts';
 import type {
@@ -9,6 +8,7 @@ import type {
   Transition,
   TransitionRecord,
 } from '../../../crd/status.ts';
+import { forCount, plural } from '../../../crd/text/plural.ts';
 import { say } from '../../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand, understudy } from '../../../reconcilers/facts/operator-command.ts';
