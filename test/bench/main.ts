@@ -31,7 +31,7 @@ import { benchIdle } from './pacemaker/idle.ts';
 import { resultTable } from './result-table.ts';
 import { benchScale } from './scale/scale.ts';
 import { type DataSet, shapes } from './sizes/data-set.ts';
-import { benchSizes } from './sizes/sizes.ts';
+import { benchSizes, type Measure, measures } from './sizes/sizes.ts';
 import { benchStartup } from './startup.ts';
 import { benchSteady } from './steady.ts';
 
@@ -51,6 +51,13 @@ interface ScaleFlags {
   growth: boolean;
   atRest?: boolean;
   profiles?: string;
+  json?: boolean;
+}
+
+interface SizesFlags {
+  megabytes: string[];
+  shape: DataSet['shape'][];
+  only?: Measure[];
   json?: boolean;
 }
 
@@ -117,8 +124,11 @@ function program(): Command {
         .choices(Object.keys(shapes))
         .default(Object.keys(shapes)),
     )
+    .addOption(
+      new Option('--only <measure...>', 'only these; a restore includes its backup').choices(measures),
+    )
     .option('--json', 'one JSON document as the last line')
-    .action(async (flags: { megabytes: string[]; shape: DataSet['shape'][]; json?: boolean }) =>
+    .action(async (flags: SizesFlags) =>
       print(await benchSizes({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, contest), flags),
     );
   bench

@@ -6,6 +6,7 @@ import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic
 import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
+import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 import { type Contest, own, ratioOf } from '../contest.ts';
 import { hundredths } from '../percentile.ts';
@@ -13,7 +14,7 @@ import { peakMb } from '../process-cost.ts';
 import { type DataSet, writeDataSet } from './data-set.ts';
 import { copyAndLoad, patiently, plainResync, secondsOf } from './references.ts';
 
-/** Absent after a failure. */
+/** Absent after a failure, or if it was not asked for. */
 type Figure = number | undefined;
 type Ratios = Record<'protectedTimesResync' | 'restoreTimesLoad' | 'backupTimesRdb', Figure>;
 type Work = 'protected' | 'resync' | 'restore' | 'load' | 'backup' | 'rdb';
@@ -22,9 +23,14 @@ interface Row extends DataSet, Ratios, Record<`${Work}Seconds`, Figure> {
   readonly controllerPeakMb: Figure;
 }
 
+export const measures = ['backup', 'restore', 'crash'] as const;
+export type Measure = (typeof measures)[number];
+
 interface Options {
   readonly megabytes: readonly number[];
   readonly shape: readonly DataSet['shape'][];
+  /** Absent: all. */
+  readonly only?: readonly Measure[];
 }
 
 const unit = 'redis-server.service';
@@ -40,7 +46,7 @@ export async function benchSizes(
   for (const shape of options.shape)
     for (const megabytes of shape === 'values' ? options.megabytes : [largest]) {
       const stage = new RedisStage({ redisUnit: { name: unit, settings: [] } });
-      rows.push(await measure(stage, { shape, megabytes }, contest).finally(() => stage.stop()));
+      rows.push(await measure(stage, { shape, megabytes }, options, contest).finally(() => stage.stop()));
       contest.progress(JSON.stringify(rows.at(-1)));
     }
   const worst = (ratio: keyof Ratios): Figure => {
@@ -56,7 +62,12 @@ export async function benchSizes(
   };
 }
 
-async function measure(stage: RedisStage, data: DataSet, contest: Contest): Promise<Row> {
+async function measure(
+  stage: RedisStage,
+  data: DataSet,
+  { only = measures }: Options,
+  contest: Contest,
+): Promise<Row> {
   const tell = (line: string): void => contest.progress(`${data.megabytes} MB of ${data.shape}: ${line}`);
   const step = <T>(contender: string, what: string, work: () => Promise<T>): Promise<T | undefined> => {
     tell(what);
@@ -70,17 +81,28 @@ async function measure(stage: RedisStage, data: DataSet, contest: Contest): Prom
   const writer = { writers: 1, restMs: 2, client: { backoffMs: [25] } };
   const traffic = await Traffic.start({ ...writer, endpoints: [a, b], password: a.password });
   try {
-    const resyncSeconds = await step('redis', 'a resync by Redis alone', () => plainResync(stage));
-    const { rdbSeconds, loadSeconds } =
-      (await step('redis', 'a copy by Redis alone', () => copyAndLoad(b))) ?? {};
+    const wants = (...some: Measure[]): boolean => some.some((one) => only.includes(one));
+    const resyncSeconds = wants('crash')
+      ? await step('redis', 'a resync by Redis alone', () => plainResync(stage))
+      : undefined;
+    const copied = wants('backup', 'restore')
+      ? await step('redis', 'a copy by Redis alone', () => copyAndLoad(b))
+      : undefined;
+    const { rdbSeconds, loadSeconds } = copied ?? {};
     const pid = await step(own, 'the controller starts', () => manage(stage));
-    const managed = async (what: string, work: () => Promise<number>): Promise<Figure> =>
-      pid === undefined ? undefined : step(own, what, work);
-    const backupSeconds = await managed('a backup', () => secondsOf(() => backUp(stage)));
-    const restoreSeconds = await managed('a restore', () => restore(stage, traffic));
-    // The crash is that of the primary that the restore has made.
-    const protectedSeconds =
-      restoreSeconds === undefined ? undefined : await managed('a crash', () => crash(stage));
+    const managed = async (isDue: boolean, what: string, work: () => Promise<number>): Promise<Figure> =>
+      isDue && pid !== undefined ? step(own, what, work) : undefined;
+    const backupSeconds = await managed(wants('backup', 'restore'), 'a backup', () =>
+      secondsOf(() => backUp(stage)),
+    );
+    const restoreSeconds = await managed(wants('restore'), 'a restore', () => restore(stage, traffic));
+    // A restore makes b the primary. After one that failed, the primary is unknown.
+    const isRestored = restoreSeconds !== undefined;
+    const protectedSeconds = await managed(
+      wants('crash') && isRestored === wants('restore'),
+      'a crash',
+      () => (isRestored ? crash(stage, b, a) : crash(stage, a, b)),
+    );
     return {
       ...data,
       ...{ protectedSeconds, resyncSeconds, restoreSeconds, loadSeconds, backupSeconds, rdbSeconds },
@@ -125,15 +147,15 @@ async function restore(stage: RedisStage, traffic: Traffic): Promise<number> {
 }
 
 /** The primary has a snapshot on disk, and more writes since than a backlog holds. */
-async function crash(stage: RedisStage): Promise<number> {
-  const { b } = stage;
-  await b.call('BGSAVE');
-  await stage.until('the snapshot', async () => (await b.info('rdb_bgsave_in_progress')) === '0', patiently);
-  await writeDataSet(b, { shape: 'values', megabytes: 3 });
-  await b.fill(1);
+async function crash(stage: RedisStage, primary: RedisServer, standby: RedisServer): Promise<number> {
+  await primary.call('BGSAVE');
+  const isSaved = async () => (await primary.info('rdb_bgsave_in_progress')) === '0';
+  await stage.until('the snapshot', isSaved, patiently);
+  await writeDataSet(primary, { shape: 'values', megabytes: 3 });
+  await primary.fill(1);
   await delay(2_000);
-  process.kill(Number(await b.info('process_id')), 'SIGKILL');
-  return secondsOf(() => untilProtected(stage, 'a'));
+  process.kill(Number(await primary.info('process_id')), 'SIGKILL');
+  return secondsOf(() => untilProtected(stage, standby.name));
 }
 
 async function untilProtected(stage: RedisStage, primary: string): Promise<void> {
