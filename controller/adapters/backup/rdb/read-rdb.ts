@@ -172,6 +172,8 @@ export class RdbReader {
           });
         expiresAt = undefined;
         metadata = undefined;
+        // Resuming this generator costs more than skipping a small key.
+        if (this.#wants === undefined) this.#keys += input.skipStringPairs(ValueType.string);
       }
     }
     yield checksumBytes;
