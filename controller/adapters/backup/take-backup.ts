@@ -7,8 +7,9 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RdbStream } from '../../ports/rdb-stream.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
-import { backupsIn, readBackup, removeOld } from './backups.ts';
+import { backupsIn, checked, readBackup, removeOld } from './backups.ts';
 import { byteCount, oneChunk, watched } from './chunks.ts';
+import { type EarlyLoad, loadEarly } from './early-load.ts';
 import { Damaged, failureAt } from './failures.ts';
 import { gzipped } from './gzip.ts';
 import {
@@ -23,6 +24,7 @@ import {
 import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
 import { hasShrunk } from './retention.ts';
 import { keyspaceOf } from './server-facts.ts';
+import { collecting } from './spent-chunks.ts';
 import { type Dataset, withTemporaryServer } from './temporary-server.ts';
 
 export interface BackupTerms {
@@ -62,11 +64,21 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
   say?.(`copying the data of ${node.name} to ${store.place}`);
   const stream = await node.snapshot();
   const { replicationId, offset } = stream;
-  const { summary, bytes, sha256 } = await upload(terms, files.data, stream);
-  say?.('reading it back to verify it');
   const memoryBytes = view.usedMemoryBytes;
-  const open = (): AsyncIterable<Buffer> =>
-    watched(readBackup(store, { id, format, sha256 }), () => signal?.throwIfAborted());
+  const isUrgent = before !== undefined && !isFirstPart;
+  const early = isUrgent ? undefined : loadEarly(memoryBytes, signal);
+  const { summary, bytes, sha256 } = await upload(terms, files.data, stream, early).catch(async (cause) => {
+    await early?.cancel();
+    throw cause;
+  });
+  say?.('reading it back to verify it');
+  const stoppable = (content: AsyncIterable<Buffer>) =>
+    watched(collecting(content), () => signal?.throwIfAborted());
+  const stored: Stored = {
+    memoryBytes,
+    open: () => stoppable(readBackup(store, { id, format, sha256 })),
+    openPacked: () => stoppable(checked(store, files.data, sha256)),
+  };
   const manifest: Manifest = {
     format,
     group,
@@ -80,10 +92,7 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
     bytes,
     sha256,
     ...(before === undefined ? {} : { before }),
-    ...(await verify({ memoryBytes, open }, summary, {
-      isUrgent: before !== undefined && !isFirstPart,
-      signal,
-    })),
+    ...(await verify(stored, summary, { isUrgent, early, signal })),
   };
   await store.write(files.manifest, oneChunk(manifestText(manifest)));
   const backup = { ...manifest, id };
@@ -113,11 +122,12 @@ async function upload(
   { store, signal }: Pick<BackupTerms, 'store' | 'signal'>,
   name: string,
   { content, close }: Pick<RdbStream, 'content' | 'close'>,
+  early: EarlyLoad | undefined,
 ): Promise<Pick<Manifest, 'bytes' | 'sha256'> & { readonly summary: RdbSummary }> {
   const reader = new RdbReader();
   const hash = createHash('sha256');
   let bytes = 0;
-  const parsed = watched(content, (chunk) => {
+  const parsed = watched(collecting(content), (chunk) => {
     signal?.throwIfAborted();
     reader.feed(chunk);
   });
@@ -125,7 +135,7 @@ async function upload(
     hash.update(chunk);
     bytes += chunk.length;
   });
-  await store.write(name, hashed).finally(close);
+  await store.write(name, early?.passing(hashed) ?? hashed).finally(close);
   try {
     return { summary: reader.end(), bytes, sha256: hash.digest('hex') };
   } catch (cause) {
@@ -188,9 +198,15 @@ async function sourceOf({ nodes, from }: BackupTerms): Promise<Source> {
 
 type Verdict = Pick<Manifest, 'keys' | 'problem' | 'damaged' | 'notLoaded'>;
 
+interface Stored extends Dataset {
+  /** Streams the file as it is stored, and checks it as `open` does. */
+  openPacked(): AsyncIterable<Buffer>;
+}
+
 interface Options {
   /** The programs are stopped for this backup, so loading it would add to their downtime. */
   readonly isUrgent: boolean;
+  readonly early: EarlyLoad | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -199,16 +215,25 @@ interface Options {
  * RDB reader or that server got through every key. Live data is no reference, since it changes and expires meanwhile.
  */
 async function verify(
-  stored: Dataset,
+  stored: Stored,
   { keys, databases }: RdbSummary,
-  { isUrgent, signal }: Options,
+  { isUrgent, early, signal }: Options,
 ): Promise<Verdict> {
   let isReadBack = false;
   async function* open(): AsyncGenerator<Buffer> {
     yield* stored.open();
     isReadBack = true;
   }
+  const loadedAs = (keyspace: ReadonlyMap<number, number>): Verdict => ({
+    keys: keys ?? [...keyspace.values()].reduce((sum, count) => sum + count, 0),
+  });
   try {
+    const keyspace = await early?.keyspace;
+    if (keyspace !== undefined) {
+      // The checksum proves that the store has the very bytes that were unpacked and loaded.
+      await byteCount(stored.openPacked());
+      return loadedAs(keyspace);
+    }
     const loaded = isUrgent
       ? 'It was made during a restore.'
       : await withTemporaryServer({ ...stored, open }, keyspaceOf, { databases, signal }).catch(
@@ -217,8 +242,7 @@ async function verify(
             return failureAt('It cannot be loaded', cause).message;
           },
         );
-    if (typeof loaded !== 'string')
-      return { keys: keys ?? [...loaded.values()].reduce((sum, count) => sum + count, 0) };
+    if (typeof loaded !== 'string') return loadedAs(loaded);
     if (!isReadBack) await byteCount(open());
     if (keys !== undefined) return { keys, notLoaded: loaded };
     return {

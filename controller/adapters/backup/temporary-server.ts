@@ -85,7 +85,7 @@ export async function withTemporaryServer<T>(
     retryStrategy: () => null,
   }).on('error', () => undefined);
   try {
-    if (file === undefined) await feed(child.stdio[3] as Duplex, data);
+    if (file === undefined) await feed(child.stdio[3] as Duplex, data, signal);
     while (!(await hasLoaded(redis))) {
       if (hasExited) throw loadFailure(program, log);
       await delay(pollMs, undefined, { signal });
@@ -117,12 +117,16 @@ function programFor(bytes: number): string {
 }
 
 /** Stops early if the server has exited, whose log then has the reason. */
-async function feed(input: Duplex, data: Dataset): Promise<void> {
+async function feed(input: Duplex, data: Dataset, signal: AbortSignal | undefined): Promise<void> {
+  const close = (): void => void input.destroy();
   input.on('error', () => undefined);
+  signal?.addEventListener('abort', close);
   try {
-    for await (const chunk of data.open()) if (await new Promise((done) => input.write(chunk, done))) return;
+    for await (const chunk of data.open()) if (await new Promise((done) => input.write(chunk, done))) break;
+    signal?.throwIfAborted();
   } finally {
-    input.destroy();
+    signal?.removeEventListener('abort', close);
+    close();
   }
 }
 
