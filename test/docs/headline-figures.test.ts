@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { headlineSection } from '../bench/headline/drift.ts';
 import { read } from './pages.ts';
 
 const timesIn = (text: string): string[] => text.match(/\d[\d.,]* m?s\b/g) ?? [];
 
 test('every headline figure of the README is one of docs/performance.md', () => {
-  const section = read('README.md')
-    .split(/^## /m)
-    .find((text) => text.startsWith('Headline figures'));
-  const headlines = timesIn(section ?? '');
+  const headlines = timesIn(headlineSection(read('README.md')));
   const measured = timesIn(read('docs/performance.md'));
   assert.ok(headlines.length > 0);
   assert.deepEqual(

@@ -3,12 +3,20 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ownVersion } from '../../../controller/commands/cli/own-version.ts';
+import { headlineDrift } from '../../bench/headline/drift.ts';
+import { readMeasurements } from '../../bench/headline/record.ts';
+import { read } from '../../docs/pages.ts';
 import { repository } from '../../docs/reference/extract/source-tree.ts';
 import { readSurfaceList } from '../surface-list.ts';
 import { digestOf, readSeals, sealProblem } from './sealed-versions.ts';
 
 test('the public surface has not grown under a sealed version', async () => {
   assert.ifError(sealProblem(await readSeals(), ownVersion(), (await readSurfaceList()).keys()));
+});
+
+test('the headline figures of a sealed version are those that were measured for it', async (t) => {
+  if ((await readSeals())[ownVersion()] === undefined) return t.skip(`${ownVersion()} is not sealed yet`);
+  assert.deepEqual(headlineDrift(read('README.md'), await readMeasurements(), ownVersion()), []);
 });
 
 test('a new name needs a new version, and recording a release does not', () => {

@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { ownVersion } from '../../../controller/commands/cli/own-version.ts';
+import { read } from '../../docs/pages.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { own } from '../contest.ts';
+import type { CrashResult } from '../crash.ts';
+import type { HandoverResult } from '../handover.ts';
+import type { LabResult } from '../lab/bench-lab.ts';
+import type { PowerLossResult } from '../lab/power-loss.ts';
+import type { DowntimeResult } from '../pacemaker/downtime.ts';
+import { percentiles } from '../percentile.ts';
+import { headlineDrift } from './drift.ts';
+import type { Bench } from './figures.ts';
+import { type Measurements, readMeasurements, runAndRecord } from './record.ts';
+
+const readme = `## Headline figures
+| Switchover, which loses no write | 19 ms | 0.30 s | Programs with a tuned Pacemaker: 10.7 s |
+| Redis crashes | 0.13 s | 0.29 s | Programs with Pacemaker: 7.4 s |
+| The machine loses power, with power fencing | 2.7 s | 3.2 s | Programs with Pacemaker: 4.3 s |
+| A power loss without power fencing | | 10.1 s | |
+| A power loss of Redis alone, without power fencing | 4.9 s | | Writes with Sentinel (down-after 5 s): 6.4 s |
+
+There a crash stops writes for 51 ms, against 2,259 ms with Sentinel (down-after 1 s).
+A switchover takes 10 ms, against 399 ms with \`FAILOVER\`. All come from [one machine with 2 cores](k8s.md).
+
+## Next
+It probes every 1 s.`;
+
+const median = (ms: number) => percentiles([0, ms, 2 * ms]);
+const gaps = (writeMs: number, programMs = 0) => ({
+  writeGapMs: median(writeMs),
+  programGapMs: median(programMs),
+  failedRuns: 0,
+});
+const loss = (ms: number) => ({
+  runs: 5,
+  unreachableAfterSeconds: 2,
+  fenceSeconds: 1,
+  unitsElsewhereMs: median(ms),
+});
+
+const results = {
+  pacemaker: {
+    bench: 'pacemaker',
+    runs: 5,
+    events: {
+      move: { understudy: gaps(19, 304), pacemaker: gaps(5_000, 10_651) },
+      crash: { understudy: gaps(134, 286), pacemaker: gaps(6_600, 7_400) },
+      powerLoss: { understudy: gaps(2_700, 3_200), pacemaker: gaps(3_600, 4_300) },
+    },
+  } satisfies DowntimeResult,
+  'power-loss': {
+    bench: 'power-loss',
+    runs: 5,
+    contenders: { understudy: gaps(4_900), sentinel: gaps(6_400) },
+  } satisfies PowerLossResult,
+  lab: { powerLoss: { withLease: loss(10_100), withFence: loss(3_000) } } satisfies Partial<LabResult>,
+  crash: {
+    bench: 'crash',
+    runs: 10,
+    contenders: { understudy: gaps(50.6), sentinel: gaps(2_259) },
+  } satisfies CrashResult,
+  handover: {
+    bench: 'handover',
+    runs: 10,
+    contenders: { understudy: gaps(10.2), 'redis-failover': gaps(399) },
+  } satisfies HandoverResult,
+} satisfies Record<Bench, object>;
+
+const measurement = (result: object, version = '1.0.0') => ({
+  version,
+  date: '',
+  command: '',
+  cores: 2,
+  result,
+});
+const measured: Measurements = Object.fromEntries(
+  Object.entries(results).map(([bench, result]) => [bench, measurement(result)]),
+);
+const drift = (text: string, changed: Measurements = {}): string =>
+  headlineDrift(text, { ...measured, ...changed }, '1.0.0').join('\n');
+
+test('figures that are the rounded medians of this version pass', () => {
+  assert.equal(drift(readme), '');
+});
+
+test('a wrong figure is named, with the value to write and the command that measures it', () => {
+  assert.match(
+    drift(readme.replace('0.29 s', '0.19 s')),
+    /^README.md says 0.19 s for events.crash.understudy.programGapMs.* Write 0.29 s .* pacemaker --runs 5 --record$/,
+  );
+});
+
+test('every number of the section is checked', () => {
+  for (const { index, 0: digit } of readme.slice(0, readme.indexOf('](')).matchAll(/\d/g)) {
+    const changed = `${readme.slice(0, index)}${(Number(digit) + 1) % 10}${readme.slice(index + 1)}`;
+    assert.notEqual(drift(changed), '', changed);
+  }
+  assert.match(drift(readme.replace('0.29 s', '0 s')), /Write 0.29 s/);
+});
+
+test('the right figures of another version are refused', () => {
+  assert.equal(
+    drift(readme, { lab: measurement(results.lab, '0.9.0') }),
+    'The figures of lab were not measured for 1.0.0. Run: npm run bench -- lab --only power-loss --runs 5 --record',
+  );
+});
+
+test('a figure that no record covers is refused, and so is a README without the section', () => {
+  for (const figure of ['29 ms', '1/40', '0.29 s'])
+    assert.ok(
+      drift(readme.replace('All', `Also ${figure}. All`)).includes(`covers the headline figure ${figure} `),
+    );
+  assert.match(drift(readme.replace('Headline', 'Some')), /lack "\| Redis crashes/);
+  assert.match(drift(readme, { crash: measurement({ runs: 10 }) }), /record of crash lacks/);
+});
+
+test('a benchmark stands behind each headline figure of the README', () => {
+  const problems = headlineDrift(read('README.md'), {}, ownVersion());
+  assert.deepEqual(
+    problems.filter((problem) => !problem.includes('were not measured')),
+    [],
+  );
+});
+
+async function recordHandover(t: TestContext, { runs = 10, busy = 3, failing = '' }) {
+  const file = join(temporaryFolder(t), 'measured.json');
+  writeFileSync(file, JSON.stringify(measured));
+  const failed = failing === '' ? {} : { [failing]: { ...gaps(1), failedRuns: 1 } };
+  const result = { runs, contenders: { ...results.handover.contenders, ...failed } };
+  const run = t.mock.fn(async () => ({
+    code: failing === own ? 1 : 0,
+    out: `ready\n${JSON.stringify(result)}\n`,
+  }));
+  const refusal = await runAndRecord('handover', runs, run, {
+    file,
+    busyPercent: async () => busy,
+  }).then(() => '', String);
+  return { refusal, hasRun: run.mock.callCount() > 0, after: await readMeasurements(file) };
+}
+
+test('a good run replaces its own record, with the version and the command', async (t) => {
+  const { refusal, after } = await recordHandover(t, { runs: 11, failing: 'redis-failover' });
+  assert.equal(refusal, '');
+  assert.partialDeepStrictEqual(after.handover, {
+    version: ownVersion(),
+    command: 'npm run bench -- handover --runs 11 --record',
+    result: { runs: 11 },
+  });
+  assert.deepEqual({ ...after, handover: measured.handover }, measured);
+});
+
+for (const [what, terms, reason, hasRun] of [
+  ['too few runs', { runs: 9 }, /at least 10 runs/, false],
+  ['a busy machine', { busy: 11 }, /11% busy/, false],
+  ['a failure of Understudy', { runs: 20, failing: own }, /benchmark failed/, true],
+  ['too few good runs of a reference', { failing: 'redis-failover' }, /fewer than 10 good runs/, true],
+] as const)
+  test(`nothing is recorded with ${what}`, async (t) => {
+    const outcome = await recordHandover(t, terms);
+    assert.match(outcome.refusal, reason);
+    assert.equal(outcome.hasRun, hasRun);
+    assert.deepEqual(outcome.after, measured);
+  });
