@@ -96,8 +96,7 @@ function argumentsOf(options: AdoptOptions): string[] {
   const user = as === 'root' ? undefined : as;
   return [
     ...optionsOf({ file, name, namespace, kubeconfig, context }),
-    ...optionsOf({ as: user, identity, port, 'password-from': passwordFrom }),
-    ...(options.json === true ? ['--json'] : []),
+    ...optionsOf({ as: user, identity, port, passwordFrom, json: options.json }),
     ...places,
   ];
 }
