@@ -23,6 +23,11 @@ interface Traits {
   readonly inDoctor?: { readonly subject?: string; readonly reason?: string; readonly urgency?: 1 | 2 | 3 };
   /** This check of `doctor` knows more about that fault. It replaces the group's finding, and takes its reason. */
   readonly sameFault?: Reason;
+  /**
+   * What ends it, for `status.settling`. start, data: work that ends by itself, as slowly as a start or a copy of the data.
+   * person: waiting does not help. Any other fault is found out by its deadline.
+   */
+  readonly waitsFor?: 'start' | 'data' | 'person';
   /** What `setup` does about this obstacle. Default: it stops. */
   readonly setup?: 'fixes' | 'warns';
 }

@@ -7,6 +7,7 @@ reasons:
     advice: safe
     repaired: { ground: deliberate }
   OtherFailoverAgent:
+    waitsFor: person
     meaning: A Sentinel also monitors these servers, so the controller changes nothing.
     remedy: Run `SENTINEL REMOVE NAME` on every Sentinel.
     advice: judgement
@@ -14,6 +15,7 @@ reasons:
       ground: choice
       detail: only one of the two may manage the group
   OtherController:
+    waitsFor: person
     inDoctor: { urgency: 1 }
     meaning: Another controller or group already manages these Redis servers, so this one changes nothing.
     remedy: Stop one controller or delete one group; the other then takes over.
@@ -26,12 +28,14 @@ reasons:
     remedy: Wait 25 s.
     repaired: { ground: transient }
   NoShard:
+    waitsFor: person
     meaning: The group left its shard, and no other took it.
     remedy: Correct its labels.
     repaired:
       ground: choice
       detail: the labels say which shard manages it
   FailoverIsManual:
+    waitsFor: person
     meaning: "`failover.mode` is `Manual`, so a failover needs your request."
     remedy: When the primary is down, run `understudy switchover NODE`.
     advice: judgement
@@ -43,6 +47,7 @@ reasons:
     advice: judgement
     repaired: { ground: transient }
   FencingMissing:
+    waitsFor: person
     meaning: Nothing proves, or would prove, that a failed node has stopped. Also refuses a `power-off` drill without `fence.powerOn`.
     remedy: In an outage, power the node off, then run `understudy confirm-off NODE`. Otherwise set `nodes[].fence`, get a lease (`nodes[].ssh`, and `failover.lease` set to `Always`), choose `BestEffort` fencing, or acknowledge it.
     advice: judgement
@@ -66,11 +71,13 @@ reasons:
       ground: choice
       detail: only an administrator may grant access
   WaitingForSnapshot:
+    waitsFor: data
     severity: info
     meaning: Before 7.2, Redis cannot disconnect clients during a snapshot or an AOF rewrite, so a switchover waits for its end.
     remedy: "None: the switchover begins when it has ended, or has run for 5 minutes."
     repaired: { ground: transient }
   WaitingForCatchUp:
+    waitsFor: data
     severity: info
     meaning: The standby receives the primary's writes but is far behind, so a switchover waits before it stops anything.
     remedy: "None: the switchover begins when the standby lacks only the latest writes."
@@ -106,16 +113,19 @@ reasons:
       left: any other failback, since it interrupts the programs
       ground: choice
   ComparingData:
+    waitsFor: data
     severity: info
     meaning: After a restart, the controller compares a replica's keys with the primary's. If they differ, the replica's data is preserved before it resyncs.
     remedy: Wait.
     repaired: { ground: transient }
   PreservingData:
+    waitsFor: data
     severity: info
     meaning: A node has writes that the primary lacks. Its snapshot is being preserved before it becomes a replica.
     remedy: Wait.
     repaired: { ground: transient }
   PreserveImpossible:
+    waitsFor: person
     meaning: A snapshot of diverged data cannot be preserved, so the node cannot become a replica.
     remedy: Fix the cause in the message, such as a full disk. To discard that data, run `understudy accept-data-of PRIMARY`.
     advice: judgement
@@ -124,6 +134,7 @@ reasons:
       left: freeing space, or discarding the data
       ground: choice
   SettingRefused:
+    waitsFor: person
     meaning: Redis rejects a setting in `spec.redis.config`.
     remedy: Correct or remove the setting. One that Redis takes only at start belongs in its config file, or in the Redis chart's `startConfig`.
     repaired:

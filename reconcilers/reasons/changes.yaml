@@ -41,6 +41,7 @@ reasons:
     advice: safe
     repaired: { see: "`FailedOver`" }
   RestoreInProgress:
+    waitsFor: data
     title: A restore has not finished
     severity: info
     failsDoctor: true
@@ -62,6 +63,7 @@ reasons:
     meaning: "Cause: a rollout moved the primary."
     repaired: notAFault
   RolloutInProgress:
+    waitsFor: start
     severity: info
     meaning: A rollout is running. It has moved the primary, or another request was refused.
     remedy: Wait until it ends. `status.rollouts.open` shows the step.
@@ -80,6 +82,7 @@ reasons:
     meaning: A planned change of primary began.
     repaired: notAFault
   SwitchoverInProgress:
+    waitsFor: start
     severity: info
     meaning: A switchover is running, or its programs are in their `switchover.trialSeconds`. `Ready` uses it for any change of primary.
     remedy: Wait.
@@ -106,6 +109,7 @@ reasons:
     meaning: A switchover back to `spec.primary` began.
     repaired: notAFault
   FailbackInProgress:
+    waitsFor: start
     severity: info
     meaning: The primary is returning to `spec.primary`.
     remedy: Wait.

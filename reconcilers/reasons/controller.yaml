@@ -1,6 +1,7 @@
 title: The controller and Kubernetes
 reasons:
   SpecInvalid:
+    waitsFor: person
     meaning: The document has an error. The last valid spec, if there is one, stays in force.
     remedy: Fix the field in the message; `understudy validate FILE` shows its line.
     repaired:

@@ -145,12 +145,14 @@ reasons:
     remedy: Add it to `spec.nodes`, or scale the StatefulSet down.
     repaired: { ground: choice }
   PodLost:
+    waitsFor: person
     title: A Redis pod stays unreachable
     meaning: A pod of the chart has been unreachable and not ready for a minute, or has had no address for five. Its Kubernetes node may be lost.
     remedy: Follow the steps in the message, each only under its condition.
     advice: judgement
     repaired: { ground: reach }
   PodNameUnresolved:
+    waitsFor: person
     title: The pods' host names do not resolve
     meaning: The host names of the pods end in another domain than the cluster's, or the controller does not use the cluster's DNS.
     remedy: Set the chart's value `clusterDomain`, or correct the hosts in `spec.nodes`.

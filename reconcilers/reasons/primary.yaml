@@ -122,6 +122,7 @@ reasons:
       left: an unreachable node, which may have the newest data
       ground: unproved
   FollowsUnknownServer:
+    waitsFor: person
     meaning: A node replicates from a server outside `spec.nodes`, so no node is promoted.
     remedy: If that server is this group's, add it to `spec.nodes` and switch over. If it is another group's, or gone for good, run `understudy accept-data-of NODE`.
     advice: judgement
@@ -129,6 +130,7 @@ reasons:
       ground: choice
       detail: that server may have newer data
   SplitBrainUndecided:
+    waitsFor: person
     title: Split brain needs your decision
     meaning: "Split brain: several nodes have data, and none has all of it."
     remedy: Choose with `understudy accept-data-of NODE`.

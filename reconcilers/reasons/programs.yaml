@@ -20,11 +20,13 @@ reasons:
     repaired:
       fully: stops them
   UnitsStarting:
+    waitsFor: start
     severity: info
     meaning: A program on the primary is starting or stopping.
     remedy: Wait.
     repaired: { ground: transient }
   UnitsStopping:
+    waitsFor: start
     severity: info
     meaning: A program is still stopping; systemd kills it after `TimeoutStopSec`.
     remedy: Wait, or run `systemctl kill -s KILL UNIT` on that node.
@@ -46,6 +48,7 @@ reasons:
       ground: reach
       detail: only root may widen what the controller can do on a host
   UnitRunsOnce:
+    waitsFor: person
     meaning: The unit has `Type=oneshot`, so the controller does not start it.
     remedy: Use `Type=simple` for a long-running program; otherwise list its [timer](../programs.md#timers) in `spec.units` instead.
     repaired: { ground: choice }

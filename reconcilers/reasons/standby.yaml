@@ -47,6 +47,7 @@ reasons:
     remedy: Wait until it completes.
     repaired: { ground: transient }
   ResyncFailing:
+    waitsFor: person
     title: A full resync keeps failing
     meaning: The standby has begun three full resyncs in a row. Clears once it has been in sync for a minute.
     remedy: Read the Redis logs of both nodes. If they name `client-output-buffer-limit`, raise it in `spec.redis.config`.
@@ -56,6 +57,7 @@ reasons:
       left: a limit that the machine may have no memory for
       ground: choice
   RedisCrashLooping:
+    waitsFor: person
     title: Redis keeps crashing
     meaning: A Redis was started again three times in a row, by the controller or its supervisor. Without host access, manual restarts count too. Clears after 10 minutes in sync or as the primary, or with a drain.
     remedy: Read its log, and check its machine's memory.

@@ -9,7 +9,7 @@ import { type Clocks, instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
 import { wholeGroup } from '../../findings/reported.ts';
 import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
-import { Reason } from '../../reasons.ts';
+import { Reason, traitsOf } from '../../reasons.ts';
 import { isPlanned } from '../../transition/change.ts';
 
 /** Enough for a failover, and for the restart of a process that crashed. */
@@ -21,42 +21,16 @@ const processSeconds = 120;
 /** For work whose length depends on the size of the data. */
 const dataSeconds = 900;
 
-/** Work that ends by itself, by the reason that it is reported with. */
-const workSeconds: Readonly<Record<string, number>> = {
-  [Reason.UnitsStarting]: startSeconds,
-  [Reason.UnitsStopping]: startSeconds,
-  [Reason.SwitchoverInProgress]: startSeconds,
-  [Reason.FailbackInProgress]: startSeconds,
-  [Reason.RolloutInProgress]: startSeconds,
-  [Reason.WaitingForCatchUp]: dataSeconds,
-  [Reason.WaitingForSnapshot]: dataSeconds,
-  [Reason.ComparingData]: dataSeconds,
-  [Reason.PreservingData]: dataSeconds,
-  [Reason.RestoreInProgress]: dataSeconds,
-};
-
-/** Waiting does not help against these. Any other fault is found out by its deadline. */
-const forPerson: readonly string[] = [
-  Reason.SpecInvalid,
-  Reason.NoShard,
-  Reason.OtherController,
-  Reason.OtherFailoverAgent,
-  Reason.SettingRefused,
-  Reason.UnitRunsOnce,
-  Reason.PodLost,
-  Reason.PodNameUnresolved,
-  Reason.RedisCrashLooping,
-  Reason.ResyncFailing,
-  Reason.PreserveImpossible,
-  Reason.FollowsUnknownServer,
-  Reason.SplitBrainUndecided,
-  Reason.FailoverIsManual,
-  Reason.FencingMissing,
-];
+/** For work that ends by itself, by the reason that it is reported with. */
+function workSeconds(reason: string): number | undefined {
+  const { waitsFor } = traitsOf(reason);
+  if (waitsFor === 'start') return startSeconds;
+  return waitsFor === 'data' ? dataSeconds : undefined;
+}
 
 /** Neither a past event nor an obstacle to some later failover holds the group up. */
 const needsPerson = ({ reason, until, condition }: ReportedFinding): boolean =>
-  forPerson.includes(reason) && until === undefined && condition !== 'FailoverReady';
+  traitsOf(reason).waitsFor === 'person' && until === undefined && condition !== 'FailoverReady';
 
 type Deadline = Settling['awaited'][number];
 type Need = Omit<Deadline, 'until'>;
@@ -117,7 +91,7 @@ function isMovingData({ nodes, status }: GroupFacts, { name, redis, replica, fol
   const source = nodes.find((other) => other.name === follows)?.primary;
   if (source?.replicas.some(({ state }) => state === 'syncing') === true) return true;
   return (status.findings ?? []).some(
-    ({ reason, subject }) => subject === name && workSeconds[reason] === dataSeconds,
+    ({ reason, subject }) => subject === name && traitsOf(reason).waitsFor === 'data',
   );
 }
 
@@ -134,8 +108,8 @@ function needOfGroup(status: Status): Need[] {
   const [ready, request] = [conditionOf(status, 'Ready'), conditionOf(status, 'PrimaryAsRequested')];
   const isUnready = ready?.status === 'False' && !notAwaited.includes(ready.reason);
   const seconds = Math.max(
-    isUnready ? (workSeconds[ready.reason] ?? recoverySeconds) : 0,
-    request?.status === 'False' ? (workSeconds[request.reason] ?? 0) : 0,
+    isUnready ? (workSeconds(ready.reason) ?? recoverySeconds) : 0,
+    request?.status === 'False' ? (workSeconds(request.reason) ?? 0) : 0,
   );
   return seconds === 0 ? [] : [{ subject: wholeGroup, seconds }];
 }

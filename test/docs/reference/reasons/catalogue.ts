@@ -14,6 +14,7 @@ const traitsSchema = z
     failsDoctor: z.literal(true),
     inDoctor: z.strictObject({ subject: z.string(), reason: z.string(), urgency: z.int() }).partial(),
     sameFault: z.string(),
+    waitsFor: z.enum(['start', 'data', 'person']),
     setup: z.enum(['fixes', 'warns']),
   })
   .partial();
