@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
+import { plural } from '../../../crd/text/plural.ts';
 import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import type { ServerView } from '../../../reconcilers/facts/observation.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
@@ -149,7 +150,8 @@ async function applyRetention(
   backup: Backup,
 ): Promise<void> {
   if (keep === undefined) return;
-  const size = ({ keys, rdbBytes }: Backup): string => `${keys ?? 'unknown'} keys (${formatBytes(rdbBytes)})`;
+  const size = ({ keys, rdbBytes }: Backup): string =>
+    `${plural(keys ?? 'unknown', 'key')} (${formatBytes(rdbBytes)})`;
   try {
     const backups = await backupsIn(store);
     const previous = backups.find(
