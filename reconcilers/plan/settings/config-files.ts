@@ -9,7 +9,6 @@ import {
   withNodeMemory,
 } from '../../facts/memory.ts';
 import { withFields } from '../../fields.ts';
-import { Reason } from '../../reasons.ts';
 import { hasTrait } from '../action-order.ts';
 
 /** Actions that set something on a node and then have its config file written. A controller may die between the two. */
@@ -74,15 +73,11 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
     (node.primary === undefined || node.name === status.currentPrimary) &&
     !isPutOff(node, now) &&
     // A role is written at once: the node may die at any moment. Only a write ends the report of a failed one.
-    (node.memory.isRoleWritten === false || hasFailedWrite(node, status) || !isUnsettled(node, now));
+    (node.memory.isRoleWritten === false || node.memory.unwritable !== undefined || !isUnsettled(node, now));
   return unsaved
     .filter((name) => nodes.some((node) => node.name === name && isDue(node)))
     .map((node) => ({ kind: 'persistRole', node }));
 }
-
-const hasFailedWrite = ({ name, memory }: NodeFacts, { findings = [] }: GroupFacts['status']): boolean =>
-  memory.unwritable !== undefined ||
-  findings.some(({ reason, subject }) => reason === Reason.ConfigFileNotWritten && subject === name);
 
 /** Longest wait (ms) before the next try, when a server could not write its file. */
 const longestPutOffMs = 300_000;
