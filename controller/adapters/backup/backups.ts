@@ -98,35 +98,25 @@ export const readBackup = (
 export const readLaterWrites = (store: BackupStore, { id }: Backup): AsyncGenerator<Buffer> =>
   unpacked(store, partNames(id).writes);
 
-type Source = Pick<BackupStore, 'place' | 'read'>;
-
-export const unpacked = (store: Source, name: string, sha256?: string): AsyncGenerator<Buffer> =>
-  checked(store, name, sha256, (packed) =>
-    pipeline(packed, createGunzip({ chunkSize: 262_144 }), () => undefined),
-  );
-
-/** Streams a file, as it is stored or through `unpack`. Throws UnderstudyError; a wrong checksum shows only at the end. */
-export async function* checked(
-  store: Source,
+export async function* unpacked(
+  store: Pick<BackupStore, 'place' | 'read'>,
   name: string,
-  sha256: string | undefined,
-  unpack = (packed: AsyncIterable<Buffer>): AsyncIterable<Buffer> => packed,
+  sha256?: string,
 ): AsyncGenerator<Buffer> {
   const file = `${store.place.replace(/\/$/, '')}/${name}`;
   let isEmpty = true;
-  const hash = sha256 === undefined ? undefined : createHash('sha256');
+  const hash = createHash('sha256');
   try {
-    yield* unpack(
-      watched(await store.read(name), (chunk) => {
-        hash?.update(chunk);
-        isEmpty = false;
-      }),
-    );
+    const hashed = watched(await store.read(name), (chunk) => {
+      hash.update(chunk);
+      isEmpty = false;
+    });
+    yield* pipeline(hashed, createGunzip({ chunkSize: 262_144 }), () => undefined);
   } catch (cause) {
     const failure = failureAt(`${file} cannot be read`, cause);
     throw String(codeOf(cause)).startsWith('Z_') ? new Damaged(failure.message) : failure;
   }
   if (isEmpty) throw new Damaged(`${file} is damaged: it is empty.`);
-  if (hash?.digest('hex') !== sha256)
+  if (sha256 !== undefined && hash.digest('hex') !== sha256)
     throw new Damaged(`${file} is damaged: its checksum differs from the one in its manifest.`);
 }

@@ -1,3 +1,4 @@
+import { type CipherGCM, createCipheriv, randomBytes } from 'node:crypto';
 import { createGunzip } from 'node:zlib';
 import { keyspaceOf } from './server-facts.ts';
 import { canLoad, withTemporaryServer } from './temporary-server.ts';
@@ -11,6 +12,8 @@ export interface EarlyLoad {
   passing(packed: AsyncIterable<Buffer>): AsyncIterable<Buffer>;
   /** undefined: it has failed, and only a load from the store can tell whether the backup is to blame. */
   readonly keyspace: Promise<ReadonlyMap<number, number> | undefined>;
+  /** Whether these are the very bytes that have passed. Call it once, after their end. */
+  isSame(stored: AsyncIterable<Buffer>): Promise<boolean>;
   /** Resolves when the server is gone. */
   cancel(): Promise<unknown>;
 }
@@ -40,13 +43,25 @@ export function loadEarly(memoryBytes: number, signal: AbortSignal | undefined):
       };
       unpacker.on('drain', done).on('close', done);
     });
+  // GMAC under a random key tells two streams apart as surely as a second SHA-256 would, in a tenth of the time.
+  const key = randomBytes(16);
+  const newMac = (): CipherGCM => createCipheriv('aes-128-gcm', key, Buffer.alloc(12));
+  const passed = newMac();
+  const isSame = async (stored: AsyncIterable<Buffer>): Promise<boolean> => {
+    const read = newMac();
+    for await (const chunk of stored) read.setAAD(chunk);
+    passed.final();
+    read.final();
+    return passed.getAuthTag().equals(read.getAuthTag());
+  };
   async function* passing(packed: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     for await (const chunk of packed) {
+      passed.setAAD(chunk);
       if (unpacker.writableNeedDrain) await drained();
       if (!unpacker.destroyed) unpacker.write(chunk);
       yield chunk;
     }
     unpacker.end();
   }
-  return { passing, keyspace, cancel };
+  return { passing, keyspace, isSame, cancel };
 }

@@ -8,7 +8,7 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RdbStream } from '../../ports/rdb-stream.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
-import { backupsIn, checked, readBackup, removeOld } from './backups.ts';
+import { backupsIn, readBackup, removeOld } from './backups.ts';
 import { byteCount, oneChunk, watched } from './chunks.ts';
 import { type EarlyLoad, loadEarly } from './early-load.ts';
 import { Damaged, failureAt } from './failures.ts';
@@ -78,7 +78,8 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
   const stored: Stored = {
     memoryBytes,
     open: () => stoppable(readBackup(store, { id, format, sha256 })),
-    openPacked: () => stoppable(checked(store, files.data, sha256)),
+    file: `${store.place.replace(/\/$/, '')}/${files.data}`,
+    openPacked: async () => stoppable(await store.read(files.data)),
   };
   const manifest: Manifest = {
     format,
@@ -201,8 +202,10 @@ async function sourceOf({ nodes, from }: BackupTerms): Promise<Source> {
 type Verdict = Pick<Manifest, 'keys' | 'problem' | 'damaged' | 'notLoaded'>;
 
 interface Stored extends Dataset {
-  /** Streams the file as it is stored, and checks it as `open` does. */
-  openPacked(): AsyncIterable<Buffer>;
+  /** For messages. */
+  readonly file: string;
+  /** Streams the file as it is stored. */
+  openPacked(): Promise<AsyncIterable<Buffer>>;
 }
 
 interface Options {
@@ -231,10 +234,9 @@ async function verify(
   });
   try {
     const keyspace = await early?.keyspace;
-    if (keyspace !== undefined) {
-      // The checksum proves that the store has the very bytes that were unpacked and loaded.
-      await byteCount(stored.openPacked());
-      return loadedAs(keyspace);
+    if (early !== undefined && keyspace !== undefined) {
+      if (await early.isSame(await stored.openPacked())) return loadedAs(keyspace);
+      throw new Damaged(`${stored.file} is damaged: its checksum differs from that of what was written.`);
     }
     const loaded = isUrgent
       ? 'It was made during a restore.'

@@ -79,7 +79,7 @@ test('a backup is loaded once, on its way to the store, and is damaged if the st
     });
   });
   assert.deepEqual([backup.damaged, await starts()], [true, 1]);
-  assert.match(backup.problem ?? '', /checksum differs/);
+  assert.match(backup.problem ?? '', /checksum differs from that of what was written/);
 });
 
 for (const [fault, command] of Object.entries({ exits: 'exit 1', hangs: 'exec sleep 600' }))
