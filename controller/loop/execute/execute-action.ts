@@ -66,7 +66,7 @@ export async function executeAction(
     case 'switchOn':
       return node.fence?.powerOn() ?? noFence(node);
     case 'persistRole':
-      return persistRole(reach, node, epoch);
+      return persistRole(reach, node, { epoch, done });
     case 'preserve':
       return preserve(node, action, epoch);
     case 'applyConfig':

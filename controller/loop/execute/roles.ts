@@ -1,5 +1,6 @@
 import {
   type Action,
+  type Effect,
   type EffectOf,
   type Outcome,
   type Refused,
@@ -103,14 +104,22 @@ export async function openToWrites(node: GroupNode, view: RedisView): Promise<Ou
 
 /** How long (ms) disconnected clients have to reconnect before the new primary is blocked by CONFIG REWRITE. */
 const reconnectMs = 60;
+/** The same for programs that a failover has just started: saving, and the repairs of the next pass, would take their CPU. */
+const programStartMs = 300;
 
 /** During CONFIG REWRITE, the server answers nobody while it syncs the file to disk: 3–25 ms on an ordinary disk. */
-export async function persistRole(reach: Reach, node: GroupNode, epoch: number): Promise<Outcome> {
+export async function persistRole(
+  reach: Reach,
+  node: GroupNode,
+  { epoch, done: before }: { readonly epoch: number; readonly done: readonly Effect[] },
+): Promise<Outcome> {
   const claimed = await node.redis.claim(epoch);
   if (claimed.kind !== 'done') return claimed;
   const position = await node.redis.position();
   if (position.kind !== 'done') return position;
-  if (position.value.role === 'primary') await reach.clock.sleep(reconnectMs);
+  const hasDone = (wanted: Effect['kind']): boolean => before.some(({ kind }) => kind === wanted);
+  const waitMs = hasDone('promote') && hasDone('startUnits') ? programStartMs : reconnectMs;
+  if (position.value.role === 'primary') await reach.clock.sleep(waitMs);
   return persist(node, epoch);
 }
 
