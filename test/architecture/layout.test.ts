@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { existsSync, globSync, readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { type SourceFile, sourcesOf } from './source-files.ts';
@@ -73,4 +73,13 @@ test('test/ has at most 12 folders', () => {
     entry.isDirectory(),
   );
   assert.ok(folders.length <= 12, folders.map(({ name }) => name).join(', '));
+});
+
+test('test/controller mirrors the folders of the source', () => {
+  const tests = globSync('controller/**/*.test.ts', { cwd: join(root, 'test') });
+  const strays = [...new Set(tests.map((file) => dirname(file)))].filter(
+    (folder) => !existsSync(join(root, folder)),
+  );
+  // A conformance suite runs against every adapter of a port, and against its fake.
+  assert.deepEqual(strays, ['controller/conformance']);
 });

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Backup } from '../../controller/adapters/backup/manifest.ts';
-import { GroupStage } from '../controller/cli/group-stage.ts';
+import { GroupStage } from '../controller/commands/cli/group-stage.ts';
 import { fill } from '../e2e/maintenance/keys.ts';
 import { runCommand } from '../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../support/redis/redis-binary.ts';

@@ -8,7 +8,7 @@ import { leaseRecordOf } from '../../controller/adapters/stores/postgres/row-lea
 import type { Row } from '../../controller/adapters/stores/postgres/table.ts';
 import { type Status, statusSchema } from '../../crd/status.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
-import { DatabaseStage, postgresForFile } from '../controller/stores/postgres/database-stage.ts';
+import { DatabaseStage, postgresForFile } from '../controller/adapters/stores/postgres/database-stage.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { until } from '../support/redis/until.ts';
 import { Deployment } from './deployment.ts';

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
-import { GroupStage, type StageOptions } from '../controller/cli/group-stage.ts';
+import { GroupStage, type StageOptions } from '../controller/commands/cli/group-stage.ts';
 import { ControllerProcess } from '../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../support/redis/redis-binary.ts';
 import type { RedisServer } from '../support/redis/redis-server.ts';

@@ -3,7 +3,7 @@ import { mkdir, readFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SshLogin } from '../../controller/adapters/hosts/ssh/transport/ssh-login.ts';
 import { shellQuote } from '../../reconcilers/facts/shell-word.ts';
-import { SshServer } from '../controller/hosts/ssh/ssh-server.ts';
+import { SshServer } from '../controller/adapters/hosts/ssh/ssh-server.ts';
 import { group, NodeStage } from '../deploy/node-script/node-stage.ts';
 
 export const installation = {

@@ -13,7 +13,7 @@ import { keepAll } from '../../controller/ports/host.ts';
 import { Secret } from '../../controller/ports/secret.ts';
 import type { HostView } from '../../reconcilers/facts/observation.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
-import { hostAt } from '../controller/hosts/ssh/ssh-stage.ts';
+import { hostAt } from '../controller/adapters/hosts/ssh/ssh-stage.ts';
 import { until } from '../support/redis/until.ts';
 import { installation, Machine } from './machine.ts';
 import { releaseFile, releases } from './releases.ts';

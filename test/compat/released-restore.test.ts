@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { restoreStage, sizes } from '../controller/restore/restore-stage.ts';
+import { restoreStage, sizes } from '../controller/adapters/restore/restore-stage.ts';
 import { ControllerProcess } from '../support/controller/controller-process.ts';
 import { unpackSource } from '../support/released-source.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';

@@ -4,7 +4,7 @@ import { formatMark } from '../../controller/adapters/redis/membership/group-mar
 import { overridesOf } from '../../controller/loop/pass/overrides.ts';
 import { keysRestoredAnnotation } from '../../crd/annotations.ts';
 import { lastRestoreAt } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
-import type { StageOptions } from '../controller/cli/group-stage.ts';
+import type { StageOptions } from '../controller/commands/cli/group-stage.ts';
 import type { Deployment } from './deployment.ts';
 import { readSampleData, sampleData, writeSampleData } from './sample-data.ts';
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { crdFile, crdYaml } from '../../crd/generate.ts';
-import { serviceSchemas } from '../controller/notify/service-schemas.ts';
+import { serviceSchemas } from '../controller/adapters/notify/service-schemas.ts';
 
 type Node = Record<string, unknown>;
 const text = readFileSync(crdFile, 'utf8');

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../crd/parse.ts';
 import { noticeKinds } from '../../crd/spec/notify-spec.ts';
-import { serviceSchemas } from '../controller/notify/service-schemas.ts';
+import { serviceSchemas } from '../controller/adapters/notify/service-schemas.ts';
 import { codeBlocks } from './code-blocks.ts';
 
 // Its shell blocks run on real hosts: test/e2e/lab/controller-service.lab.ts.

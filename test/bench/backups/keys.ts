@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { GroupStage } from '../../controller/cli/group-stage.ts';
+import { GroupStage } from '../../controller/commands/cli/group-stage.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { type Contest, own } from '../contest.ts';

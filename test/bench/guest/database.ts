@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { DatabaseStage } from '../../controller/stores/postgres/database-stage.ts';
+import { DatabaseStage } from '../../controller/adapters/stores/postgres/database-stage.ts';
 import { PostgresServer } from '../../support/postgres/postgres-server.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { unpackSource } from '../../support/released-source.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import type { Examination } from '../../../reconcilers/doctor/examine.ts';
-import { GroupStage } from '../../controller/cli/group-stage.ts';
+import { GroupStage } from '../../controller/commands/cli/group-stage.ts';
 import { deviceOf, fencedGroup, findingOf, run } from '../../reconcilers/fencing/fenced-group.ts';
 import { isolate } from '../../support/world/events.ts';
 import { advising, followAdviceOf } from './shell.ts';

@@ -2,7 +2,7 @@ import { appendFile } from 'node:fs/promises';
 import { UnitFolder } from '../../../controller/adapters/hosts/local/unit-folder.ts';
 import { processesOf } from '../../../controller/adapters/hosts/local/unit-processes.ts';
 import { readRecord } from '../../../controller/adapters/hosts/local/unit-record.ts';
-import { type Arrival, SshServer, say } from '../../controller/hosts/ssh/ssh-server.ts';
+import { type Arrival, SshServer, say } from '../../controller/adapters/hosts/ssh/ssh-server.ts';
 
 /** The machines that it switches. */
 export interface Machines {

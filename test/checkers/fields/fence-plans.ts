@@ -125,7 +125,7 @@ const badAgent = (what: string, place: string, value: unknown, says: RegExp) => 
   says,
 });
 const elsewhere = {
-  test: 'test/controller/hosts/agent/agent-fence.test.ts',
+  test: 'test/controller/adapters/hosts/agent/agent-fence.test.ts',
   shows: 'what the agent is given, and when it is killed',
 };
 

@@ -1,11 +1,18 @@
 import type { SinkKind } from '../../../crd/spec/notify-spec.ts';
-import { serviceNames, serviceSchemas, settingsOf } from '../../controller/notify/service-schemas.ts';
+import {
+  serviceNames,
+  serviceSchemas,
+  settingsOf,
+} from '../../controller/adapters/notify/service-schemas.ts';
 import { put } from './document-edit.ts';
 import type { FieldPlan } from './field-plan.ts';
 import { secretPlans } from './secret-plans.ts';
 
 /** The simulated world has nobody to tell: what the sinks get is tried with real and played services. */
-const elsewhere = { test: 'test/controller/notify/services.test.ts', shows: 'what each service gets' };
+const elsewhere = {
+  test: 'test/controller/adapters/notify/services.test.ts',
+  shows: 'what each service gets',
+};
 
 const from = { env: 'URL' };
 /** One valid sink of each kind. */

@@ -4,7 +4,7 @@ import { secretPlans } from './secret-plans.ts';
 
 /** The programs of this world have no heartbeats: that a document with one is taken, and what is refused, is tried here. */
 const elsewhere = {
-  test: 'test/controller/cli/hung-program.test.ts',
+  test: 'test/controller/commands/cli/hung-program.test.ts',
   shows: 'a real program that hangs, and a real database that is away',
 };
 const place = 'units[0].heartbeat';
@@ -50,7 +50,10 @@ const rehearsal = (
   field: `units[].${field}`,
   valid: [good, other].map((value) => ({ what: String(value), edit: put(`units[0].${field}`, value) })),
   invalid: [{ what: `${wrong}`, edit: put(`units[0].${field}`, wrong), at: `units[0].${field}`, says }],
-  elsewhere: { test: 'test/controller/cli/rehearse.test.ts', shows: 'real checks that pass and fail' },
+  elsewhere: {
+    test: 'test/controller/commands/cli/rehearse.test.ts',
+    shows: 'real checks that pass and fail',
+  },
 });
 
 /** How the programs show that they work, and could run elsewhere. */

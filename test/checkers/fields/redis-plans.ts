@@ -3,14 +3,20 @@ import type { FieldPlan } from './field-plan.ts';
 import { secretPlans, without } from './secret-plans.ts';
 
 const rotation = {
-  test: 'test/controller/secrets/password-rotation.test.ts',
+  test: 'test/controller/adapters/secrets/password-rotation.test.ts',
   shows: 'passwords that are edited, taken back in mid-rotation, or taken by no node, on real Redis',
 };
-const tls = { test: 'test/controller/redis/redis-tls.test.ts', shows: 'connections by TLS to real Redis' };
-const tlsRestore = { test: 'test/controller/restore/tls.test.ts', shows: 'full restores over TLS' };
-const ssh = { test: 'test/controller/hosts/ssh/ssh-host.test.ts', shows: 'logins over a real SSH server' };
+const tls = {
+  test: 'test/controller/adapters/redis/redis-tls.test.ts',
+  shows: 'connections by TLS to real Redis',
+};
+const tlsRestore = { test: 'test/controller/adapters/restore/tls.test.ts', shows: 'full restores over TLS' };
+const ssh = {
+  test: 'test/controller/adapters/hosts/ssh/ssh-host.test.ts',
+  shows: 'logins over a real SSH server',
+};
 const knownHosts = {
-  test: 'test/controller/hosts/ssh/known-hosts.test.ts',
+  test: 'test/controller/adapters/hosts/ssh/known-hosts.test.ts',
   shows: 'which host keys are known, and which are refused',
 };
 const auth = { passwordFrom: { file: '/etc/understudy/password' } };
@@ -111,7 +117,7 @@ const redisUnit: FieldPlan = {
     { what: 'no unit', edit: put('redis.unit', 'redis server'), at: 'redis.unit', says: /systemd unit/ },
   ],
   elsewhere: {
-    test: 'test/controller/hosts/local/redis-unit.test.ts',
+    test: 'test/controller/adapters/hosts/local/redis-unit.test.ts',
     shows: 'the unit of a real Redis, crashed, stopped and under another title',
   },
 };

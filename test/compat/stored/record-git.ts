@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFile, rm, symlink } from 'node:fs/promises';
 import type { Status } from '../../../crd/status.ts';
-import { Origin } from '../../controller/git/origin.ts';
+import { Origin } from '../../controller/commands/git/origin.ts';
 import type { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { isReady } from '../../support/redis/redis-stage.ts';
 import { Deployment, type Printed } from '../deployment.ts';

@@ -1,4 +1,4 @@
-import { inCheckout } from '../access/deployment.ts';
+import { inCheckout } from '../commands/access/deployment.ts';
 import { groupAccessSuite } from './group-access.suite.ts';
 
 groupAccessSuite(inCheckout);

@@ -6,7 +6,7 @@ import type { GroupAccess } from '../../../controller/ports/group-access.ts';
 import { holdAnnotation } from '../../../crd/annotations.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { until } from '../../support/redis/until.ts';
-import type { Deploy } from '../access/deployment.ts';
+import type { Deploy } from '../commands/access/deployment.ts';
 
 const nodesAt = (...ports: number[]) =>
   ports.map((port, at) => ({ name: 'ab'[at], redis: { host: '127.0.0.1', port } }));

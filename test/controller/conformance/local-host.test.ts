@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { until } from '../../support/redis/until.ts';
-import { UnitFolderStage } from '../hosts/local/unit-folder-stage.ts';
+import { UnitFolderStage } from '../adapters/hosts/local/unit-folder-stage.ts';
 import { hostConformance, type UnitTraits } from './host.suite.ts';
 
 function commandsOf({ ignoresSigterm, endsWith }: UnitTraits): string {
@@ -46,7 +46,7 @@ hostConformance('local host', async () => {
     startByDyingController: async (name) => {
       const child = spawn(
         process.execPath,
-        [join(import.meta.dirname, '../hosts/local/start-and-die.ts'), stage.directory, name],
+        [join(import.meta.dirname, '../adapters/hosts/local/start-and-die.ts'), stage.directory, name],
         { stdio: ['ignore', 'ignore', 'inherit'] },
       );
       const [code] = await once(child, 'exit');

@@ -6,7 +6,7 @@ import { PostgresStore } from '../../../controller/adapters/stores/postgres/post
 import { RowLease } from '../../../controller/adapters/stores/postgres/row-lease.ts';
 import { deleteGroup, rowsForWriting } from '../../../controller/adapters/stores/postgres/stored-groups.ts';
 import { withTable } from '../../../controller/commands/access/database/database-view.ts';
-import { DatabaseStage, inDatabase, postgresForFile } from '../stores/postgres/database-stage.ts';
+import { DatabaseStage, inDatabase, postgresForFile } from '../adapters/stores/postgres/database-stage.ts';
 import { electionSuite } from './election.suite.ts';
 import { groupAccessSuite } from './group-access.suite.ts';
 import { storeSuite } from './store.suite.ts';

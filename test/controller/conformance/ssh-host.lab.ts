@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import { Lab } from '../../e2e/lab/lab.ts';
 import { enclosingLab, runInsideLab } from '../../e2e/lab/run-inside.ts';
-import { LabHostStage } from '../hosts/ssh/lab-host-stage.ts';
+import { LabHostStage } from '../adapters/hosts/ssh/lab-host-stage.ts';
 import { hostConformance } from './host.suite.ts';
 
 if (enclosingLab === undefined)

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { z } from 'zod';
-import { GroupStage } from '../../controller/cli/group-stage.ts';
+import { GroupStage } from '../../controller/commands/cli/group-stage.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { isReady } from '../../support/redis/redis-stage.ts';
 import { until } from '../../support/redis/until.ts';

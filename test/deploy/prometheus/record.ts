@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { GroupStage } from '../../controller/cli/group-stage.ts';
+import { GroupStage } from '../../controller/commands/cli/group-stage.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { until } from '../../support/redis/until.ts';
 import { samplesIn, writeRecording } from './recording.ts';

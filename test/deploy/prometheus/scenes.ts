@@ -1,7 +1,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { GroupStage, StageOptions } from '../../controller/cli/group-stage.ts';
+import type { GroupStage, StageOptions } from '../../controller/commands/cli/group-stage.ts';
 import { FaultProxy } from '../../support/network/fault-proxy.ts';
 
 /** Something that happens to a real group of its own, and the alerts that must fire while it lasts. */

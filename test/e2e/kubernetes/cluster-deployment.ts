@@ -1,5 +1,5 @@
 import { KubeAccess, PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
-import type { Deploy } from '../../controller/access/deployment.ts';
+import type { Deploy } from '../../controller/commands/access/deployment.ts';
 import { groupManifest } from '../../support/redis/group-manifest.ts';
 import { ClusterController } from './cluster-controller.ts';
 import type { SharedServer } from './shared-server.ts';

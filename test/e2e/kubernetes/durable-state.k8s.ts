@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { PatchType } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import type { Status } from '../../../crd/status.ts';
-import { webhook } from '../../controller/daemon/webhook.ts';
+import { webhook } from '../../controller/commands/daemon/webhook.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { until } from '../../support/redis/until.ts';
 import { ApiServer } from './api-server.ts';

@@ -1,7 +1,7 @@
 import { test } from 'node:test';
-import { commandTable } from '../../controller/access/command-table.ts';
-import { inCheckout } from '../../controller/access/deployment.ts';
-import { syncedGroup } from '../../controller/access/synced-group.ts';
+import { commandTable } from '../../controller/commands/access/command-table.ts';
+import { inCheckout } from '../../controller/commands/access/deployment.ts';
+import { syncedGroup } from '../../controller/commands/access/synced-group.ts';
 import { inCluster } from './cluster-deployment.ts';
 import { sharedServer } from './shared-server.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { PageView } from '../../../controller/serve/page/page-view.ts';
-import { jsonOf } from '../../controller/access/synced-group.ts';
+import { jsonOf } from '../../controller/commands/access/synced-group.ts';
 import { groupAccessSuite } from '../../controller/conformance/group-access.suite.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { until } from '../../support/redis/until.ts';

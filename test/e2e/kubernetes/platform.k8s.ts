@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { repository, write } from '../../../deploy/release/project.ts';
-import { jsonOf } from '../../controller/access/synced-group.ts';
+import { jsonOf } from '../../controller/commands/access/synced-group.ts';
 import { groupManifest } from '../../support/redis/group-manifest.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 import { ApiServer } from './api-server.ts';

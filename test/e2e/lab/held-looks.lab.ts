@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import { LabHostStage } from '../../controller/hosts/ssh/lab-host-stage.ts';
+import { LabHostStage } from '../../controller/adapters/hosts/ssh/lab-host-stage.ts';
 import { until } from '../../support/redis/until.ts';
 import { Lab } from './lab.ts';
 import { enclosingLab, runInsideLab } from './run-inside.ts';

@@ -3,7 +3,7 @@ import { chmod, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Backup } from '../../../controller/adapters/backup/manifest.ts';
-import { GroupStage } from '../../controller/cli/group-stage.ts';
+import { GroupStage } from '../../controller/commands/cli/group-stage.ts';
 import { fill } from './keys.ts';
 import { S3Server } from './s3-server.ts';
 import { onSmallDisk } from './small-disk.ts';

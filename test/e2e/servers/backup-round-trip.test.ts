@@ -4,13 +4,13 @@ import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { inBlocks } from '../../../controller/adapters/backup/chunks.ts';
 import { inspectRdb } from '../../../controller/adapters/backup/rdb/read-rdb.ts';
-import { BackupStage, setEnv } from '../../controller/backup/backup-stage.ts';
+import { BackupStage, setEnv } from '../../controller/adapters/backup/backup-stage.ts';
 import {
   dataSets,
   deleteVectorSets,
   fingerprint,
   writeData,
-} from '../../controller/backup/generated-data.ts';
+} from '../../controller/adapters/backup/generated-data.ts';
 import { propertyRuns } from '../../properties/property-runs.ts';
 import { until } from '../../support/redis/until.ts';
 

@@ -12,7 +12,7 @@ import { directClient } from '../../../controller/adapters/redis/direct-client.t
 import type { RedisNodeOptions } from '../../../controller/adapters/redis/options.ts';
 import { BulkConnection } from '../../../controller/adapters/redis/transport/bulk-connection.ts';
 import type { DirectClient } from '../../../controller/ports/direct-client.ts';
-import { dataSets, fingerprint, writeData } from '../../controller/backup/generated-data.ts';
+import { dataSets, fingerprint, writeData } from '../../controller/adapters/backup/generated-data.ts';
 import { propertyRuns } from '../../properties/property-runs.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';

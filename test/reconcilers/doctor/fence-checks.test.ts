@@ -6,8 +6,8 @@ import type { Look } from '../../../controller/serve/render/look.ts';
 import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import { examine } from '../../../reconcilers/doctor/examine.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
-import { agentFence, fencedLook, fencedNodes } from '../../controller/cli/fenced-look.ts';
-import { healthyNodes, lookAt } from '../../controller/cli/look-fixture.ts';
+import { agentFence, fencedLook, fencedNodes } from '../../controller/commands/cli/fenced-look.ts';
+import { healthyNodes, lookAt } from '../../controller/commands/cli/look-fixture.ts';
 
 const on = refused('FenceNotConfirmed', 'It is on.');
 const off: Outcome = { kind: 'done' };

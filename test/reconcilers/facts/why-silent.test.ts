@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import { hostTrouble, redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
-import { lookAt, machine, replicaOf } from '../../controller/cli/look-fixture.ts';
+import { lookAt, machine, replicaOf } from '../../controller/commands/cli/look-fixture.ts';
 
 const refusing: HostView = { state: 'unusable', detail: 'root@10.92.3.27 does not take the key.' };
 const lost = { ...replicaOf('10.92.3.27'), link: 'down' as const, lastIoSeconds: 43, linkDownSeconds: 40 };

@@ -5,8 +5,13 @@ import type { FenceSpec } from '../../../crd/spec/fence-spec.ts';
 import type { Overrides } from '../../../reconcilers/facts/situation.ts';
 import { changedFields } from '../../../reconcilers/preview/changed-fields.ts';
 import { preview } from '../../../reconcilers/preview/preview.ts';
-import { agentFence, fencedNodes, sshFence } from '../../controller/cli/fenced-look.ts';
-import { healthyNodes, type LookTerms, lookAt, settledStatus } from '../../controller/cli/look-fixture.ts';
+import { agentFence, fencedNodes, sshFence } from '../../controller/commands/cli/fenced-look.ts';
+import {
+  healthyNodes,
+  type LookTerms,
+  lookAt,
+  settledStatus,
+} from '../../controller/commands/cli/look-fixture.ts';
 
 interface Case {
   readonly live?: LookTerms;

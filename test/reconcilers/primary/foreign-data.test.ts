@@ -5,7 +5,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
 import type { Change } from '../../../reconcilers/transition/change.ts';
 import { openTransition } from '../../../reconcilers/transition/open-transition.ts';
-import { lookAt, machine, now, replicaOf } from '../../controller/cli/look-fixture.ts';
+import { lookAt, machine, now, replicaOf } from '../../controller/commands/cli/look-fixture.ts';
 
 const offset = 52_000;
 const lastSeen = { replicationId: 'id-1', offset, time: new Date(now - 1_000).toISOString() };

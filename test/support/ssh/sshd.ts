@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
-import { newKey } from '../../controller/hosts/ssh/ssh-server.ts';
+import { newKey } from '../../controller/adapters/hosts/ssh/ssh-server.ts';
 import { freePort } from '../redis/free-port.ts';
 import { until } from '../redis/until.ts';
 

@@ -10,20 +10,20 @@ import { matches } from './tiers.ts';
  */
 const rows: readonly string[] = [
   // Alone, and first, because it takes longest.
-  'controller/cli/commands',
-  'controller/{secrets/*,stores/file/!(folder-watch|full-disk|request-files|state-dir)}',
+  'controller/commands/cli/commands',
+  'controller/adapters/{secrets/*,stores/file/!(folder-watch|full-disk|request-files|state-dir)}',
   'reconcilers/{drill,plan,primary}/**',
   'reconcilers/**',
   'properties/{answers,convergence,drain,kept-data,lease,slow-copies,steady-state,switchover}',
   '{architecture,checkers/{excuses,mutation,restarts},crd}/**',
-  'controller/{{execute,leadership,ports}/*,loop/!(own-machine),redis/!(distant-redis|late-orders|redis-tls)}',
-  'controller/stores/kubernetes/!(http-version|kube-library|password-store|replica|rotated-authority|shards)',
-  'controller/{cli/{action-text,edit-group-file,move-verdict,rendering,wrap},serve/sentinel/{glob,groups}}',
+  'controller/{{loop/{execute,guarded},adapters/leadership,ports}/*,loop/pass/!(own-machine),adapters/redis/!(distant-redis|late-orders|redis-tls)}',
+  'controller/adapters/stores/kubernetes/!(http-version|kube-library|password-store|replica|rotated-authority|shards)',
+  'controller/{commands/cli/{action-text,edit-group-file,move-verdict,rendering,wrap},serve/sentinel/{glob,groups}}',
   'checkers/simulator/!(*scenarios|requests|simulator)',
   'checkers/{chaos/{!(door),harmless/*},crash-points/!(crash-points)}',
-  'controller/cli/{controller-connections,durations,fence-status,guidance,headline,installation,rehearse-outcome,sentinel-side,setup-{fences,git,host-keys,node-changes},unmanaged-group}',
-  'controller/{access/{command-table,gitops-tools,reversible-edit},daemon/{leader-nodes,lease-faults,peer-findings,store-alarm}}',
-  'controller/{backup/{key-metadata,retention},notify/{message,quoted-secrets},render/*,restore/{later-writes,restore-jobs}}',
+  'controller/commands/cli/{controller-connections,durations,fence-status,guidance,headline,installation,rehearse-outcome,sentinel-side,setup-{fences,git,host-keys,node-changes},unmanaged-group}',
+  'controller/commands/{access/{command-table,gitops-tools,reversible-edit},daemon/{leader-nodes,lease-faults,peer-findings,store-alarm}}',
+  'controller/{adapters/{backup/{key-metadata,retention},notify/{message,quoted-secrets},restore/{later-writes,restore-jobs}},serve/render/*}',
   'e2e/{demo/{bot-runs,cast,frame},lab/{bot-log,host-clock},scenarios/{address-verdict,selection,verdict}}',
 ];
 

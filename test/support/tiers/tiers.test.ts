@@ -16,7 +16,7 @@ test('every test file is in exactly one tier', () => {
 
 test('npm test keeps the convergence property and the commands on real Redis', () => {
   const files = filesOf('test');
-  for (const name of ['properties/convergence', 'controller/cli/commands'])
+  for (const name of ['properties/convergence', 'controller/commands/cli/commands'])
     assert.ok(files.includes(`test/${name}.test.ts`), name);
 });
 

@@ -7,7 +7,7 @@ import axeCore from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
-import { GroupStage, type StageOptions } from '../../cli/group-stage.ts';
+import { GroupStage, type StageOptions } from '../../commands/cli/group-stage.ts';
 import { allLooks, openPage, startBrowser } from './browser.ts';
 
 /** Where pictures of every state go, if somebody wants to look at them. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LagHistory } from '../../../../controller/serve/page/lag-history.ts';
 import { pageView } from '../../../../controller/serve/page/page-view.ts';
-import { lookAt } from '../../../controller/cli/look-fixture.ts';
+import { lookAt } from '../../../controller/commands/cli/look-fixture.ts';
 import type { SimUnit } from '../../../support/node/unit.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
 

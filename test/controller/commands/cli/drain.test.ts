@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
+import { GroupStage } from './group-stage.ts';
+
+test('a node is drained, switched off, and back: the primary and its program are never there meanwhile', async (t) => {
+  const stage = await GroupStage.start({ unit: true });
+  t.after(() => stage.stop());
+  await stage.runController();
+
+  const drained = await stage.command('drain', 'a', '--wait', '--for', '2h', '--json');
+  assert.equal(drained.code, 0, drained.err);
+  assert.equal((JSON.parse(drained.out) as { canBeShutDown: boolean }).canBeShutDown, true);
+  const { currentPrimary, lastTransition, nodes } = await stage.status();
+  assert.deepEqual([currentPrimary, lastTransition?.kind, lastTransition?.lostBytes], ['b', 'Switchover', 0]);
+  assert.deepEqual(
+    nodes?.find(({ name }) => name === 'a')?.units?.map(({ state }) => state),
+    ['stopped'],
+  );
+
+  const { out } = await stage.command('status');
+  assert.match(out, /NodeDrained \(a\)\n {2}a is drained until .*run:\s+understudy undrain a/s);
+  const refused = await stage.command('switchover', 'a');
+  assert.equal(refused.code, 3, refused.out);
+  assert.match(refused.err + refused.out, /a is drained/);
+
+  await stage.pair.primary.kill('SIGTERM');
+  const again = await stage.command('drain', 'a');
+  assert.match(again.out, /^a can be shut down now\. The drain ends by itself at/);
+  await stage.pair.primary.restart();
+
+  const undrained = await stage.command('undrain', 'a');
+  assert.equal(undrained.code, 0, undrained.err);
+  assert.match(undrained.out, /may take over again\. To make it primary again, run: .*failback/);
+  await stage.untilStatus('a to be in sync', (status) => isTrue(status, 'FailoverReady'));
+  const back = await stage.command('failback');
+  assert.equal(back.code, 0, back.err);
+  assert.equal((await stage.status()).currentPrimary, 'a');
+});
+
+test('a node that the group does not have cannot be drained', async (t) => {
+  const stage = await GroupStage.start();
+  t.after(() => stage.stop());
+  const { code, err } = await stage.command('drain', 'c');
+  assert.equal(code, 2);
+  assert.match(err, /no node c, only a, b/);
+});

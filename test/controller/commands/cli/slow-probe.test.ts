@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { after, before, type TestContext, test } from 'node:test';
+import { withGroup } from '../../../../controller/commands/access/open-group.ts';
+import { Looker, lookBeforeChange, lookOnce } from '../../../../controller/commands/operations/look.ts';
+import { GroupStage } from './group-stage.ts';
+
+let stage: GroupStage;
+
+before(async () => {
+  stage = await GroupStage.start();
+  await stage.runController();
+  // Its record keeps both nodes reachable: only the command sees a timeout.
+  await stage.endController();
+});
+after(() => stage.stop());
+
+/** The replica's state as `probe` reports it, when the replica is frozen for the first `timeouts` probes. */
+async function replicaState(
+  t: TestContext,
+  probe: typeof lookOnce,
+  timeouts: number,
+): Promise<string | undefined> {
+  const { pid } = stage.pair.replica;
+  assert.ok(pid);
+  const { look } = Looker.prototype;
+  let probes = 0;
+  t.after(() => process.kill(pid, 'SIGCONT'));
+  t.mock.method(Looker.prototype, 'look', async function (this: Looker, ...options: Parameters<typeof look>) {
+    probes += 1;
+    process.kill(pid, probes <= timeouts ? 'SIGSTOP' : 'SIGCONT');
+    return look.apply(this, options);
+  });
+  const { situation } = await withGroup({ file: stage.file }, (access) =>
+    probe({ ...access, isControllerRunning: async () => true }),
+  );
+  return situation.observation.nodes[1]?.redis.state;
+}
+
+test('a switchover or failback keeps probing a Redis that the controller reaches', async (t) => {
+  assert.equal(await replicaState(t, lookBeforeChange, 2), 'answers');
+});
+
+test('status probes again while the controller reports a healthy group', async (t) => {
+  assert.equal(await replicaState(t, lookOnce, 2), 'answers');
+});
+
+test('status reports a Redis that keeps timing out', async (t) => {
+  assert.equal(await replicaState(t, lookOnce, Number.POSITIVE_INFINITY), 'silent');
+});

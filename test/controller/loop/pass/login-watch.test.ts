@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { LoginWatch } from '../../../../controller/loop/pass/watches/login-watch.ts';
+import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
+import type { FailedLogins } from '../../../../reconcilers/facts/observation.ts';
+import { machine, primaryView } from '../../../reconcilers/group-of.ts';
+
+const refusal = { state: 'unusable', detail: 'refused', refusesKey: true } as const;
+
+/** Groups that share one host, each with the key that `keys` names. */
+class Groups {
+  now = 0;
+  fault: FailedLogins['host'];
+  isChanging = false;
+  /** When (s) the host was asked. */
+  readonly attempts: number[] = [];
+  readonly #all: { watch: LoginWatch; node: GroupNode }[];
+
+  constructor(...keys: readonly string[]) {
+    const attempt = async () => {
+      this.attempts.push(this.now / 1000);
+      return this.fault;
+    };
+    const terms = { clock: { now: () => this.now }, probeMs: 1_000, phase: 0 };
+    this.#all = keys.map((id) => ({
+      watch: new LoginWatch({ ...terms, all: () => this.#all.map(({ watch }) => watch) }),
+      node: { name: 'a', newLogins: { host: { id, server: 'a:22', attempt } } } as GroupNode,
+    }));
+  }
+
+  reconnect(): void {
+    for (const { watch, node } of this.#all) watch.noteLost(node, 'host');
+  }
+
+  /** Probes once a second, and returns how many groups had a finding each time. */
+  async run(seconds: number): Promise<number[]> {
+    const counts: number[] = [];
+    for (let second = 0; second < seconds; second += 1) {
+      this.now += 1_000;
+      const seen = {
+        begunAt: this.now,
+        nodes: [{ name: 'a', redis: primaryView(), host: machine('running') }],
+      };
+      const taken = this.#all.map(({ watch, node }) =>
+        watch.take(new Map([['a', node]]), seen, this.isChanging),
+      );
+      counts.push(taken.filter(({ failedLogins }) => failedLogins !== undefined).length);
+      await turn();
+    }
+    return counts;
+  }
+}
+
+test('a host gets one login every five minutes, however many groups use it', async () => {
+  const groups = new Groups('key', 'key', 'key');
+  await groups.run(900);
+  assert.deepEqual(groups.attempts, [300, 600, 900]);
+});
+
+test('one failed login is tried again, and is no finding', async () => {
+  const groups = new Groups('key');
+  groups.fault = refusal;
+  const first = await groups.run(310);
+  groups.fault = undefined;
+  assert.equal(Math.max(...first, ...(await groups.run(60))), 0);
+  assert.deepEqual(groups.attempts, [300, 320]);
+});
+
+test('a refused key is a finding of every group until the repair, with under five refusals in ten minutes', async () => {
+  const groups = new Groups('key', 'key');
+  groups.fault = refusal;
+  await groups.run(320);
+  assert.deepEqual(new Set(await groups.run(3_600)), new Set([2]));
+  for (const from of groups.attempts)
+    assert.ok(groups.attempts.filter((at) => at >= from && at <= from + 600).length < 5);
+  groups.fault = undefined;
+  assert.equal((await groups.run(201)).at(-1), 0);
+});
+
+test("refusals of different keys are so far apart that OpenSSH's penalties do not add up", async () => {
+  const groups = new Groups(...'abcdefgh');
+  groups.fault = refusal;
+  assert.equal((await groups.run(900)).at(-1), 8);
+  assert.ok(groups.attempts.slice(1).every((at, index) => at - (groups.attempts[index] ?? 0) > 5));
+});
+
+test('a new connection that works ends the finding at once', async () => {
+  const groups = new Groups('key');
+  groups.fault = refusal;
+  assert.equal((await groups.run(330)).at(-1), 1);
+  groups.reconnect();
+  assert.deepEqual(await groups.run(1), [0]);
+});
+
+test('no login is tried while the primary changes', async () => {
+  const groups = new Groups('key');
+  groups.isChanging = true;
+  await groups.run(400);
+  assert.deepEqual(groups.attempts, []);
+});
