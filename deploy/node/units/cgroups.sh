@@ -48,15 +48,17 @@ signal_processes() { # SIGNAL
   done
 }
 end_leftovers() { # UNIT...; $groups: where they ran
-  local tries unit place pids
-  for unit; do groups="$groups /system.slice/$unit"; done
-  for place in $groups; do
-    tries=0
-    while leftovers "$place" && [ -n "$pids" ]; do
-      signal_processes KILL
-      tries=$((tries + 1))
-      [ $tries -le 20 ] || unknown "processes of ${place##*/} do not end"
-      sleep 0.05
-    done
+  local unit place
+  for place in $groups; do kill_all leftovers "$place"; done
+  # systemd may have forgotten the control group of a unit that has stopped.
+  for unit; do kill_all unit_processes "$unit"; done
+}
+kill_all() { # FINDER NAME
+  local tries=0 pids
+  while "$@" && [ -n "$pids" ]; do
+    signal_processes KILL
+    tries=$((tries + 1))
+    [ $tries -le 20 ] || unknown "processes of ${2##*/} do not end"
+    sleep 0.05
   done
 }

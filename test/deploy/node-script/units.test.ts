@@ -126,6 +126,18 @@ onShells('stop', (stage) => {
     assert.equal((await ended)[1], 'SIGKILL');
   });
 
+  it('kills what a unit left behind in another slice, though systemd no longer shows its control group', async () => {
+    const left = spawn('sleep', ['60'], { stdio: 'ignore' });
+    const ended = once(left, 'exit');
+    await stage().unit(equity, 'active');
+    const place = `root/sys/fs/cgroup/bots.slice/${equity}/cgroup.procs`;
+    await stage().put(place, `${left.pid}\n`);
+    await stage().put('state/after/0', `: >${place}`);
+    assert.equal(verdict(await stage().run(['stop', group, '1', equity])), 'done');
+    left.kill('SIGTERM');
+    assert.equal((await ended)[1], 'SIGKILL');
+  });
+
   it('asks systemd nothing more once it has stopped a unit whose control group is then empty', async () => {
     const place = `root/sys/fs/cgroup/bots.slice/${equity}/cgroup.procs`;
     const stop = async (onStop: string) => {
