@@ -170,6 +170,7 @@ function program(): Command {
       if (flags.json) return print(result, flags);
       for (const [event, contenders] of Object.entries(result.events))
         process.stdout.write(`${event}\n${resultTable({ contenders })}\n`);
+      if (result.crash !== undefined) process.stdout.write(`${JSON.stringify(result.crash, null, 2)}\n`);
     });
   bench
     .command('power-loss')

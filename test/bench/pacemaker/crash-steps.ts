@@ -2,7 +2,7 @@
 import { type BotEventKind, monotonicMs, readBotRecords } from '../../e2e/lab/bot-log.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
 import { shell } from '../../e2e/lab/shell.ts';
-import { type NodeName, otherThan } from '../../e2e/scenarios/group-document.ts';
+import { type NodeName, otherThan, units } from '../../e2e/scenarios/group-document.ts';
 import { percentile } from '../percentile.ts';
 import { thirdMachine } from './cluster.ts';
 
@@ -46,6 +46,20 @@ export async function crashSteps(lab: Lab, from: NodeName, sinceMs: number): Pro
     firstWrites: botsAt(to, 'acked', 0),
   };
   return Object.fromEntries(Object.entries(steps).map(([step, at]) => [step, Math.round(at - crashedAt)]));
+}
+
+/**
+ * The floor for any manager that uses systemd: from the bots' SIGTERM until their code runs again, in a `systemctl restart` on
+ * a host where nothing manages them.
+ */
+export async function plainRestartMs(lab: Lab): Promise<number> {
+  const script = ['start', 'restart', 'stop'].map((verb) => `systemctl ${verb} ${units.join(' ')}`);
+  await shell(lab, thirdMachine, `truncate -c -s 0 /var/lib/quantshift/*.log; ${script.join('; sleep 1; ')}`);
+  const gaps = readBotRecords(lab, [thirdMachine]).map(({ events }) => {
+    const [, stopped, started] = events.filter(({ kind }) => kind === 'start' || kind === 'stop');
+    return (started?.atMs ?? Number.NaN) - (stopped?.atMs ?? Number.NaN);
+  });
+  return Math.round(Math.max(...gaps));
 }
 
 export function medianSteps(runs: readonly CrashSteps[]): CrashSteps {

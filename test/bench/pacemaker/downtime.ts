@@ -11,7 +11,7 @@ import { type Contest, type Counted, counted, ratioOf, within } from '../contest
 import { startRemoteClient } from '../lab/remote-client.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import type { Cluster } from './cluster.ts';
-import { type CrashSteps, crashSteps, medianSteps } from './crash-steps.ts';
+import { type CrashSteps, crashSteps, medianSteps, plainRestartMs } from './crash-steps.ts';
 import { sum } from './machine-cost.ts';
 import { bothHealthy, forBoth, type System, sideBySide, systems } from './side-by-side.ts';
 
@@ -33,8 +33,13 @@ export interface DowntimeResult {
   readonly bench: 'pacemaker';
   readonly runs: number;
   readonly events: Readonly<Record<string, Record<System, Counted<Downtime<Percentiles>>>>>;
-  /** Of Understudy's crashes: the median of each step, and how many times as long Pacemaker's programs wait. */
-  readonly crash?: { readonly steps: CrashSteps; readonly pacemakerTimesPrograms: number | undefined };
+  readonly crash?: {
+    /** The median of each step of Understudy's. */
+    readonly steps: CrashSteps;
+    readonly plainRestartMs: Percentiles;
+    /** How many times as long the programs wait with Pacemaker. */
+    readonly pacemakerTimesPrograms: number | undefined;
+  };
 }
 
 type Cause = (cluster: Cluster, primary: NodeName) => Promise<unknown>;
@@ -60,11 +65,14 @@ export function benchPacemaker(
   return sideBySide('failover', contest, async (clusters) => {
     const events: Record<string, Record<System, Counted<Downtime<Percentiles>>>> = {};
     const traces: CrashSteps[] = [];
+    const restarts: number[] = [];
     for (const [event, cause] of Object.entries(causes)) {
       if (only?.includes(event) === false) continue;
       const samples: Record<System, Downtime<number>[]> = { understudy: [], pacemaker: [] };
       for (let run = 1; run <= runs; run += 1) {
         const healthy = await bothHealthy(contest, clusters);
+        if (event === 'crash' && healthy.understudy)
+          restarts.push(await plainRestartMs(healthy.understudy.cluster.lab));
         for (const system of run % 2 === 1 ? systems : systems.toReversed()) {
           const start = healthy[system];
           const sinceMs = monotonicMs();
@@ -87,8 +95,13 @@ export function benchPacemaker(
     }
     await bothHealthy(contest, clusters);
     const [theirs, ours] = [events.crash?.pacemaker.programGapMs, events.crash?.understudy.programGapMs];
-    const crash = { steps: medianSteps(traces), pacemakerTimesPrograms: ratioOf(theirs?.p50, ours?.p50) };
-    return { bench: 'pacemaker' as const, runs, events, ...(traces.length > 0 && { crash }) };
+    const result = { bench: 'pacemaker' as const, runs, events };
+    if (traces.length === 0) return result;
+    const pacemakerTimesPrograms = ratioOf(theirs?.p50, ours?.p50);
+    return {
+      ...result,
+      crash: { steps: medianSteps(traces), plainRestartMs: percentiles(restarts), pacemakerTimesPrograms },
+    };
   });
 }
 
