@@ -63,7 +63,7 @@ main() {
       under "$epoch"
       forget_suspended
       case $verb in
-        begin-stop) begin_stop "$@" ;;
+        begin-stop) clear_ended "$@"; begin_stop "$@" ;;
         warm) warm_units "$@" ;;
         shut-out) shut_out "$@" ;;
       esac
@@ -77,7 +77,7 @@ main() {
       case $verb in
         stop-redis) stop_redis "$2" ;;
         stop-replaced) stop_replaced "$2" ;;
-        start-redis) start_units "$2" ;;
+        start-redis) start_as_found "$2" ;;
         make-room) make_room ;;
         assign-standby) assign_standby ;;
         allow-stop) rm -f "$run/leaving" ;;

@@ -277,6 +277,8 @@ export interface UnitView {
     /** As above, or the timer triggered another service during `node install`. */
     readonly isUnguarded?: boolean;
   };
+  /** It has ended in this state, but is `stopping` because it has left processes behind. Any start or stop kills them first. */
+  readonly endedAs?: 'stopped' | 'failed';
   /** A timer that is down, while its job runs and has not been asked to stop. Its state is `stopping`. */
   readonly onlyJobRuns?: boolean;
   /** A timer that the node's script is too old to see. It is not set up, and counts as running. */
@@ -384,6 +386,10 @@ export type HostView =
 export const unitsOn = (host: HostView): readonly UnitView[] => (host.state === 'answers' ? host.units : []);
 
 export const isUnitDown = ({ state }: UnitView): boolean => state === 'stopped' || state === 'failed';
+
+/** The unit without the processes that it has left behind: for counting its ends and starting it, never for a proof. */
+export const withoutLeftovers = (unit: UnitView): UnitView =>
+  unit.endedAs === undefined ? unit : { ...unit, state: unit.endedAs };
 
 /** Whether the unit runs and has certainly done nothing yet: its gate has been shut for all of its life. */
 export const isBehindGate = ({ state, gate }: UnitView): boolean =>

@@ -9,6 +9,11 @@ put_wrapper() {
   wrapper_text | put "$wrapper" 755
 }
 
+stop_whole() { # UNIT
+  local groups=''
+  { systemd stop -- "$1" && end_leftovers "$(property Id "$1")"; } || die "$1 does not stop. Stop it, then run this again: systemctl stop $1"
+}
+
 # A program that waits at its gate has done nothing yet. It is stopped before that gate goes: a restart by systemd or a
 # deployment would find none, and it would work beside the primary's. KEPT is a gate that it may go on waiting at.
 stop_waiting() { # UNIT [KEPT]
@@ -24,7 +29,7 @@ stop_waiting() { # UNIT [KEPT]
     # Where it waits it may not hear SIGTERM.
     systemd stop --no-block -- "$unit_there"
     systemd kill --signal=KILL -- "$unit_there" 2>/dev/null || :
-    systemd stop -- "$unit_there" || die "$unit_there does not stop. Stop it, then run this again: systemctl stop $unit_there"
+    stop_whole "$unit_there"
     rm -f "$gate_there" "$of/.was/$unit_there"
     say "stopped $unit_there, which waited at its gate"
   done
@@ -99,8 +104,8 @@ END
   rm -rf "$run/permits"
   reload_units
   for unit in $units; do
-    case $(property ActiveState "$unit") in inactive | failed) continue ;; esac
-    systemd stop -- "$unit" || die "$unit does not stop. Stop it, then run this again: systemctl stop $unit"
+    case $(property ActiveState "$unit") in inactive | failed) unit_processes "$(property Id "$unit")" || continue ;; esac
+    stop_whole "$unit"
     say "stopped $unit"
   done
 }

@@ -4,7 +4,7 @@ shown_properties=Id,LoadState,ActiveState,SubState,Result,Job,NRestarts,UnitFile
 
 # Sets $blocks and $job_blocks for the reply, $mains and $environments for look_at_gates, $watches and $watch_pid.
 ask_for_states() { # REDISUNIT UNIT...
-  local names="$*" count=$# properties shown line word n=0 main=0 timers=''
+  local names="$*" count=$# properties shown line word n=0 main=0 timers='' real='' active='' left_lines
   properties=$shown_properties
   ! has_warm_units || properties=$properties,$gate_properties
   case "$names " in *'.timer '*) properties=$properties,Unit ;; esac
@@ -13,7 +13,12 @@ ask_for_states() { # REDISUNIT UNIT...
   blocks="unit 0$newline"
   while IFS= read -r line; do
     if [ -z "$line" ]; then
-      [ $n = 0 ] || { nth $((n + 1)) $names && add_last_exit "$word"; }
+      if [ $n != 0 ]; then
+        nth $((n + 1)) $names
+        add_last_exit "$word"
+        look_for_leftovers "$word" "$real" "$active"
+        blocks=$blocks$left_lines
+      fi
       # A timer has no MainPID.
       mains="$mains $main" main=0
       n=$((n + 1)) environments=$environments$newline-$newline
@@ -25,6 +30,8 @@ ask_for_states() { # REDISUNIT UNIT...
         *) blocks=$blocks$line$newline ;;
       esac
       case $line in
+        Id=*) real=${line#*=} ;;
+        ActiveState=*) active=${line#*=} ;;
         MainPID=?*) main=${line#*=} ;;
         Unit=*) nth $((n + 1)) $names && is_timer "$word" && timers="$timers $n/$word/${line#*=}" ;;
       esac
@@ -36,4 +43,14 @@ ask_for_states() { # REDISUNIT UNIT...
 $shown
 END
   look_at_jobs $timers
+}
+
+# systemd counts tasks only where there is a pids controller. The later of two lines counts.
+look_for_leftovers() { # UNIT REAL_NAME ACTIVESTATE: $left_lines, to follow its properties
+  local pids
+  left_lines=''
+  { is_ended "$3" && unit_processes "${2:-$1}"; } || return 0
+  [ "$1" = "$2" ] && [ ! -e "$run/real-name-$1" ] || echo "$2" 2>/dev/null >"$run/real-name-$1"
+  set -- $pids
+  left_lines="TasksCurrent=$#${newline}Leftovers=yes$newline"
 }

@@ -48,10 +48,14 @@ signal_processes() { # SIGNAL
   done
 }
 end_leftovers() { # UNIT...; $groups: where they ran
-  local unit place
+  local unit place real
   for place in $groups; do kill_all leftovers "$place"; done
   # systemd may have forgotten the control group of a unit that has stopped.
-  for unit; do kill_all unit_processes "$unit"; done
+  for unit; do real_name "$unit" && kill_all unit_processes "$real"; done
+}
+# A control group has the real name of its unit. The probe that finds leftovers of an alias records it.
+real_name() { # UNIT: $real
+  [ -s "$run/real-name-$1" ] && read -r real <"$run/real-name-$1" || real=$1
 }
 kill_all() { # FINDER NAME
   local tries=0 pids

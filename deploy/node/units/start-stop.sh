@@ -16,7 +16,22 @@ try_start() { # UNIT...
   look_at "$@"
 }
 
-start_units() { # UNIT...
+# Kills what the units that are down have left behind. systemd is asked only about one that has processes and lacks the link of
+# a running unit, so a usual start waits for no command.
+clear_ended() { # UNIT...
+  local unit real pids jobs loads actives results groups
+  recall_jobs "$@"
+  for unit in "$@" $jobs; do
+    real_name "$unit"
+    { [ ! -L "$root/run/systemd/units/invocation:$real" ] && unit_processes "$real"; } || continue
+    look_at "$real"
+    ! is_ended "${actives# }" || end_leftovers "$real"
+  done
+}
+
+start_units() { clear_ended "$@"; start_as_found "$@"; } # UNIT...
+# Redis starts this way: a process that its unit has lost track of may still have clients.
+start_as_found() { # UNIT...
   local missing n unit word loads actives results groups said code jobs why unfit=''
   are_known "$@" || { look_at "$@" && need_loaded "$@"; }
   # A timer that must not start does not hold up the other programs.
@@ -86,6 +101,7 @@ warm_units() { # UNIT...
     [ ! -e "$lib/ignored-gates/$unit" ] || refuse GateIgnored "$unit does not wait at its gate"
   done
   allow_restarts "$@"
+  clear_ended "$@"
   for unit; do
     if ! has_loaded_gate "$unit"; then
       ungated=$unit

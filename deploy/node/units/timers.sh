@@ -67,7 +67,7 @@ prepare_timer() { # TIMER
 # "job INDEX" and the properties of each job, the current one first, in $job_blocks. Call it after the timers were shown:
 # a timer that was down by then has started nothing since.
 look_at_jobs() { # INDEX/TIMER/JOB...; JOB may be empty
-  local entry timer job jobs other names='' indexes='' shown line
+  local entry timer job jobs other names='' indexes='' shown line real='' active='' left_lines
   job_blocks=''
   for entry; do
     job=${entry##*/} timer=${entry#*/}
@@ -83,9 +83,18 @@ look_at_jobs() { # INDEX/TIMER/JOB...; JOB may be empty
   set -- $indexes
   job_blocks="${job_blocks}job $1$newline"
   while IFS= read -r line; do
-    [ -n "$line" ] || { shift && line="job ${1-}"; }
+    case $line in
+      '')
+        look_for_leftovers "$real" "$real" "$active"
+        shift && line="${left_lines}job ${1-}"
+        ;;
+      Id=*) real=${line#*=} ;;
+      ActiveState=*) active=${line#*=} ;;
+    esac
     job_blocks=$job_blocks$line$newline
   done <<END
 $shown
 END
+  look_for_leftovers "$real" "$real" "$active"
+  job_blocks=$job_blocks$left_lines
 }

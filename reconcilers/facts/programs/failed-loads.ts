@@ -1,7 +1,7 @@
 import { isDrained } from '../drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
-import { isUnitDown, type UnitView, unitsOn } from '../observation.ts';
+import { isUnitDown, type UnitView, unitsOn, withoutLeftovers } from '../observation.ts';
 import { isHeld } from './held-units.ts';
 import { processSince } from './unit-exit.ts';
 import { isLoop, recoveryMs, type UnitRun } from './unit-run.ts';
@@ -27,7 +27,7 @@ export function failedLoadsAfter(
     // The controller's next start ends a crash loop, and proves nothing.
     if (isLoop(run)) return Math.max(before, reportedLoads);
     const hasStayedUp = unit.gate === 'open' && group.now - run.upSince > recoveryMs;
-    return hasStayedUp ? 0 : before + exitsWhileLoading(node.memory, unit, run);
+    return hasStayedUp ? 0 : before + exitsWhileLoading(node.memory, withoutLeftovers(unit), run);
   };
   const warm = group.spec.units.filter(({ standby }) => standby === 'Warm');
   return warm.length === 0 ? undefined : Object.fromEntries(warm.map(({ name }) => [name, countOf(name)]));

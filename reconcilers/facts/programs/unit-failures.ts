@@ -2,7 +2,7 @@ import type { Advice } from '../../reasons.ts';
 import { runOn, say } from '../advice.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
-import { isBehindGate, isUnitDown, type UnitView } from '../observation.ts';
+import { isBehindGate, isUnitDown, type UnitView, withoutLeftovers } from '../observation.ts';
 import { isHeld } from './held-units.ts';
 import { programsOf } from './rolling-out.ts';
 import { isBetweenRuns } from './unit-exit.ts';
@@ -35,7 +35,7 @@ export function failuresAfter(
     const known = node.memory.unitFailures?.[name];
     const before = known !== undefined && now - known.at < calmMs ? known : undefined;
     const unit = units.find((one) => one.name === name);
-    if (unit !== undefined && fails(node, { unit, run: runs?.[name] }, now))
+    if (unit !== undefined && fails(node, { unit: withoutLeftovers(unit), run: runs?.[name] }, now))
       return [[name, { since: before?.since ?? now, at: now }]];
     return before === undefined ? [] : [[name, before]];
   });

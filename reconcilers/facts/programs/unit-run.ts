@@ -1,4 +1,4 @@
-import { isBehindGate, isUnitDown, type UnitView } from '../observation.ts';
+import { isBehindGate, isUnitDown, type UnitView, withoutLeftovers } from '../observation.ts';
 import {
   awaitsRestart,
   type EndingRun,
@@ -57,7 +57,8 @@ interface Runs {
 }
 
 /** Takes one look at a unit into account. `now` in ms. */
-export function runAfter(before: UnitRun | undefined, unit: UnitView, now: number): UnitRun {
+export function runAfter(before: UnitRun | undefined, shown: UnitView, now: number): UnitRun {
+  const unit = withoutLeftovers(shown);
   const isEnding = before?.isAsked === true && !isUp(unit);
   const tally =
     before === undefined || isEnding ? fresh(before, endsOf(unit), now) : tallied(before, unit, now);

@@ -5,7 +5,7 @@ import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { joined, say } from '../../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
-import { isBehindGate, isUnitDown } from '../../facts/observation.ts';
+import { isBehindGate, isUnitDown, withoutLeftovers } from '../../facts/observation.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
 import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
 import { isCrashLooping, unitLog } from '../../facts/programs/unit-failures.ts';
@@ -52,7 +52,7 @@ function idleUnits(group: GroupFacts, node: NodeFacts): string[] {
       const seen = host.units.find((unit) => unit.name === name);
       if (seen === undefined || seen.runsOnce === true) return false;
       if (seen.onlyJobRuns === true) return true;
-      return isUnitDown(seen) || isBehindGate(seen);
+      return isUnitDown(withoutLeftovers(seen)) || isBehindGate(seen);
     });
 }
 

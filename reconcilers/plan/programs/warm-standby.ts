@@ -3,7 +3,13 @@ import type { Effect } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { isDrained } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
-import { isBehindGate, isUnitDown, type UnitView, unitsOn } from '../../facts/observation.ts';
+import {
+  isBehindGate,
+  isUnitDown,
+  type UnitView,
+  unitsOn,
+  withoutLeftovers,
+} from '../../facts/observation.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
 import { rolloutAt } from '../../facts/programs/rolling-out.ts';
 import { processSince } from '../../facts/programs/unit-exit.ts';
@@ -52,7 +58,9 @@ export function withWaitingRestarted(
   return [...stops, ...rotation];
 }
 
-const isWaiting = (unit: UnitView): boolean => isBehindGate(unit) && unit.state !== 'stopping';
+/** Behind its gate, with processes that nothing is ending yet. */
+const isWaiting = (unit: UnitView): boolean =>
+  isBehindGate(unit) && (unit.state !== 'stopping' || unit.endedAs !== undefined);
 
 const isWarm = (group: Group, name: string): boolean =>
   specOf(group, name)?.standby === 'Warm' && !isHeld(group, name);
@@ -62,7 +70,10 @@ const specOf = ({ spec }: Pick<GroupFacts, 'spec'>, name: string): UnitSpec | un
 
 /** It is down, and its host has a gate for it. */
 const canWait = (unit: UnitView): boolean =>
-  unit.gate !== undefined && unit.gate !== 'ignored' && unit.runsOnce !== true && isUnitDown(unit);
+  unit.gate !== undefined &&
+  unit.gate !== 'ignored' &&
+  unit.runsOnce !== true &&
+  isUnitDown(withoutLeftovers(unit));
 
 /** It has had time to load, and has not asked to pass. Who knows what it does. */
 function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate }: UnitView): boolean {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, stat, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -326,6 +327,19 @@ onShells('the installer', (stage) => {
     await begin();
     assert.equal((await begin(['--undo', ...words])).code, 0);
     assert.equal(await stage().stateOf(watchdog), 'active');
+  });
+
+  it('kills what a program has left behind when its node leaves the group', async () => {
+    await set();
+    await install();
+    const left = spawn('sleep', ['60'], { stdio: 'ignore' });
+    const ended = once(left, 'exit');
+    const place = `root/sys/fs/cgroup/system.slice/${crypto}/cgroup.procs`;
+    await stage().put(place, `${left.pid}\n`);
+    await stage().command('sleep', `#!/bin/sh\n: >${join(stage().folder, place)}\n`);
+    const { code, stderr } = await install(['--remove', ...words, 'leaves=yes']);
+    left.kill('SIGTERM');
+    assert.deepEqual([code, stderr, (await ended)[1]], [0, '', 'SIGKILL']);
   });
 
   it('gives a permit to what runs, and to nothing else', async () => {

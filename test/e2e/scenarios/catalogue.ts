@@ -33,7 +33,7 @@ import * as store from './cases/two-machines.ts';
 import * as upgrades from './cases/upgrades.ts';
 import * as warm from './cases/warm-programs.ts';
 import * as weakened from './cases/weakened-fence.ts';
-import { recyclingWorkers } from './cases/workers.ts';
+import { leftoverProcesses, recyclingWorkers } from './cases/workers.ts';
 import * as wrong from './cases/wrong-fences.ts';
 import type { Scenario, ShippedWay, Way } from './scenario.ts';
 
@@ -116,6 +116,7 @@ export const catalogue: readonly Row[] = [
   [programs.deployment],
   [timer],
   [recyclingWorkers],
+  [leftoverProcesses],
   [changes.renamedProgram],
   [changes.addedNode],
   [changes.rebuiltNode],

@@ -42,12 +42,14 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
     ...lastExitOf(values),
     ...(absent.has(load) ? {} : typeOf(values)),
   };
-  // A unit that still runs is reported even when its file is gone.
-  if (isDown && absent.has(load))
-    return { ...common, state: 'unknownUnit', result: load === 'not-found' ? 'success' : load };
   // KillMode=process leaves processes behind: a unit that still has some is not down.
   const left = isDown && (count(values.get('TasksCurrent')) ?? 0) > 0;
+  // A unit that still runs is reported even when its file is gone.
+  if (isDown && !left && absent.has(load))
+    return { ...common, state: 'unknownUnit', result: load === 'not-found' ? 'success' : load };
   const view = { ...common, state: left ? 'stopping' : running, result: values.get('Result') ?? 'success' };
+  // An older script lacks this line, and would start the program beside them.
+  if (left && values.has('Leftovers')) return { ...view, endedAs: running };
   if (active !== 'deactivating') return view;
   return { ...view, stopSeconds: parseTimeSpan(values.get('TimeoutStopUSec') ?? '') ?? defaultStopSeconds };
 }
@@ -140,11 +142,11 @@ export function programView(name: string, lines: readonly string[], uptime: numb
 }
 
 const jobFacts = (
-  { name, state, result, enabledAtBoot }: UnitView,
+  { name, state, endedAs, result, enabledAtBoot }: UnitView,
   { unguarded }: ShownTimer,
 ): NonNullable<UnitView['job']> => ({
   name,
   enabledAtBoot,
-  ...(state === 'failed' ? { failedWith: result } : {}),
+  ...((endedAs ?? state) === 'failed' ? { failedWith: result } : {}),
   ...(unguarded.has(name) ? { isUnguarded: true } : {}),
 });

@@ -67,3 +67,49 @@ export const recyclingWorkers: Scenario = {
     return { primary: standby };
   },
 };
+
+const forky = 'forky.service';
+const forkyUnit = [
+  '[Service]',
+  'KillMode=process',
+  'ExecStart=/bin/sh -c "sleep 7001 & exec sleep 7002"',
+].join("' '");
+
+export const leftoverProcesses: Scenario = {
+  name: 'leftover-processes',
+  about: 'The child of a program with KillMode=process outlives no hold, crash, stop by hand or switchover.',
+  group: { user: 'understudy' },
+  async before(stage) {
+    for (const node of nodeNames)
+      await stage.on(node, `printf '%s\\n' '${forkyUnit}' >/etc/systemd/system/${forky}`);
+    stage.edit(
+      ['spec', 'units'],
+      [...units, forky].map((name) => ({ name })),
+    );
+    await stage.install();
+  },
+  async run(stage, { primary, standby }) {
+    const children = async (node: string): Promise<string[]> =>
+      (await stage.on(node, "pgrep -fx 'sleep 7001' || :")).match(/\d+/g) ?? [];
+    const isReplacedAfter = async (node: string, command: string): Promise<void> => {
+      const [old] = await children(node);
+      await stage.on(node, command);
+      const isNew = async () => (await children(node)).some((pid) => pid !== old);
+      for (let tries = 0; tries < 100 && !(await isNew()); tries++) await delay(200);
+      await stage.settled(node);
+      assert.ok(await isNew(), command);
+      assert.equal((await children(node)).length, 1, command);
+    };
+    assert.equal((await children(primary)).length, 1);
+    await stage.understudy('hold', forky);
+    assert.deepEqual(await children(primary), []);
+    await stage.understudy('release', forky);
+    await stage.settled(primary);
+    assert.equal((await children(primary)).length, 1);
+    await isReplacedAfter(primary, `systemctl kill --kill-who=main -s KILL ${forky}`);
+    await isReplacedAfter(primary, `systemctl stop ${forky}`);
+    await stage.switchOver(standby);
+    assert.deepEqual([(await children(primary)).length, (await children(standby)).length], [0, 1]);
+    return { primary: standby };
+  },
+};

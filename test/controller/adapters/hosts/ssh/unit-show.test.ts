@@ -28,7 +28,13 @@ for (const load of ['not-found', 'masked', 'bad-setting', 'error'])
     assert.equal(view({ LoadState: load })?.state, 'running');
   });
 
+test('a unit that left processes behind can be started only by a script that kills them first', () => {
+  assert.equal(view({ ...down, TasksCurrent: '1', Leftovers: 'yes' })?.endedAs, 'stopped');
+  assert.equal(view({ ...down, TasksCurrent: '1' })?.endedAs, undefined);
+});
+
 test('a unit that left processes behind is not stopped', () => {
+  assert.equal(view({ ...down, LoadState: 'not-found', TasksCurrent: '2' })?.state, 'stopping');
   assert.equal(view({ ...down, TasksCurrent: '2' })?.state, 'stopping');
   assert.equal(view({ ...down, ActiveState: 'failed', TasksCurrent: '1' })?.state, 'stopping');
   assert.equal(view({ ...down, TasksCurrent: '18446744073709551615' })?.state, 'stopped');
