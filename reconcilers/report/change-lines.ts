@@ -270,9 +270,12 @@ function lostText(record: TransitionRecord): string {
   if (kind !== 'Failover') return known;
   if (lostBytesKnown !== true) return lostBytes === 0 ? known : `up to about ${bytes} may be lost (estimate)`;
   if (unreplicatedSeconds === 0) return known;
+  // A bare duration beside a count would be taken for the size of the whole loss.
+  if (lostBytes > 0)
+    return `${known}, plus any that the old primary accepted ${unreplicatedSeconds === undefined ? 'after its last probe' : `in its last ${unreplicatedSeconds} s`}`;
   const last =
     unreplicatedSeconds === undefined ? 'the last writes' : `up to ${unreplicatedSeconds} s of writes`;
-  return `${known} (${last} may be missing${lostBytes === 0 ? '' : ' too'})`;
+  return `${known} (${last} may be missing)`;
 }
 
 /** The snapshots that hosts have deleted for lack of disk space between two records of status, with a message per node. */

@@ -104,3 +104,24 @@ test('a promotion by hand soon after a failover does not continue the outage of 
   assert.ok(outage !== undefined && outage.startTime > endTime, JSON.stringify(outage));
   assert.equal(outage.relapsed, undefined);
 });
+
+test('the time after the last probe is not worded as the size of a counted loss', () => {
+  const time = '2026-12-24T12:00:00Z';
+  const change = {
+    from: 'a',
+    to: 'b',
+    epoch: 2,
+    cause: 'PrimaryProcessDead',
+    startTime: time,
+    completionTime: time,
+  };
+  const loss = {
+    lostBytes: 1_562_929,
+    lostBytesExact: false,
+    lostBytesKnown: true,
+    unreplicatedSeconds: 0.8,
+  };
+  assert.deepEqual(describeChange({ kind: 'Failover', ...change, ...loss }).losses, [
+    'at least 1,562,929 bytes of writes lost, plus any that the old primary accepted in its last 0.8 s',
+  ]);
+});
