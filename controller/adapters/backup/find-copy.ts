@@ -54,10 +54,13 @@ export async function findCopy(sources: Sources, status: Status, wanted: string 
   );
   if (backup !== undefined) return storedCopy(sources, backup);
   const ids = [...backups.map(({ id }) => id), ...preserved.map(keptId)];
-  throw new UnderstudyError(
-    'BadUsage',
-    `There is no backup ${wanted}.${didYouMean(wanted, ids)} To list them, run: ${storeCommand(sources, sources.to, 'backups')}`,
-  );
+  const missing =
+    wanted === 'kept'
+      ? 'There is no preserved snapshot. To list the backups'
+      : wanted === 'latest'
+        ? 'There is no backup that "latest" could mean. To list all'
+        : `There is no backup ${wanted}.${didYouMean(wanted, ids)} To list them`;
+  throw new UnderstudyError('BadUsage', `${missing}, run: ${storeCommand(sources, sources.to, 'backups')}`);
 }
 
 async function undoBackup(sources: Sources, status: Status): Promise<Backup> {

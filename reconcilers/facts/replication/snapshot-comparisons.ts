@@ -236,7 +236,7 @@ export function comparisonText({ result, missingKeys, changedKeys }: SnapshotCom
     KeysDiffer: `Keys that differ: ${counts}.`,
     FunctionsDiffer: 'No key differs, but the primary lacks function libraries of the snapshot.',
     PrimaryHasMore:
-      'No key differs. Further keys on the primary, if any, are new ones or ones whose deletion was lost.',
+      'No key differs, but the primary may still have keys that were deleted before the snapshot.',
     Incomplete: `Part of the snapshot cannot be compared. Keys that differ in the rest: ${counts}.`,
     Redundant: 'The primary has all of its data.',
   };

@@ -71,7 +71,7 @@ export class RbacJourney {
       '--kubeconfig',
       replicas[0].kubeconfig,
     ]);
-    assert.match(out + err, /There is no backup kept/);
+    assert.match(out + err, /There is no preserved snapshot/);
   }
 
   #start(terms: ControllerTerms): ClusterController {

@@ -105,11 +105,11 @@ async function withReplacedKey(
       ...[old, hostKeys].flatMap(fingerprintLines).map((line) => `  ${line}`),
       `Compare the new key with \`${showKey}\` on the node's console.`,
     ].join('\n');
+    const next = flags.newHostKey?.length
+      ? 'The new key does not match --new-host-key. If the console shows the new key, pass its whole fingerprint.'
+      : 'To trust that key, add --new-host-key FINGERPRINT.';
     if (flags.yes === true || !terminal.isInteractive)
-      throw new UnderstudyError(
-        'BadUsage',
-        `${question}\nNothing was changed. To trust that key, add --new-host-key FINGERPRINT.`,
-      );
+      throw new UnderstudyError('BadUsage', `${question}\nNothing was changed. ${next}`);
     if (!(await confirmed(terminal, question, 'replace the host key')))
       throw new UnderstudyError('EditFailed', 'The host key was not confirmed. Nothing was changed.');
   }

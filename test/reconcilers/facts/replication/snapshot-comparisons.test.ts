@@ -226,6 +226,7 @@ for (const result of ['PrimaryHasMore', 'Redundant'] as const)
       assert.deepEqual(text.match(/understudy .*/g), ['understudy dismiss ct101/new']);
     for (const text of [finding.message, notice.title, event.message, ...lossTexts(record)])
       assert.doesNotMatch(text, /data that/i);
+    if (result === 'PrimaryHasMore') assert.match(finding.message, /may still have keys that were deleted/);
     assert.equal(notice.kind, 'PrimaryChanged');
   });
 
