@@ -3923,6 +3923,9 @@ spec:
                               startTime:
                                 description: Timestamp (RFC 3339, UTC)
                                 type: string
+                              cause:
+                                description: Its cause in words
+                                type: string
                               downtime:
                                 description: Its downtime in words
                                 type: string

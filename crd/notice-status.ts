@@ -60,6 +60,7 @@ const incidentSchema = z
     happened: z.array(title).describe('What its summary lists'),
     outages: listOf('An outage', {
       startTime: time,
+      cause: z.string().optional().describe('Its cause in words'),
       downtime: z.string().describe('Its downtime in words'),
     }).describe('Its latest outages that have ended'),
     sinks: listOf('A sink', {

@@ -33,6 +33,9 @@ type Acknowledging = Pick<FailoverGroupSpec, 'acknowledge'>;
 
 export const wholeGroup = 'group';
 
+/** How long (ms) a critical finding or an outage lasts before it raises an alert. */
+export const criticalGraceMs = 30_000;
+
 const vital: readonly (string | undefined)[] = ['PrimaryAvailable', 'UnitsPlaced', 'ProgramsAlive'];
 
 export const severityOf = ({ reason, severity, condition }: Found): Severity =>

@@ -1,15 +1,19 @@
-import type { Incident, Notice } from '../../crd/notice-status.ts';
+import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
 import type { TransitionRecord } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
-import { instantOf, restamp } from '../facts/time/wall-clock.ts';
+import { instantOf, restamp, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 import { causeText, describeChange, lossTexts, sentences } from '../report/change-lines.ts';
 import { formatSeconds, formatTime } from '../report/quantities.ts';
-import { type Context, nothingToDo, otherProblems } from './trouble-record.ts';
+import { allClear, type Context, orderOf, otherProblems } from './trouble-record.ts';
 import { isAftermath, isAlarming } from './troubles.ts';
 
 /** The last notification of an incident: what happened, the downtime, the loss, and what is left to do. */
-export function summaryOf(incident: Incident, context: Context): Pick<Notice, 'title' | 'text' | 'severity'> {
+export function summaryOf(
+  incident: Incident,
+  context: Context,
+  remaining: readonly Trouble[],
+): Pick<Notice, 'title' | 'text' | 'severity'> {
   const { status, wall } = context;
   const { findings = [], history = [], preserved = [] } = status;
   const isDuring = (time: string): boolean => instantOf(wall, time) >= instantOf(wall, incident.since);
@@ -41,41 +45,98 @@ export function summaryOf(incident: Incident, context: Context): Pick<Notice, 't
       : '';
   const isProtectedAgain =
     isTrue(status, 'FailoverReady') && incident.sinks.some(({ kind }) => kind !== 'ProgramTrouble');
-  const lines = [storyOf(incident, context, changes), downtimeOf(incident, changes), lossOf(changes)];
+  const next = steps.length === 0 ? [allClear(status, remaining) ?? []].flat() : steps;
+  const events = eventsOf(incident, context, changes);
+  const [only] = events;
+  // A long text is truncated, so a list comes last.
+  const lines =
+    events.length > 1
+      ? [`${lengthOf(incident, context)}.`, ...next, ...listOf(events, incident, context)]
+      : [
+          storyOf(incident, context, changes),
+          only?.downtime || 'No downtime was seen.',
+          only?.loss || 'Nothing known to be lost.',
+          ...next,
+        ];
   return {
     title: `${isProtectedAgain ? 'Protected again' : 'The incident is over'}${caveat}`,
-    text: [...lines, ...(steps.length === 0 ? [nothingToDo] : steps)].join('\n'),
+    text: lines.join('\n'),
     severity: caveat === '' ? 'info' : 'warning',
   };
 }
 
-function storyOf(
-  { since, wellSince = since, happened }: Incident,
-  { status: { outage }, wall }: Context,
-  changes: readonly TransitionRecord[],
-): string {
+function lengthOf({ since, wellSince = since }: Incident, { wall }: Context): string {
   const length = formatSeconds(Math.max(0, instantOf(wall, wellSince) - instantOf(wall, since)) / 1000);
+  return `The incident lasted ${length}. It began at ${formatTime(restamp(wall, since))}`;
+}
+
+function storyOf(incident: Incident, context: Context, changes: readonly TransitionRecord[]): string {
+  const { since, happened } = incident;
+  const { outage } = context.status;
   // The title of a change names its cause.
   const isNamed = happened.length > 0 && changes.some(({ cause }) => cause === outage?.cause);
   const why =
     outage?.startTime === since && !isNamed ? `, because ${causeText(outage.cause, outage.node)}` : '';
-  return `${[`The incident lasted ${length}`, `It began at ${formatTime(restamp(wall, since))}${why}`, ...happened].join('. ')}.`;
+  return `${[`${lengthOf(incident, context)}${why}`, ...happened].join('. ')}.`;
 }
 
-/** A switchover in a group without programs is no outage, and has its own figure. */
-function downtimeOf({ outages }: Incident, changes: readonly TransitionRecord[]): string {
-  const handovers = changes
-    .filter(({ outage }) => outage === undefined)
-    .map((one) => sentences(describeChange(one).downtime));
-  const all = [...outages.map(({ downtime }) => downtime), ...handovers].filter((text) => text !== '');
-  return all.join(' Then: ') || 'No downtime was seen.';
+/** A change of primary, or an outage without one, in words. */
+interface IncidentEvent {
+  readonly time: string;
+  readonly title: string;
+  readonly downtime: string;
+  readonly loss: string;
 }
 
-function lossOf(changes: readonly TransitionRecord[]): string {
-  const texts = changes.map(({ preserved: _listed, ...change }) =>
-    change.cause === Reason.Restored
-      ? 'A restore replaced the data, including the writes since its backup.'
-      : sentences(lossTexts(change)),
-  );
-  return texts.filter((text) => text !== '').join(' Then: ') || 'Nothing known to be lost.';
+/** Oldest first. */
+function eventsOf(
+  { outages }: Incident,
+  { wall }: Context,
+  changes: readonly TransitionRecord[],
+): IncidentEvent[] {
+  const changesIn = (startTime: string | undefined): TransitionRecord[] =>
+    changes.filter(({ outage }) => outage !== undefined && outage.startTime === startTime);
+  const moves = changes.map((change) => {
+    const { title, downtime } = describeChange(change);
+    const ended = outages.find(({ startTime }) => startTime === change.outage?.startTime);
+    const own = ended?.downtime ?? sentences(downtime);
+    // Changes within one outage share its downtime, which follows the last of them.
+    const [first = change, ...later] = changesIn(change.outage?.startTime);
+    const shared =
+      later.at(-1) === change && own !== ''
+        ? `Downtime since ${clockTime(wall, first.startTime)}: ${own}`
+        : '';
+    return {
+      time: change.startTime,
+      title,
+      downtime: later.length === 0 ? own : shared,
+      loss: lossOf(change),
+    };
+  });
+  const stops = outages
+    .filter(({ startTime, downtime }) => downtime !== '' && changesIn(startTime).length === 0)
+    .map(({ startTime: time, cause, downtime }) => ({
+      time,
+      title: cause === undefined ? 'An outage began' : `An outage began, because ${cause}`,
+      downtime,
+      loss: '',
+    }));
+  return [...moves, ...stops].sort((one, other) => orderOf(wall, one.time) - orderOf(wall, other.time));
 }
+
+const clockTime = (wall: Wall, time: string): string => formatTime(restamp(wall, time)).replace(/^\S+ /, '');
+
+function listOf(events: readonly IncidentEvent[], { happened }: Incident, { wall }: Context): string[] {
+  const others = happened.filter((one) => !events.some(({ title }) => title === one));
+  return [
+    ...events.map(({ time, title, downtime, loss }) =>
+      [clockTime(wall, time), `${title}.`, downtime, loss].filter((part) => part !== '').join(' '),
+    ),
+    ...(others.length === 0 ? [] : [`Meanwhile: ${others.join('. ')}.`]),
+  ];
+}
+
+const lossOf = ({ preserved: _listed, ...change }: TransitionRecord): string =>
+  change.cause === Reason.Restored
+    ? 'A restore replaced the data, including the writes since its backup.'
+    : sentences(lossTexts(change));

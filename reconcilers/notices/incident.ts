@@ -4,11 +4,11 @@ import type { Incident } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isPending } from '../facts/replication/snapshot-comparisons.ts';
 import { type Clocks, instantOf, stamp } from '../facts/time/wall-clock.ts';
-import { outageDowntime, sentences } from '../report/change-lines.ts';
+import { causeText, outageDowntime, sentences } from '../report/change-lines.ts';
 import type { News } from '../report/occurrences.ts';
 import { type Alerts, forPeople, joined, webhookAlerts } from './audiences.ts';
 import { summaryOf } from './incident-summary.ts';
-import { type Context, calmMs, type Draft, orderOf, troublesAfter } from './trouble-record.ts';
+import { type Context, calmMs, type Draft, hasOutage, orderOf, troublesAfter } from './trouble-record.ts';
 import { isAftermath, isDisruption, troublesIn } from './troubles.ts';
 
 interface Notified extends Alerts {
@@ -66,8 +66,6 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
   }
   return { incident, troubles, drafts: [...drafts, ...alerts] };
 }
-
-const hasOutage = ({ outage }: Status): boolean => outage !== undefined && outage.endTime === undefined;
 
 /** A node that works but is still on probation must not delay the report of an outage. */
 const isUnderWay = (status: Status, { outages }: Pick<Incident, 'outages'>): boolean =>
@@ -141,11 +139,11 @@ function noted(
 
 /** Status keeps only the last outage, so the incident notes each one's downtime. */
 function followed({ wellSince, ...incident }: Incident, { status, now, wall }: Context): Incident {
-  const { startTime = '', endTime } = status.outage ?? {};
+  const { startTime = '', endTime, cause = '', node } = status.outage ?? {};
   const earlier = incident.outages.filter((one) => one.startTime !== startTime);
   const ended =
     orderOf(wall, endTime) >= orderOf(wall, incident.since)
-      ? [{ startTime, downtime: sentences(outageDowntime(status)) }]
+      ? [{ startTime, cause: causeText(cause, node), downtime: sentences(outageDowntime(status)) }]
       : [];
   const outages = [...earlier, ...ended].slice(-mostListed);
   return {
@@ -159,7 +157,8 @@ function followed({ wellSince, ...incident }: Incident, { status, now, wall }: C
 function closed(incident: Incident, earlier: readonly Draft[], context: Context): Notified {
   const people = forPeople(context);
   const { troubles, drafts } = troublesAfter({ ...people, status: withSummarised(incident, people) });
-  const { title, text, severity } = summaryOf(incident, context);
+  const webhooks = webhookAlerts(context);
+  const { title, text, severity } = summaryOf(incident, context, [...troubles, ...webhooks.troubles]);
   const isLast = ({ state, subject }: Draft): boolean =>
     state === 'resolved' &&
     people.status.notices?.troubles?.some((one) => one.subject === subject && one.ofIncident) === true;
@@ -188,7 +187,7 @@ function closed(incident: Incident, earlier: readonly Draft[], context: Context)
   const summarised = drafts.map((draft, at) =>
     isLast(draft) ? { ...draft, title, text, to: draft.to.filter((name) => needs(name, at)) } : draft,
   );
-  const alerts = joined({ troubles, drafts: summarised }, webhookAlerts(context), context);
+  const alerts = joined({ troubles, drafts: summarised }, webhooks, context);
   return { incident: undefined, troubles: alerts.troubles, drafts: [...earlier, ...alerts.drafts, ...news] };
 }
 

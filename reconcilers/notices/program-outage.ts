@@ -5,32 +5,35 @@ import { Reason } from '../reasons.ts';
 import { causeText } from '../report/change-lines.ts';
 import { lacksWrites } from '../report/downtime/outage.ts';
 import { formatTime } from '../report/quantities.ts';
+import { isPlanned } from '../transition/change.ts';
 import { type Context, orderOf } from './trouble-record.ts';
 import { isAlarming, topicOf } from './troubles.ts';
 
 /** These have notifications of their own. */
 const announced: readonly string[] = [Reason.RestoreInProgress, Reason.ProgramHung, Reason.StoppedByWatch];
 
-/** The open outage, unless a change of primary, a drill, a rollout or another alert reports it. */
-function unannouncedOutage({ status, wall }: Context): Outage | undefined {
-  const { outage, transition, lastTransition, drills, rollouts, notices } = status;
-  if (outage === undefined || outage.endTime !== undefined || lacksWrites(outage)) return undefined;
-  const isOfWork = [lastTransition, drills?.last, rollouts?.last].some(
+/** Whether it is part of a switchover, a drill or a rollout, in which programs are expected to load, or another alert reports it. */
+function isAnnounced(outage: Outage, { status, wall }: Context): boolean {
+  const { transition, lastTransition, drills, rollouts, notices } = status;
+  const switchover = lastTransition && isPlanned(lastTransition) ? lastTransition : undefined;
+  const isOfWork = [switchover, drills?.last, rollouts?.last].some(
     (work) => orderOf(wall, work?.completionTime) >= orderOf(wall, outage.startTime),
   );
   const hasAlert = notices?.troubles?.some(
     ({ subject, as }) => (subject === 'primary' || subject === 'programs') && as?.severity === 'critical',
   );
-  const isAtWork = (transition ?? drills?.open ?? rollouts?.open) !== undefined;
-  return isAtWork || isOfWork || hasAlert || announced.includes(outage.cause) ? undefined : outage;
+  const isAtWork =
+    (transition !== undefined && isPlanned(transition)) || (drills?.open ?? rollouts?.open) !== undefined;
+  return isAtWork || isOfWork || hasAlert || announced.includes(outage.cause);
 }
 
 /** A program that is starting or loading is no fault, so only the notifications get a finding for it. */
 export function withProgramOutage(context: Context): Context {
-  const outage = unannouncedOutage(context);
-  if (outage === undefined) return context;
   const { status, statusCommand } = context;
-  const { findings = [], currentPrimary = '' } = status;
+  const { findings = [], currentPrimary = '', outage } = status;
+  if (outage === undefined || outage.endTime !== undefined || lacksWrites(outage)) return context;
+  const isHeldUp = findings.some(({ reason }) => reason === Reason.UnitsStopping);
+  if (!isHeldUp && isAnnounced(outage, context)) return context;
   const dated = { ...context, programsDownSince: outage.startTime };
   const own = findings.filter((one) => ['units', 'programs'].includes(topicOf(one).subject ?? ''));
   // A program that has kept running may only be between two heartbeats.

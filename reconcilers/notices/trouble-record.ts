@@ -3,7 +3,7 @@ import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isAnswer } from '../facts/operator-command.ts';
 import { type Clocks, instantOf, stamp, type Wall } from '../facts/time/wall-clock.ts';
-import { findingId, isLatent, underCauses, wholeGroup } from '../findings/reported.ts';
+import { criticalGraceMs, findingId, isLatent, underCauses, wholeGroup } from '../findings/reported.ts';
 import { hasMoved, Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
 import type { Recipient } from './recipients.ts';
@@ -27,7 +27,6 @@ export const calmMs = 30_000;
 const rememberedMs = 300_000;
 /** One that lasted less than this (ms) is not remembered. */
 const shortestMs = 3_000;
-const criticalGraceMs = 30_000;
 /** An incident holds a notification back for at most this long (ms). What lasts longer needs a person. */
 const heldMs = 180_000;
 
@@ -270,20 +269,30 @@ function ending(
   // A change of primary suspends the checks that have no condition.
   const isSuspended = status.transition !== undefined && topicsWith(subject).every((own) => !own.condition);
   if (isSuspended || findings.some((one) => continues(one, trouble, standing, context))) return { trouble };
-  const waitMs = incident !== undefined && known.ofIncident === true ? heldMs : calmMs;
-  if (now - instantOf(wall, wellSince) < waitMs) return { trouble: { ...trouble, wellSince } };
+  const isOver = (one: Trouble): boolean =>
+    one.wellSince !== undefined &&
+    now - instantOf(wall, one.wellSince) >=
+      (incident !== undefined && one.ofIncident === true ? heldMs : calmMs);
+  if (!isOver({ ...trouble, wellSince })) return { trouble: { ...trouble, wellSince } };
   const accepted = findings.filter(({ acknowledged }) => acknowledged === true);
   const isPartly = accepted.some((one) => topicOf(one).subject === subject);
   const title = accepted.some((one) => wasNotified(trouble, one))
     ? 'A warning was acknowledged'
     : ((isPartly ? undefined : topic?.resolved) ?? `Resolved: ${sent.title}`);
-  const next = otherProblems(findings, context) ?? nothingToDo;
-  const text = `The trouble lasted ${formatSeconds((instantOf(wall, wellSince) - instantOf(wall, since)) / 1000)}. ${next}`;
+  const others = (status.notices?.troubles ?? []).filter((one) => one.subject !== subject && !isOver(one));
+  const next = otherProblems(findings, context) ?? allClear(status, others) ?? '';
+  const text =
+    `The trouble lasted ${formatSeconds((instantOf(wall, wellSince) - instantOf(wall, since)) / 1000)}. ${next}`.trimEnd();
   const to = told.filter((name) => recipients.some((one) => one.name === name));
   return { draft: { ...sent, state: 'resolved', subject, title, text, to } };
 }
 
-export const nothingToDo = 'You need not do anything.';
+export const hasOutage = ({ outage }: Status): boolean =>
+  outage !== undefined && outage.endTime === undefined;
+
+/** Nobody is reassured during an outage, or while one of the `remaining` troubles has an open alert. */
+export const allClear = (status: Status, remaining: readonly Trouble[]): string | undefined =>
+  hasOutage(status) || remaining.some(({ as }) => as !== undefined) ? undefined : 'You need not do anything.';
 
 export const otherProblems = (
   findings: readonly ReportedFinding[],

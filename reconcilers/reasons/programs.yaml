@@ -28,7 +28,7 @@ reasons:
   UnitsStopping:
     waitsFor: start
     severity: info
-    meaning: A program is still stopping; systemd kills it after `TimeoutStopSec`.
+    meaning: A program is still stopping; systemd kills it after `TimeoutStopSec`. Critical once the programs have been down for 30 s.
     remedy: Wait, or run `systemctl kill -s KILL UNIT` on that node.
     advice: judgement
     repaired: { ground: transient }

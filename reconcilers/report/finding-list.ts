@@ -1,9 +1,10 @@
 import { say } from '../facts/advice.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { unitsToRun } from '../facts/programs/held-units.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
+import { instantOf } from '../facts/time/wall-clock.ts';
 import { backedUpWrites } from '../findings/backed-up-writes.ts';
 import { withCauses } from '../findings/causes.ts';
 import { discardedData, preservedSnapshots } from '../findings/diverged-data.ts';
@@ -20,7 +21,7 @@ import { persistenceFindings } from '../findings/persistence.ts';
 import { podFindings, unresolvedNames } from '../findings/pods.ts';
 import { fenceFindings } from '../findings/power-fences.ts';
 import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
-import { type Found, isLatent, type Pass, severityOf } from '../findings/reported.ts';
+import { criticalGraceMs, type Found, isLatent, type Pass, severityOf } from '../findings/reported.ts';
 import { scriptFindings } from '../findings/script-writes.ts';
 import { setbackFindings } from '../findings/setbacks.ts';
 import { withheldSettings } from '../findings/settings.ts';
@@ -171,7 +172,9 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   const { host, name } = primary;
   const fault = plan.unitsBlocked ?? unitsFinding(group, primary) ?? missingUnit(unitsToRun(group), primary);
   if (fault === undefined) return [];
-  const first = isSetUpOtherwise({ group }) ?? { ...fault, subject: name };
+  const first =
+    isSetUpOtherwise({ group }) ??
+    (fault.reason === Reason.UnitsStopping ? slowStop(group, fault) : { ...fault, subject: name });
   const others = unitsOn(host).flatMap((unit) => {
     if (unit.runsOnce !== true && unit.result !== 'watchdog' && !isCrashLooping(primary, unit.name))
       return [];
@@ -184,6 +187,14 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   const alike = others.filter(({ reason }) => reason === first.reason);
   const named = first.reason === Reason.UnitsNotRunning ? alike : alike.slice(0, 1);
   return [first, ...others.filter((one) => !named.includes(one))];
+}
+
+/** A slow stop is no fault in itself, but no program starts until it is over. */
+function slowStop({ status: { outage }, now, wall }: GroupFacts, stop: Found): Found {
+  const isDown = outage !== undefined && outage.endTime === undefined;
+  return isDown && now - instantOf(wall, outage.startTime) >= criticalGraceMs
+    ? { ...stop, severity: 'critical' }
+    : stop;
 }
 
 function replicasOutOfSync({ group, primary, plan }: Pass): Found[] {

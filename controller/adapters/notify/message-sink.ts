@@ -66,7 +66,7 @@ export class MessageSink implements Sink {
       subject: 'test',
       severity: 'info',
       title: 'This is a test',
-      text: 'Somebody ran "understudy notify test". Messages about this group arrive here. You need not do anything.',
+      text: 'Somebody ran "understudy notify test". Messages about this group arrive here.',
       time: isoTime(now),
     };
     let delivery = await this.send(message);

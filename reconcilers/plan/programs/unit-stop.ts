@@ -31,7 +31,7 @@ export function stillStopping(node: NodeFacts, { now, wall }: Clocks): Finding |
       ? say`systemd kills what still runs by ${time} at the latest (TimeoutStopSec). To do so now, run on ${name}: ${runOn(name, 'systemctl', 'kill', '-s', 'KILL', ...services)}`
       : `What still runs is killed by ${time} at the latest (TimeoutStopSec).`;
   const advice = say`${active.join(', ')} ${isOrAre(active)} still stopping on ${name}. ${kill}`;
-  return { reason: Reason.UnitsStopping, ...advice, retryInMs: 1_000 };
+  return { reason: Reason.UnitsStopping, subject: name, ...advice, retryInMs: 1_000 };
 }
 
 /**

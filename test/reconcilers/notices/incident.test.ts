@@ -91,3 +91,36 @@ test('a summary of lost writes names their snapshot, even if the spec acknowledg
   assert.match(text, /writes lost.*understudy restore/s);
   assert.doesNotMatch(text, /No snapshot/);
 });
+
+test('a summary of several events gives each a line with its cause, downtime and loss, in order', async () => {
+  const group = await settledGroup(['a', 'b'], 15);
+  const { world } = group;
+  group.edit({ notify });
+  await runLoop(group, 5);
+  world.cut('a', 'b', true);
+  world.write();
+  await runLoop(group, 1);
+  endProcess(world.get('a'), 'crashed', world.now);
+  world.cut('a', 'b', false);
+  await runLoop(group, 25);
+  world.crashUnit('b', group.spec.units[0]?.name ?? '');
+  await runLoop(group, 25);
+  group.edit({ primary: 'b' });
+  await runLoop(group, 2);
+  group.edit({ primary: 'a' });
+  await runLoop(group, 200);
+  const text = sentTo(group, 'after-30').at(-1)?.text ?? '';
+  const [failover, exit, switchover, ...more] = text
+    .split('\n')
+    .filter((line) => /^\d\d:\d\d:\d\dZ /.test(line));
+  assert.match(
+    failover ?? text,
+    /Failover: b is primary now, because Redis on a had exited\..* No writes for .* bytes of writes lost/,
+  );
+  assert.match(exit ?? text, /because a program was not running on b\. The programs were started after/);
+  assert.match(
+    switchover ?? text,
+    /a is primary now, as requested\. The programs were started .* Nothing lost\.$/,
+  );
+  assert.deepEqual(more, []);
+});

@@ -198,3 +198,28 @@ test('a passing state on the way back from an outage is not notified', () => {
   run(300, [primaryDead, standbyDown]);
   assert.deepEqual(run(20, [{ ...standbyDown, reason: 'CandidateSyncing' }]), []);
 });
+
+const outage = { cause: 'PrimaryProcessDead', startTime: new Date(start + 100_000).toISOString() };
+
+test('no recovery says that nothing is to do while programs are down or another alert is open', () => {
+  const down = timeline();
+  down(100, [maxClients]);
+  assert.match(down(40, [], { outage })[0]?.text ?? '', /^The trouble lasted 1 min 40 s\.$/);
+  const run = timeline();
+  run(100, [maxClients, crashLoop]);
+  run(20, [crashLoop]);
+  const [first, last] = run(60, []);
+  assert.doesNotMatch(first?.text ?? assert.fail('nothing was resolved'), /need not/);
+  assert.match(last?.text ?? '', /need not do anything/);
+});
+
+test('programs that load for 30 s page after a failover, but not after a switchover', () => {
+  const time = new Date(start).toISOString();
+  const sentAfter = (kind: 'Failover' | 'Switchover', cause: string): string[] => {
+    const lastTransition = { kind, cause, to: 'b', epoch: 2, startTime: time, completionTime: time };
+    const loading = { cause, startTime: time, unitsStartTime: time };
+    return summary(timeline({ currentPrimary: 'b', lastTransition, outage: loading })(35, []));
+  };
+  assert.deepEqual(sentAfter('Failover', 'PrimaryProcessDead'), ['firing units']);
+  assert.deepEqual(sentAfter('Switchover', 'Requested'), []);
+});
