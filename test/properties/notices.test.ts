@@ -243,15 +243,20 @@ test('every warning or critical finding that lasts is notified', async () => {
   assert.ok(lasting > 0, 'no history had a lasting finding');
 });
 
-test('a webhook without a filter gets every event that a filtered one gets', async () => {
+test('a webhook without a filter gets every event that a filtered one gets, and a summary only once', async () => {
   const hook = { afterSeconds: 5, webhook: { urlFrom } };
   const filtered = noticeKinds.map((kind) => ({ ...hook, name: `only-${kind.toLowerCase()}`, on: [kind] }));
   const sinks = [{ ...hook, name: 'all' }, ...filtered, { slack: { urlFrom } }];
   let compared = 0;
   const check = (_status: Status, _now: number, fresh: readonly Notice[]): void => {
-    for (const { to, title } of fresh.filter((one) => one.to.some((name) => name.startsWith('only-')))) {
+    for (const notice of fresh.filter((one) => one.to.some((name) => name.startsWith('only-')))) {
+      const { to, title, subject, text } = notice;
+      // A summary has the kind of the first event that its sink has selected.
+      const isSame = (other: Notice): boolean =>
+        subject.startsWith('outage-') ? other.subject === subject && other.text === text : other === notice;
       compared += 1;
-      assert.ok(to.includes('all'), `"${title}" went only to ${to.join(', ')}`);
+      const unfiltered = fresh.filter((other) => isSame(other) && other.to.includes('all'));
+      assert.equal(unfiltered.length, 1, `"${title}" went to ${to.join(', ')}`);
     }
   };
   await fc.assert(
