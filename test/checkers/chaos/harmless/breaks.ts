@@ -25,7 +25,8 @@ export const harmfulBreaks: readonly HarmfulBreak[] = [
         'Math.min($backoff($count, $first, $period), $due) -> $backoff($count, $first, 5000)',
     },
     annoyance: 'action-fails-and-standby-stopped',
-    foundAs: /stopped: .*bot/,
+    // Without CONFIG SET, a watchdog that misses renewals cannot close Redis, and may stop it before the programs.
+    foundAs: /stopped: .*bot|disconnected: .*idle client \(direct\)/,
   },
   {
     name: 'lists-all-clients',
