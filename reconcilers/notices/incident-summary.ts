@@ -8,11 +8,18 @@ import { formatSeconds, formatTime } from '../report/quantities.ts';
 import { allClear, type Context, orderOf, otherProblems } from './trouble-record.ts';
 import { isAftermath, isAlarming } from './troubles.ts';
 
+interface Aside {
+  /** The troubles that outlast the incident. */
+  readonly remaining: readonly Trouble[];
+  /** What has happened, without the changes of primary. */
+  readonly besideChanges: readonly string[];
+}
+
 /** The last notification of an incident: what happened, the downtime, the loss, and what is left to do. */
 export function summaryOf(
   incident: Incident,
   context: Context,
-  remaining: readonly Trouble[],
+  { remaining, besideChanges }: Aside,
 ): Pick<Notice, 'title' | 'text' | 'severity'> {
   const { status, wall } = context;
   const { findings = [], history = [], preserved = [] } = status;
@@ -51,7 +58,7 @@ export function summaryOf(
   // A long text is truncated, so a list comes last.
   const lines =
     events.length > 1
-      ? [`${lengthOf(incident, context)}.`, ...next, ...listOf(events, incident, context)]
+      ? [`${lengthOf(incident, context)}.`, ...next, ...listOf(events, besideChanges, context)]
       : [
           storyOf(incident, context, changes),
           only?.downtime || 'No downtime was seen.',
@@ -126,8 +133,7 @@ function eventsOf(
 
 const clockTime = (wall: Wall, time: string): string => formatTime(restamp(wall, time)).replace(/^\S+ /, '');
 
-function listOf(events: readonly IncidentEvent[], { happened }: Incident, { wall }: Context): string[] {
-  const others = happened.filter((one) => !events.some(({ title }) => title === one));
+function listOf(events: readonly IncidentEvent[], others: readonly string[], { wall }: Context): string[] {
   return [
     ...events.map(({ time, title, downtime, loss }) =>
       [clockTime(wall, time), `${title}.`, downtime, loss].filter((part) => part !== '').join(' '),

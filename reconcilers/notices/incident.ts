@@ -4,7 +4,7 @@ import type { Incident } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isPending } from '../facts/replication/snapshot-comparisons.ts';
 import { type Clocks, instantOf, stamp } from '../facts/time/wall-clock.ts';
-import { causeText, outageDowntime, sentences } from '../report/change-lines.ts';
+import { causeText, describeChange, outageDowntime, sentences } from '../report/change-lines.ts';
 import type { News } from '../report/occurrences.ts';
 import { type Alerts, forPeople, joined, webhookAlerts } from './audiences.ts';
 import { summaryOf } from './incident-summary.ts';
@@ -158,7 +158,12 @@ function closed(incident: Incident, earlier: readonly Draft[], context: Context)
   const people = forPeople(context);
   const { troubles, drafts } = troublesAfter({ ...people, status: withSummarised(incident, people) });
   const webhooks = webhookAlerts(context);
-  const { title, text, severity } = summaryOf(incident, context, [...troubles, ...webhooks.troubles]);
+  const { title, text, severity } = summaryOf(incident, context, {
+    remaining: [...troubles, ...webhooks.troubles],
+    besideChanges: incident.happened.filter(
+      (one) => !context.status.history?.some((change) => describeChange(change).title === one),
+    ),
+  });
   const isLast = ({ state, subject }: Draft): boolean =>
     state === 'resolved' &&
     people.status.notices?.troubles?.some((one) => one.subject === subject && one.ofIncident) === true;
