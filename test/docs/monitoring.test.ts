@@ -25,7 +25,7 @@ spec:
 
 test('every notify block of docs/monitoring.md and its reference is a valid part of a group', () => {
   const all = blocks('yaml').filter((block) => block.startsWith('notify:'));
-  assert.equal(all.length, 4);
+  assert.equal(all.length, 5);
   for (const block of all) {
     const parsed = parseFailoverGroup(`${group}${block.replace(/^/gm, '  ')}`, 'group.yaml');
     assert.ok(parsed.ok, JSON.stringify(parsed));
