@@ -7,7 +7,7 @@ import type { BackupStore } from './backup-store.ts';
 import { readBackup, readLaterWrites, removeParts, unpacked } from './backups.ts';
 import { oneChunk, watched } from './chunks.ts';
 import { Damaged } from './failures.ts';
-import { gzipped } from './gzip.ts';
+import { gzipped } from './gzip/gzip.ts';
 import { type Backup, dataName, type Manifest, manifestName, manifestText } from './manifest.ts';
 import { RdbReader } from './rdb/read-rdb.ts';
 import { hasServerLike } from './server-program.ts';

@@ -5,7 +5,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { BackupStore } from '../backup/backup-store.ts';
 import { readLaterWrites } from '../backup/backups.ts';
 import { byteCount } from '../backup/chunks.ts';
-import { gzipped } from '../backup/gzip.ts';
+import { gzipped } from '../backup/gzip/gzip.ts';
 import { type Backup, partNames } from '../backup/manifest.ts';
 import { onlyWrites } from './later-writes.ts';
 import { restoreEnded } from './restore-work.ts';

@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import { constants, crc32, deflateRaw, deflateRawSync, type ZlibOptions } from 'node:zlib';
-import { inBlocks } from './chunks.ts';
+import { inBlocks } from '../chunks.ts';
 import { codedBytes, codeLengths, HuffmanEncoder } from './huffman.ts';
 
 const blockBytes = 1_048_576;

@@ -6,9 +6,9 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { gzipSync, inflateRawSync } from 'node:zlib';
 import fc from 'fast-check';
-import { gzipped } from '../../../../controller/adapters/backup/gzip.ts';
-import { codeLengths, HuffmanEncoder } from '../../../../controller/adapters/backup/huffman.ts';
-import { propertyRuns } from '../../../properties/property-runs.ts';
+import { gzipped } from '../../../../../controller/adapters/backup/gzip/gzip.ts';
+import { codeLengths, HuffmanEncoder } from '../../../../../controller/adapters/backup/gzip/huffman.ts';
+import { propertyRuns } from '../../../../properties/property-runs.ts';
 
 const kinds = {
   nothing: Buffer.alloc(0),
