@@ -49,17 +49,17 @@ export async function crashSteps(lab: Lab, from: NodeName, sinceMs: number): Pro
 }
 
 /**
- * The floor for any manager that uses systemd: from the bots' SIGTERM until their code runs again, in a `systemctl restart` on
- * a host where nothing manages them.
+ * The floor for any manager that uses systemd: from `systemctl stop` until the bots' code runs again after `systemctl start`, on
+ * a host where nothing manages them. `systemctl restart` is no floor, since it does both in one job on one machine.
  */
-export async function plainRestartMs(lab: Lab): Promise<number> {
-  const script = ['start', 'restart', 'stop'].map((verb) => `systemctl ${verb} ${units.join(' ')}`);
-  await shell(lab, thirdMachine, `truncate -c -s 0 /var/lib/quantshift/*.log; ${script.join('; sleep 1; ')}`);
-  const gaps = readBotRecords(lab, [thirdMachine]).map(({ events }) => {
-    const [, stopped, started] = events.filter(({ kind }) => kind === 'start' || kind === 'stop');
-    return (started?.atMs ?? Number.NaN) - (stopped?.atMs ?? Number.NaN);
-  });
-  return Math.round(Math.max(...gaps));
+export async function plainStopAndStartMs(lab: Lab): Promise<number> {
+  const [start, stop] = ['start', 'stop'].map((verb) => `systemctl ${verb} ${units.join(' ')}`);
+  const script = `${start}; sleep 1; date +%s%3N; ${stop}; ${start}; sleep 1; ${stop}`;
+  const begunAt = Number(await shell(lab, thirdMachine, script)) - (Date.now() - monotonicMs());
+  const loaded = readBotRecords(lab, [thirdMachine]).map(
+    ({ events }) => events.findLast(({ kind }) => kind === 'start')?.atMs ?? Number.NaN,
+  );
+  return Math.round(Math.max(...loaded) - begunAt);
 }
 
 export function medianSteps(runs: readonly CrashSteps[]): CrashSteps {

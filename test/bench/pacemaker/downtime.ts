@@ -11,7 +11,7 @@ import { type Contest, type Counted, counted, ratioOf, within } from '../contest
 import { startRemoteClient } from '../lab/remote-client.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import type { Cluster } from './cluster.ts';
-import { type CrashSteps, crashSteps, medianSteps, plainRestartMs } from './crash-steps.ts';
+import { type CrashSteps, crashSteps, medianSteps, plainStopAndStartMs } from './crash-steps.ts';
 import { sum } from './machine-cost.ts';
 import { bothHealthy, forBoth, type System, sideBySide, systems } from './side-by-side.ts';
 
@@ -36,7 +36,7 @@ export interface DowntimeResult {
   readonly crash?: {
     /** The median of each step of Understudy's. */
     readonly steps: CrashSteps;
-    readonly plainRestartMs: Percentiles;
+    readonly plainStopAndStartMs: Percentiles;
     /** How many times as long the programs wait with Pacemaker. */
     readonly pacemakerTimesPrograms: number | undefined;
   };
@@ -72,7 +72,7 @@ export function benchPacemaker(
       for (let run = 1; run <= runs; run += 1) {
         const healthy = await bothHealthy(contest, clusters);
         if (event === 'crash' && healthy.understudy)
-          restarts.push(await plainRestartMs(healthy.understudy.cluster.lab));
+          restarts.push(await plainStopAndStartMs(healthy.understudy.cluster.lab));
         for (const system of run % 2 === 1 ? systems : systems.toReversed()) {
           const start = healthy[system];
           const sinceMs = monotonicMs();
@@ -100,7 +100,11 @@ export function benchPacemaker(
     const pacemakerTimesPrograms = ratioOf(theirs?.p50, ours?.p50);
     return {
       ...result,
-      crash: { steps: medianSteps(traces), plainRestartMs: percentiles(restarts), pacemakerTimesPrograms },
+      crash: {
+        steps: medianSteps(traces),
+        plainStopAndStartMs: percentiles(restarts),
+        pacemakerTimesPrograms,
+      },
     };
   });
 }
