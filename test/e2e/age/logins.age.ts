@@ -26,12 +26,12 @@ const verdict = (stage: RedisStage, isReady: boolean): Promise<Status> =>
     patience,
   );
 
-/** Returns a function that writes the group with another lease. After such an edit, the controller drops every connection. */
+/** Returns a function that writes the group with another `killAfterSeconds`. After such an edit, the controller drops every connection. */
 function editor(stage: RedisStage, spec: object): () => void {
-  let leaseSeconds = 20;
+  let killAfterSeconds = 2;
   return () => {
-    leaseSeconds += 1;
-    stage.writeGroup({ ...spec, failover: { fencing: 'BestEffort', leaseSeconds } });
+    killAfterSeconds = killAfterSeconds === 2 ? 3 : 2;
+    stage.writeGroup({ ...spec, failover: { fencing: 'BestEffort', killAfterSeconds } });
   };
 }
 
