@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { globSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -146,10 +147,8 @@ export class DatabaseStage {
     root = repository,
   ): ControllerProcess {
     const all = { databaseFrom: this.file, stateDir: this.stateDir(identity), identity, ...options };
-    const command = [
-      process.execPath,
-      join(root, 'test/controller/adapters/stores/postgres/controller-main.ts'),
-    ];
+    // A release may have it in another folder.
+    const command = [process.execPath, ...globSync(join(root, 'test/controller/**/controller-main.ts'))];
     const controller = new ControllerProcess([JSON.stringify(all)], { command, env: compileCache });
     this.#stops.push(() => controller.stop());
     return controller;
