@@ -256,7 +256,12 @@ test('a host that falls silent without a word ends the connection', { timeout: 3
 });
 
 test('what a unit is like is told, and one that the host does not know is unknown', async (context) => {
-  const gone = shown('bot.service', { LoadState: 'not-found', ActiveState: 'inactive', MainPID: '0' });
+  const gone = shown('bot.service', {
+    LoadState: 'not-found',
+    ActiveState: 'inactive',
+    MainPID: '0',
+    TasksCurrent: '[not set]',
+  });
   const node = forcedNode(fresh(), ([verb]) =>
     verb === 'observe'
       ? [
