@@ -42,7 +42,12 @@ describe('a Redis that turns the watchdog away, while the waker is connected', {
 
   it('loses its clients on request if it is full and refuses writes, and only then', async (t) => {
     const { stage, primary, client, replica, hold, write, refuses, checks } = await dormantNode(t);
-    const makeRoom = async () => verdict(await stage.run(['make-room', group, '4', redisUnit]));
+    const order = async () => verdict(await stage.run(['make-room', group, '4', redisUnit]));
+    // The waker has one second to answer. After an unknown outcome, the controller asks again too.
+    const makeRoom = async () => {
+      const first = await order();
+      return first.startsWith('unknown') ? order() : first;
+    };
     const isStranded = async () => {
       await checks(2);
       return / stranded/.test((await stage.get(`${run}/wakes-fence`)) ?? '');
