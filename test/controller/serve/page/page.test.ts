@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
@@ -123,9 +123,12 @@ test('in the middle of a failover: what it waits for', async (t) => {
   // The failover waits for a program that ends only once this file is gone.
   const busy = join(tmpdir(), `understudy-busy-${process.pid}`);
   writeFileSync(busy, '');
-  const program = `/bin/sh -c 'trap "" TERM; while [ -e ${busy} ]; do sleep 1; done'\nTimeoutStopSec=600`;
+  const script = `trap "" TERM; while [ -e ${busy} ]; do echo working >>${busy}.log; sleep 1; done`;
+  const program = `/bin/sh -c '${script}'\nTimeoutStopSec=600`;
+  t.after(() => rmSync(`${busy}.log`, { force: true }));
   try {
     const { stage, url } = await served(t, { unit: true, program });
+    await until('the program ignores SIGTERM', async () => existsSync(`${busy}.log`));
     await stage.pair.primary.kill();
     await stage.untilStatus('a failover that has begun', ({ transition }) => transition?.kind === 'Failover');
     await assertShown(url, 'failing-over', /Failover from a to b in progress|b is taking over/);
