@@ -16,6 +16,8 @@ test('while no replica is in sync, where the primary stands is written ever less
 
 test('an API server that drops the field is not written to for it', async () => {
   const group = await alone();
+  // After a minute the group counts as stuck. That is written, and this store would keep the field then.
+  await seconds(group, 90);
   const { primaryLastSeen: _dropped, ...status } = group.status;
   const conditions = (status.conditions ?? []).filter(
     ({ type }) => type !== 'SettingsAlike' && type !== 'ResyncGuarded',
