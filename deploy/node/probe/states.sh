@@ -43,6 +43,18 @@ ask_for_states() { # REDISUNIT UNIT...
 $shown
 END
   look_at_jobs $timers
+  case $blocks$job_blocks in *"${newline}Job="[1-9]*) list_queued_stops ;; esac
+}
+
+# Job= has only the number of a job, which may be a start or a stop.
+list_queued_stops() { # adds a line to $job_blocks
+  local id type stops=''
+  while read -r id _ type _; do
+    [ "$type" != stop ] || stops="$stops $id"
+  done <<END
+$(systemd list-jobs --no-legend --full)
+END
+  job_blocks="${job_blocks}queued-stops$stops$newline"
 }
 
 # systemd counts tasks only where there is a pids controller. The later of two lines counts.

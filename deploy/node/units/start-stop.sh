@@ -130,6 +130,8 @@ stop_units() { # UNIT...
   local kept='' n groups unit word loads actives results jobs pids
   for unit; do
     shift
+    # systemd would stop the address only after the handover, which may be waiting for this command.
+    case $unit in understudy-address-*) [ -e "$run/leaving" ] && release_address "$unit" && continue ;; esac
     is_behind_gate "$unit" || set -- "$@" "$unit"
   done
   [ $# -gt 0 ] || return 0

@@ -35,6 +35,16 @@ onShells("the clients' address", (stage) => {
     ]);
   });
 
+  it('is not waited for beside programs during a handover, behind which its stop is queued', async () => {
+    await stage().unit(unit, 'active', { 'on-stop': ':', 'on-kill': ':' });
+    await stage().unit('bot.service', 'active');
+    await install(stage());
+    await stage().put(`root/run/understudy/${group}/leaving`, '1000\n');
+    assert.equal(verdict(await stage().run(['stop', group, '1', unit, 'bot.service'])), 'done');
+    assert.ok((await stage().called()).includes(`remove ${words}`));
+    assert.equal(await stage().stateOf('bot.service'), 'inactive');
+  });
+
   it('comes while systemd starts its unit, which nobody waits for', async () => {
     await stage().unit(unit);
     await install(stage());

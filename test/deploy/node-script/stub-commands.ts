@@ -18,6 +18,7 @@ esac; }
 [ $verb != daemon-reload ] || for at in "$state"/units/*; do
   sed -n 's/^Environment=//p' "$state/../root/etc/systemd/system/\${at##*/}.d/understudy.conf" >"$at/Environment" 2>/dev/null
 done
+[ $verb != list-jobs ] || exec cat "$state/jobs" 2>/dev/null
 code=0 gap=''
 for unit in $units; do
   at=$state/units/$unit

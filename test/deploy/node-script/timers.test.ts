@@ -39,6 +39,14 @@ onShells('a timer', (stage) => {
     assert.partialDeepStrictEqual(await observed(), failed);
   });
 
+  it('has stopped although a stop of its job is still queued', async () => {
+    await set('inactive', 'inactive', { Job: '81' });
+    await stage().put('state/jobs', ` 81 ${job} stop  waiting\n`);
+    assert.equal((await observed())?.state, 'stopped');
+    await stage().put('state/jobs', ` 81 ${job} start waiting\n811 ${bot} stop  running\n`);
+    assert.equal((await observed())?.state, 'stopping');
+  });
+
   it('has stopped only when its job has, with no process left and no start queued', async () => {
     const alone = { state: 'stopping', onlyJobRuns: true };
     for (const [state, files, expected] of [

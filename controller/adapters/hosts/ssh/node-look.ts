@@ -1,3 +1,4 @@
+import { isAddressUnit } from '../../../../crd/spec/address-spec.ts';
 import { isTimer } from '../../../../crd/spec/unit-spec.ts';
 import type { HostView, LeaseView, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { copyOfLine, listedCopies } from '../../../ports/files/copy-index.ts';
@@ -41,9 +42,11 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
   const gates = gatesIn(lines);
   const unguarded = new Set(lines.flatMap((line) => /^unguarded (\S+)$/.exec(line)?.[1] ?? []));
   const views = names.map((name, index) => {
-    const own = shown.get(index) ?? [];
+    const [own = [], ...ofJobs] = [shown.get(index) ?? [], ...(jobs.get(index) ?? [])].map((block) =>
+      block.filter((line) => !isQueuedStop(line, name, facts)),
+    );
     const view = isTimer(name)
-      ? timerView(name, { lines: own, jobs: jobs.get(index) ?? [], unguarded }, uptime)
+      ? timerView(name, { lines: own, jobs: ofJobs, unguarded }, uptime)
       : (index === 0 ? unitView : programView)(name, own, uptime);
     const gate = gates.get(index);
     if (view === undefined) return view;
@@ -76,6 +79,13 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
     ...(facts.has('stopped-redis') && { redisStoppedByWatchdog: true }),
     lease,
   };
+}
+
+/** An older script lists no stops. While Redis is about to stop, the stop of the virtual IP is queued behind the handover. */
+function isQueuedStop(line: string, unit: string, facts: ReadonlyMap<string, string>): boolean {
+  if (!line.startsWith('Job=')) return false;
+  const stops = facts.get('queued-stops')?.split(' ');
+  return stops?.includes(line.slice('Job='.length)) ?? (isAddressUnit(unit) && facts.has('leaving'));
 }
 
 const gateStates = ['closed', 'waiting', 'open', 'ignored'] as const;

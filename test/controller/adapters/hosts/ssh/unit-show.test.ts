@@ -121,3 +121,15 @@ test('a program whose start waits for another unit is starting, and has not ende
   assert.deepEqual([bot?.state, bot?.isQueued, bot?.endedSeconds], ['starting', true, undefined]);
   assert.deepEqual([idle?.state, look?.redisUnit?.state], ['stopped', 'stopped']);
 });
+
+test('a queued stop is no start, and with an older script that goes for the virtual IP in a handover', () => {
+  const names = ['redis.service', 'bot.service', 'understudy-address-10.92.3.30.service'];
+  const blocks = names.flatMap((name, at) => [`unit ${at}`, ...shown(name, { ...down, Job: `81${at}` })]);
+  const facts = ['uptime 100', 'epoch 1', `boot ${'0'.repeat(36)}`, 'lease absent'];
+  const states = (...more: string[]) =>
+    nodeLook([...facts, ...blocks, ...more], names)?.units.map(({ state }) => state);
+  assert.deepEqual(states('queued-stops 81 811'), ['stopped', 'starting']);
+  assert.deepEqual(states('leaving waits', 'queued-stops'), ['starting', 'starting']);
+  assert.deepEqual(states('leaving waits'), ['starting', 'stopped']);
+  assert.deepEqual(states(), ['starting', 'starting']);
+});
