@@ -26,10 +26,12 @@ renew() { # UNTIL
 }
 
 # The waker gets a SIGTERM however the watchdog ends, and a second to wake the fence. A command that hangs is killed then.
+# A shutdown or `systemctl rescue` does not stop it: the controller relies on the lease until the machine is off.
 run_watch() { # SCRIPT
   $limiter "$patience" systemd-run --quiet --collect --unit="$watch" --description="Understudy's dead-man watch of $group" \
     --property=Restart=always --property=RestartSec=1 --property=StartLimitIntervalSec=0 \
     --property=KillMode=control-group --property=TimeoutStopSec=1 \
+    --property=DefaultDependencies=no --property=IgnoreOnIsolate=yes \
     --property=OOMScoreAdjust=-900 /bin/sh "$1" watch "$group" >/dev/null 2>"$run/arm-error" 9>&-
 }
 arm() { # UNTIL TERMS DEADLINE REDISPORT PEERS UNIT...
@@ -44,12 +46,12 @@ arm() { # UNTIL TERMS DEADLINE REDISPORT PEERS UNIT...
     replace "$script" "$UNDERSTUDY_NODE_TEXT"
   fi
   replace "$run/terms" "$*"
-  shown=$(systemd show --property=ExecStart,KillMode,MainPID -- "$watch") || unknown 'systemd does not answer'
+  shown=$(systemd show --property=ExecStart,DefaultDependencies,MainPID -- "$watch") || unknown 'systemd does not answer'
   ! is_watch_current "$1" || return 0
   replace "$run/state" armed
   case $shown in
-    # The unit of an older script kills the waker without warning.
-    *KillMode=mixed*) ;;
+    # The unit of an older script is stopped by a shutdown, and a restart would keep its properties.
+    *DefaultDependencies=yes*) ;;
     # A restart is one job of systemd: if this script is killed, the node is not left without a watchdog.
     *" $script watch "*)
       systemd restart -- "$watch" 2>/dev/null || unknown 'the watchdog cannot be restarted'
@@ -65,7 +67,7 @@ arm() { # UNTIL TERMS DEADLINE REDISPORT PEERS UNIT...
 is_watch_current() { # TERMS; needs $script and $shown
   local pid terms
   { read -r pid terms <"$run/started"; } 2>/dev/null && [ "$terms" = "$1" ] || return 1
-  case $shown in *KillMode=mixed*) return 1 ;; *" $script watch "*) ;; *) return 1 ;; esac
+  case $shown in *DefaultDependencies=yes*) return 1 ;; *" $script watch "*) ;; *) return 1 ;; esac
   case $shown$newline in *"MainPID=$pid$newline"*) ! runs_replaced_script "$pid" ;; *) return 1 ;; esac
 }
 

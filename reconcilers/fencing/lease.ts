@@ -6,6 +6,8 @@ import { hasNoHeir } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { LastRenewal, Memory, NodeMemory } from '../facts/memory.ts';
 import { longestUnseenMs, nodeMemory, roleName } from '../facts/memory.ts';
+import type { LeaseView } from '../facts/observation.ts';
+import { processEvidence } from '../facts/process-evidence.ts';
 import { epochOf } from '../facts/situation.ts';
 import { lastReception, lastReplicaContact } from './replica-contact.ts';
 import type { Watchdog } from './watchdog-times.ts';
@@ -35,13 +37,11 @@ export function renewals(
   const leaseSeconds = leaseSecondsOf(spec);
   const due = new Map<string, LeaseTerms>();
   const wanted = leaseSeconds > 0;
-  const agent = Object.values(memory.nodes).some(({ previousView }) => previousView?.otherAgent === true);
   for (const { name } of spec.nodes) {
     const isWanted = wanted && !hasNoHeir(spec.nodes, status.drainedNodes ?? [], name);
     const known = status.nodes?.find((node) => node.name === name)?.lease;
-    // For a paused group, or beside another failover agent, no new watch is armed, but a running one is still renewed.
     const isArmed = known !== undefined && known.state !== 'absent';
-    const concerns = isWanted ? (!spec.paused && !agent) || isArmed : isArmed;
+    const concerns = isWanted ? mayArm(spec, memory) || isArmed : isArmed;
     const remembered = nodeMemory(memory, name);
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
     if (!concerns || remembered.hostAnswers !== true) continue;
@@ -54,6 +54,28 @@ export function renewals(
     });
   }
   return due;
+}
+
+/** For a paused group, or beside another failover agent, no new watch is armed, but a running one is still renewed. */
+const mayArm = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boolean =>
+  !paused && !Object.values(nodes).some(({ previousView }) => previousView?.otherAgent === true);
+
+/**
+ * The lease to record for a node. A shutdown stops the watchdog of an older script first. A standby that goes down without
+ * programs is as an expired lease would leave it, and only a controller that has probed it again starts one there.
+ */
+export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeFacts): LeaseView | undefined {
+  const { name, host } = node;
+  if (host.state !== 'answers') return undefined;
+  if (host.lease?.state !== 'absent' || leaseSecondsOf(spec) === 0 || !mayArm(spec, memory))
+    return host.lease;
+  const mayLead = (status.currentPrimary ?? name) === name || status.transition?.to === name;
+  const isIdle = !mayLead && node.primary === undefined && node.activeUnits?.length === 0;
+  const redis = processEvidence(host);
+  const goesDown =
+    node.isLeaving || (isWatched(node) && (redis === 'stopping' || redis === 'stoppedCleanly'));
+  if (!isIdle || !goesDown) return host.lease;
+  return { state: 'expired', killAfterSeconds: killAfterSecondsOf(spec.failover) };
 }
 
 /**

@@ -27,6 +27,7 @@ import { lagBytes } from '../facts/replication/replication-link.ts';
 import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts';
 import type { Overrides } from '../facts/situation.ts';
 import { fencesOnRecord } from '../fencing/fence-orders.ts';
+import { effectiveLease } from '../fencing/lease.ts';
 import { currentFences } from '../fencing/proofs.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
 import { withFields } from '../fields.ts';
@@ -154,7 +155,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
         unannounced: (data === undefined ? recorded?.unannounced : data.isUnannounced) || undefined,
         logFile: redisLogFile(node),
         ...addressesOnRecord(group, node),
-        lease: withClosing(leaseOf(node, leaseSecondsOf(group.spec)), node),
+        lease: withClosing(leaseOf(group, node), node),
         outsideReplica: node.hasOutsideReplica || undefined,
         redisOutsideUnit: node.runsOutsideUnit || undefined,
         inSync:
@@ -186,10 +187,13 @@ function lagOf({ name, replica, recorded }: NodeFacts, primary: NodeFacts | unde
 }
 
 /** The last report of its watch: while the host is silent, the end of the lease is counted from it. */
-function leaseOf({ host, data, memory, recorded }: NodeFacts, leaseSeconds: number): NodeStatus['lease'] {
+function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
+  const { host, data, memory, recorded } = node;
   if (host.state !== 'answers') return recorded?.lease;
-  if (host.lease === undefined) return undefined;
-  const { state, refusesAll, killAfterSeconds } = host.lease;
+  const lease = effectiveLease(group, node);
+  if (lease === undefined) return undefined;
+  const { state, refusesAll, killAfterSeconds } = lease;
+  const leaseSeconds = leaseSecondsOf(group.spec);
   const last = state === 'absent' ? 0 : (recorded?.lease?.seconds ?? 0);
   // Until a look has announced a shorter lease to the node, the longer one lasts there.
   const announced = memory.leaseTold === leaseSeconds ? leaseSeconds : Math.max(leaseSeconds, last);

@@ -4,7 +4,7 @@
 reset_unit() { echo "understudy-reset-$group.service"; }
 reset_drop_in() { echo "/etc/systemd/system/soft-reboot.target.d/understudy-$group.conf"; }
 
-# It runs only after the programs, Redis and the watchdog have stopped: a watchdog that loses its terms exits.
+# It runs only after the programs and Redis have stopped, since they need the watchdog until then.
 put_reset() {
   local folder="/run/understudy/$group"
   put "/etc/systemd/system/$(reset_unit)" 644 <<END_OF_UNIT
@@ -20,6 +20,7 @@ Before=final.target systemd-soft-reboot.service
 Type=oneshot
 UMask=077
 TimeoutStartSec=30
+ExecStart=-/bin/sh -c 'systemctl stop understudy-lease-$group.service'
 ExecStart=/bin/sh -c 'rm -rf $folder /run/understudy-gates/$group /run/systemd/system/*.d/$no_restart_file'
 ExecStart=/bin/sh -c 'mkdir -p $folder && cat /proc/sys/kernel/random/uuid >$folder/boot'
 END_OF_UNIT

@@ -98,9 +98,12 @@ onShells('arm', (stage) => {
     assert.deepEqual(await armAgain(armed(), { MainPID: '777' }), ['systemctl restart']);
   });
 
-  it('replaces a unit that would kill the waker without a SIGTERM', async () => {
-    assert.deepEqual(await armAgain(armed(), { KillMode: 'mixed' }), ['systemctl stop', 'systemd-run']);
-    assert.match((await stage().called()).at(-1) ?? '', /KillMode=control-group /);
+  it('replaces a unit that a shutdown would stop', async () => {
+    assert.deepEqual(await armAgain(armed(), { DefaultDependencies: 'yes' }), [
+      'systemctl stop',
+      'systemd-run',
+    ]);
+    assert.match((await stage().called()).at(-1) ?? '', /KillMode=control-group .*DefaultDependencies=no /);
   });
 
   it('is taken back by disarm, login and all', async () => {

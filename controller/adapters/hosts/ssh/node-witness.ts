@@ -84,7 +84,7 @@ export class NodeWitness {
     const { lease } = first.look;
     const watched = this.setUp(this.#options.units);
     const isTooOld = watched.length === 0 && this.#needsUnits && first.look.isOutdated === true;
-    // A machine that shuts down has ended its watch, and starts nothing any more.
+    // An older script cannot start a watchdog on a machine that shuts down.
     if (isTooOld || first.look.leaving !== undefined) return this.#view(first.look, lease);
     const order = leaseOrder(renewal.lease, watched, this.#options.script.version);
     if (lease.state === 'absent' || lease.terms !== order.terms || !this.#isToldByUs) {

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { proofOfStop } from '../../../reconcilers/fencing/proofs.ts';
+import { nodeStatuses } from '../../../reconcilers/report/status-report.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
+import type { GroupTerms, NodeTerms } from '../group-of.ts';
+import { cutOff, groupOf, machine, now, openSwitchover, primaryView } from '../group-of.ts';
+
+const unwatched = { lease: { state: 'absent' } } as const;
+const leaving = { ...unwatched, leaving: 'goes' } as const;
+const idle: NodeTerms = { host: machine('stopped', leaving) };
+const neverWatched = { recorded: { lease: { state: 'absent', seconds: 15 } } } as const;
+const withoutRedis: NodeTerms = {
+  redis: { state: 'refused' },
+  host: machine('stopped', { ...unwatched, redisUnit: plainUnit('redis-server.service', 'stopped') }),
+};
+
+/** The proof for ct101 a minute after this last probe, from its record alone. */
+function proofAfter(ct101: NodeTerms, terms: GroupTerms = {}) {
+  const [, recorded = {}] = nodeStatuses(groupOf({ ...terms, nodes: { ct101 } }), 'ct100');
+  const silent = cutOff(60);
+  const contact = { ct100: { until: now - 60_000, isOver: true } };
+  const memory = { ...silent.memory, replicaContact: contact, reception: contact };
+  const group = groupOf({ nodes: { ct101: { ...silent, memory, recorded } } });
+  return proofOfStop(nodeOf(group, 'ct101'), group);
+}
+
+test('a standby whose shutdown has stopped its watchdog is proved free of programs', () => {
+  for (const node of [idle, { ...idle, ...neverWatched }, withoutRedis])
+    assert.equal(proofAfter(node), 'LeaseExpired');
+});
+
+const unproved: readonly (readonly [string, NodeTerms, GroupTerms?])[] = [
+  ['its program was still stopping', { host: machine('stopping', leaving) }],
+  ['it was not going down', { host: machine('stopped', unwatched) }],
+  ['it never had one, and only its Redis was down', { ...withoutRedis, ...neverWatched }],
+  ['its Redis was a primary', { ...idle, redis: primaryView() }],
+  ['it is the primary on record', withoutRedis, { status: { currentPrimary: 'ct101' } }],
+  ['it was being promoted', idle, { status: openSwitchover() }],
+  ['the group was paused', idle, { spec: { paused: true } }],
+];
+for (const [when, node, terms] of unproved)
+  test(`a node without a watchdog is not proved free of programs if ${when}`, () => {
+    assert.equal(proofAfter(node, terms), undefined);
+  });
