@@ -20,6 +20,7 @@ import { failingPinNow } from './facts/replication/node-addresses.ts';
 import { closedNow, preservingAfterLook } from './facts/replication/preserving.ts';
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
 import { isPersistent } from './facts/replication/server-abilities.ts';
+import { blackoutNow } from './facts/time/blackout.ts';
 import { absentMs } from './facts/time/watched-time.ts';
 import { fenceNow } from './fencing/fence-answers.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
@@ -45,6 +46,7 @@ export function noteLook(probed: GroupFacts): Memory {
   return {
     ...memory,
     ...heartbeatsNow(group, primary),
+    blackout: blackoutNow(group),
     nodes: Object.fromEntries(nodes.map((node) => [node.name, noteNode(group, node, primary)])),
   };
 }

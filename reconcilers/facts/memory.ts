@@ -361,6 +361,13 @@ export interface Memory {
   /** What is known of the programs' signs of life, by unit. */
   readonly heartbeats?: Readonly<Record<string, HeartbeatMemory>>;
   readonly repetitions?: readonly Repetition[];
+  readonly blackout?: Blackout | undefined;
+}
+
+/** A time (ms) in which every Redis was unreachable. Without `to`, it still lasts. */
+export interface Blackout {
+  readonly from: number;
+  readonly to?: number;
 }
 
 export const emptyMemory: Memory = { nodes: {} };

@@ -3,6 +3,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { longestUnseenMs, type NodeMemory } from '../facts/memory.ts';
 import { addressOf, type RedisView, type ReplicaView, type ServerView } from '../facts/observation.ts';
 import { type ProcessEvidence, processEvidence } from '../facts/process-evidence.ts';
+import { timeoutsCountFrom } from '../facts/time/blackout.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { branchedOff, isStale, whyUnverified } from './stale-primary.ts';
 
@@ -36,8 +37,6 @@ const forever: Evidence['heldMs'] = {
 export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
   const { now } = group;
   const { data } = node;
-  const { lostSince: lost } = node.memory;
-  const isOffAlone = lost === undefined && isOff(node);
   // The change has begun, and then our own order has changed what the witnesses say.
   const isFenced = node.off === 'PoweredOff' && group.status.transition?.from === node.name;
   return {
@@ -52,11 +51,17 @@ export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
       : {
           port: watchedMs(group, portSince(node, now)),
           host: watchedMs(group, hostSince(node, now)),
-          links: isOffAlone
-            ? Number.POSITIVE_INFINITY
-            : watchedMs(group, lost ?? now) - copyWaitMs(group.nodes, node.name),
+          links: linksDownMs(group, node),
         },
   };
+}
+
+function linksDownMs(group: GroupFacts, node: NodeFacts): number {
+  const { lostSince: lost } = node.memory;
+  if (lost === undefined && isOff(node)) return Number.POSITIVE_INFINITY;
+  const downMs = watchedMs(group, lost ?? group.now) - copyWaitMs(group.nodes, node.name);
+  const mayBeCutOff = node.redis.state === 'silent' && !isOff(node);
+  return mayBeCutOff ? Math.min(downMs, group.now - timeoutsCountFrom(group)) : downMs;
 }
 
 function portEvidence(group: GroupFacts, node: NodeFacts): Evidence['port'] {
