@@ -37,7 +37,7 @@ const nodeFields = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Drains the node for maintenance: the primary and the programs move away, and it never takes over. For a temporary drain, run understudy drain instead.',
+      'Drains the node for maintenance: the primary and the programs move away. It is promoted only to hand back data that would otherwise be lost. For a temporary drain, run understudy drain instead.',
     ),
 });
 

@@ -98,6 +98,10 @@ export const internalSchema = z
       .optional()
       .describe('The data of unreachable pods, to judge whether the group can do without their volumes'),
     cleanStop: cleanStopSchema.optional(),
+    vacated: z
+      .array(z.string().describe('Name of the node'))
+      .optional()
+      .describe('The drained nodes that the primary has left, so that their maintenance may have begun'),
     faults: z.array(faultSchema).optional().describe('The faults of nodes that a single probe cannot show'),
     resyncGuard: z
       .enum(['Verified', 'Unverified'])

@@ -34,6 +34,21 @@ export const isDrained = (
 ): boolean => drained.some(({ name }) => name === node.name);
 
 /**
+ * Whether the node has been a standby during its drain. Its programs may then be half installed, so none starts there, even if
+ * it is promoted for its data. Until a drained primary has handed over, its programs are kept running.
+ */
+export function isVacated(
+  group: Pick<GroupFacts, 'drained' | 'status'>,
+  { name }: { readonly name: string },
+): boolean {
+  if (!isDrained(group, { name })) return false;
+  const { currentPrimary = name, transition, failedAttempt, internal } = group.status;
+  const target = transition?.kind === 'Failover' ? undefined : transition?.to;
+  const isInUse = [currentPrimary, transition?.from, target, failedAttempt?.back].includes(name);
+  return !isInUse || internal?.vacated?.includes(name) === true;
+}
+
+/**
  * Whether no other node may take over from this one. Then it must go on by itself, whatever becomes of the others and of a
  * controller beside them: it neither refuses writes nor ends its programs when it is left alone.
  */

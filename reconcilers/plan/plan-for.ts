@@ -14,6 +14,7 @@ import type { Change } from '../transition/change.ts';
 import { isUnderWay, openTransition, stepOf } from '../transition/open-transition.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import { admissible, admitOnly, heldBack, revokeWhileDown, separatePrimaries } from './admission.ts';
+import { allowStop } from './allow-stop.ts';
 import { failover } from './failover.ts';
 import { refusedRole, restoreGuards } from './followers.ts';
 import { guardWhilePaused } from './paused-guard.ts';
@@ -96,7 +97,12 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | unde
     ...(current === undefined ? [] : revokeWhileDown(group, nodeOf(group, current))),
   ];
   const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
-  if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {
+  // A standby that is shutting down keeps its data, and the primary then waits for its return.
+  if (
+    isStale &&
+    blocked?.reason === Reason.NoEligibleCandidate &&
+    !nodes.some(({ isLeaving }) => isLeaving)
+  ) {
     const plan = withoutRescue(group, nodeOf(group, current), blocked);
     return { ...plan, actions: [...others, ...plan.actions, ...(remedy === undefined ? [] : [remedy])] };
   }
@@ -158,31 +164,6 @@ function strike({ status, spec }: Pick<GroupFacts, 'status' | 'spec'>): Effect[]
   const units = kind === 'kill-redis' ? [spec.redis.unit] : services;
   return [{ kind: 'kill', node, units }];
 }
-
-/** How long (ms) a standby may be away until the primary's host does not wait for it any more: longer than a reboot takes. */
-const mayComeBackMs = 60_000;
-
-/** Hosts on which Redis waits for another primary before it stops, and that need not wait any more. */
-function allowStop(
-  group: GroupFacts,
-  { current, change }: Pick<PrimaryVerdict, 'current' | 'change'>,
-  planned: readonly Effect[],
-): EffectOf<'allowStop'>[] {
-  const isBusy = ({ name }: NodeFacts) =>
-    change !== undefined || planned.some((action) => 'node' in action && action.node === name);
-  const mayStop = (node: NodeFacts): boolean => {
-    if (group.spec.paused) return true;
-    if (isBusy(node)) return false;
-    return node.name === current ? hasNobody(group, node) : node.primary === undefined;
-  };
-  return group.nodes
-    .filter((node) => node.host.state === 'answers' && node.host.leaving === 'waits' && mayStop(node))
-    .map(({ name: node }) => ({ kind: 'allowStop', node }));
-}
-
-/** Every standby has been out of sync for a while, so the primary would wait in vain. */
-const hasNobody = ({ nodes, now }: GroupFacts, primary: NodeFacts): boolean =>
-  othersThan(nodes, primary).every(({ memory }) => now - (memory.outOfSyncSince ?? now) >= mayComeBackMs);
 
 /** A change of primary, from its record to the last repointed replica. */
 function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | undefined): Plan {

@@ -1,9 +1,11 @@
+import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { pastOf } from '../facts/last-seen.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { holdsMore } from '../lineage/ranking.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
+import { isStale } from './stale-primary.ts';
 
 /**
  * The best node to take over from a dead `from` (or `from` itself, if it was only demoted). First counts who has the most
@@ -32,7 +34,9 @@ export function chooseSuccessor(
   const eligible = current.filter(
     ({ inSyncWith }) => !current.some(({ name, primary }) => primary && name === inSyncWith),
   );
-  const preferred = byPreference(group, eligible, from);
+  const isAskedEligible = eligible.some(({ name }) => name === asked);
+  const rescuers = isAskedEligible ? [] : drainedRescuers(group, from, eligible);
+  const preferred = byPreference(group, [...eligible, ...rescuers], from);
   const most = withMostData(group, preferred);
   if (most === undefined) return { refusals };
   // safeguard: most-data
@@ -42,6 +46,19 @@ export function chooseSuccessor(
     equals.find(({ data }) => data?.diskFailing !== true) ??
     most;
   return { name: best.name };
+}
+
+/** A drained node takes over only if another node would otherwise open on older data. The drain then moves the primary on. */
+function drainedRescuers(group: GroupFacts, from: NodeFacts, eligible: readonly NodeFacts[]): NodeFacts[] {
+  const others = from.replica === undefined ? eligible : [...eligible, from];
+  if (others.length === 0 && !isStale(group, from)) return [];
+  const undrained = { ...group, drained: [] };
+  return othersThan(group.nodes, from).filter(
+    (node) =>
+      isDrained(group, node) &&
+      others.every((other) => outranks(group, node, other)) &&
+      whyNotTakeOver({ group: undrained, node, from, planned: false }) === undefined,
+  );
 }
 
 /**

@@ -2,7 +2,6 @@ import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
 import { endedHistories, pastOf, sightOnRecord } from '../facts/last-seen.ts';
@@ -147,8 +146,7 @@ function waitFor(
 
 function isAwaited(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
   const { data, off, recorded, memory } = node;
-  if (data !== undefined || off !== undefined || recorded?.inSync === undefined || isDrained(group, node))
-    return false;
+  if (data !== undefined || off !== undefined || recorded?.inSync === undefined) return false;
   if (recorded.inSync) return true;
   // It may have stopped a moment before its primary, as when a whole site shuts down.
   const { replicationId = '', syncedOffset: offset = 0 } = group.status.primaryLastSeen ?? {};

@@ -131,7 +131,7 @@ reasons:
     severity: info
     failsDoctor: true
     inDoctor: { subject: drained, urgency: 2 }
-    meaning: "The node is drained: the primary moves off it, and it does not take over. A primary that has left `spec.nodes` counts as drained until it has handed over."
+    meaning: "The node is drained: the primary moves off it. It is promoted only to hand back data that would otherwise be lost. A primary that has left `spec.nodes` counts as drained until it has handed over."
     remedy: "After maintenance, run `understudy undrain NODE`, or remove `drain: true` from the spec."
     advice: safe
     repaired: { ground: deliberate }

@@ -1,6 +1,8 @@
 /** What later decisions need of this pass. They read these fields of `status.internal`, and never the report. */
+
 import { type Fault, faultReasons, type Internal } from '../../crd/status/internal-status.ts';
 import type { Condition } from '../../crd/status.ts';
+import { isVacated } from '../facts/drained-nodes.ts';
 import { podLoss } from '../findings/pods.ts';
 import { type Found, isSameFinding, type Pass } from '../findings/reported.ts';
 import { cleanStopOf } from '../primary/clean-stop.ts';
@@ -16,6 +18,7 @@ export function passRecord(pass: Pass, found: readonly Found[], guarded?: Condit
   const isAnyUp = nodes.some(({ data }) => data !== undefined);
   return {
     cleanStop: cleanStopOf(pass.group),
+    vacated: pass.group.drained.filter((node) => isVacated(pass.group, node)).map(({ name }) => name),
     faults: faultsIn(pass, found),
     resyncGuard: isAnyUp ? guardStates[guarded ?? 'False'] : status.internal?.resyncGuard,
     refusedSetting: blocked?.reason === Reason.SettingRefused ? blocked.message : undefined,

@@ -2,6 +2,7 @@ import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { Status, Transition } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
+import { isVacated } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isBehindGate, type UnitView } from '../facts/observation.ts';
 import { unitsToRun } from '../facts/programs/held-units.ts';
@@ -59,8 +60,9 @@ function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Ca
   if (from === undefined || !isPlanned({ kind }) || cause === Reason.PutBack) return undefined;
   const primary = nodeOf(group, to);
   const old = nodeOf(group, from);
-  // On a host that is shutting down, the programs would not even start.
-  if (primary.primary === undefined || old.inSyncWith !== to || old.isLeaving) return undefined;
+  if (primary.primary === undefined || old.inSyncWith !== to) return undefined;
+  // The programs would not even start there.
+  if (old.isLeaving || isVacated(group, old)) return undefined;
   const refusal = isRefusalExpected(primary, group) ? undefined : group.progress?.unitsRefusal;
   return refusal ?? failedTrial(primary, group);
 }

@@ -4,6 +4,7 @@ import type { Effect, EffectOf } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { joined, say } from '../../facts/advice.ts';
+import { howToUndrain, isVacated } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { isBehindGate, isUnitDown, withoutLeftovers } from '../../facts/observation.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
@@ -72,8 +73,9 @@ export function startBeside(
   node: NodeFacts,
   stops: readonly EffectOf<'stopUnits'>[],
 ): UnitStart {
-  const units = idleUnits(group, node);
-  const refusal = whyNotRunUnits(group, node);
+  const idle = idleUnits(group, node);
+  const units = isVacated(group, node) ? idle.filter(isAddressUnit) : idle;
+  const refusal = units.length < idle.length ? keptOffDrained(group, node) : whyNotRunUnits(group, node);
   const blocked = refusal === undefined ? {} : { blocked: refusal };
   // systemd starts nothing on a host that is shutting down.
   if (units.length === 0 || node.isLeaving) return { actions: [], ...blocked };
@@ -94,6 +96,11 @@ export function startBeside(
   const loop = starts?.refusal === undefined ? crashLoop(group, node) : undefined;
   return { actions, blocked: { ...(loop ?? doNotStay(node, held, starts?.refusal)), retryInMs } };
 }
+
+const keptOffDrained = (group: GroupFacts, { name }: NodeFacts): Finding => ({
+  reason: Reason.UnitsNotRunning,
+  ...say`The programs start on another node once it has copied the data of ${name}. They may be half installed on ${name}, because it is drained. ${howToUndrain(group, name)}`,
+});
 
 /** A host may refuse a whole start because of one unit. So programs that the primary has moved for start last, by themselves. */
 function inBatches({ status: { hungUnits = [] } }: GroupFacts, units: readonly string[]): string[][] {

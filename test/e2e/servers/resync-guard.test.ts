@@ -91,9 +91,20 @@ describe('the resync guard', { concurrency: 3 }, () => {
     await group.untilReady();
   });
 
-  test('a drained standby with the only data is preserved before it resyncs', async (t) => {
+  test('a drained standby with the only data hands it back', async (t) => {
     const group = await guardedGroup(t, { hosts: true });
     await group.command('drain', 'b');
+    await restartEmpty(group.a);
+    await group.until(
+      'the way back',
+      async () => (await group.status()).lastTransition?.cause === 'NodeDrained',
+    );
+    await group.untilPrimary(group.a);
+    assert.equal(await group.a.keys(), 200);
+  });
+
+  test('a standby at priority 0 with the only data is preserved before it resyncs', async (t) => {
+    const group = await guardedGroup(t, { hosts: true, config: { b: ['replica-priority 0'] } });
     await restartEmpty(group.a);
     await assertPreserved(group, group.b);
     await group.untilPrimary(group.a);

@@ -114,6 +114,24 @@ const stops: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
     ['allowStop ct100'],
   ],
   [
+    'nor for an absent one while the shutdown keeps the programs down',
+    { nodes: { ct100: { host: waiting('stopped') }, ct101: downFor(20) } },
+    ['allowStop ct100'],
+  ],
+  [
+    'nor for a drained one',
+    {
+      nodes: { ct100: { redis: alone, host: waiting('running') } },
+      overrides: { drains: [{ node: 'ct101' }] },
+    },
+    ['allowStop ct100'],
+  ],
+  [
+    'two nodes that shut down together do not wait for each other',
+    { nodes: { ct100: { redis: alone, host: waiting('stopped') }, ct101: { host: waiting('stopped') } } },
+    ['allowStop ct100', 'allowStop ct101'],
+  ],
+  [
     'a paused group holds nothing back',
     { nodes: { ct100: { redis: alone, host: waiting('running') } }, spec: { paused: true } },
     ['allowStop ct100'],

@@ -308,7 +308,7 @@ spec:
                           - rule: has(self.agent) || (has(self.ssh) && has(self.command) && has(self.confirm))
                             message: a fence needs agent, or ssh with command and confirm
                       drain:
-                        description: "Drains the node for maintenance: the primary and the programs move away, and it never takes over. For a temporary drain, run understudy drain instead."
+                        description: "Drains the node for maintenance: the primary and the programs move away. It is promoted only to hand back data that would otherwise be lost. For a temporary drain, run understudy drain instead."
                         type: boolean
                     x-kubernetes-validations:
                       - rule: "!(has(self.ssh) && has(self.local))"
@@ -5173,6 +5173,12 @@ spec:
                         isComplete:
                           description: A replica was connected to the end, so no write lies beyond
                           type: boolean
+                    vacated:
+                      description: The drained nodes that the primary has left, so that their maintenance may have begun
+                      type: array
+                      items:
+                        description: Name of the node
+                        type: string
                     faults:
                       description: The faults of nodes that a single probe cannot show
                       type: array
