@@ -7,7 +7,7 @@ import { appendFileSync, openSync, readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { hostname } from 'node:os';
 
-const tickMs = 5;
+const tickMs = Number(process.env.TICK_MS ?? 5);
 const bot = process.argv[2] ?? '';
 const log = openSync(`/var/lib/quantshift/${bot}.log`, 'a', 0o644);
 const password = readFileSync('/etc/quantshift/redis-password', 'utf8');

@@ -92,6 +92,12 @@ export class LabPaths {
     return join(this.folder, 'redis-password');
   }
 
+  /** The hosts' disks, and the credentials that belong to them. */
+  get installation(): string[] {
+    const key = this.privateKeyFile;
+    return [join(this.folder, 'machines'), key, `${key}.pub`, this.passwordFile];
+  }
+
   machine(node: LabNode): string {
     return join(this.folder, 'machines', node.name);
   }

@@ -1,5 +1,5 @@
-import { readFileSync, rmSync } from 'node:fs';
-import { attempt, type CommandOptions, type CommandResult } from './command.ts';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { attempt, type CommandOptions, type CommandResult, run } from './command.ts';
 import { ControlGroup } from './control-group.ts';
 import { Distance } from './distance.ts';
 import { setClock } from './host-clock.ts';
@@ -128,6 +128,11 @@ export class Lab {
     return this.#power(findNode(node)).isOn;
   }
 
+  /** The host's PID 1 as this machine counts it. Each boot has another. */
+  leader(node: string): number | undefined {
+    return this.#power(findNode(node)).leader;
+  }
+
   isInstalled(node: string): boolean {
     return this.#paths.isInstalled(findNode(node));
   }
@@ -174,6 +179,20 @@ export class Lab {
   async clean(): Promise<void> {
     await this.down();
     rmSync(this.#paths.folder, { recursive: true, force: true });
+  }
+
+  /** Cuts the power of all hosts, and copies their disks, keys and password into a folder. */
+  async saveDisks(image: string): Promise<void> {
+    await this.#killAll();
+    mkdirSync(image, { recursive: true });
+    await run(['cp', '-a', ...this.#paths.installation, image]);
+  }
+
+  /** Replaces all hosts with those that any lab has saved. `up` boots them. */
+  async restoreDisks(image: string): Promise<void> {
+    await this.#killAll();
+    await run(['rm', '-rf', ...this.#paths.installation]);
+    await run(['cp', '-a', `${image}/.`, this.folder]);
   }
 
   async status(): Promise<LabStatus> {
@@ -313,6 +332,14 @@ export class Lab {
     });
     if (code !== 0) throw new Error(`redis-cli ${command[0]} on ${node}: exit ${code} ${stderr.trim()}`);
     return stdout.trimEnd();
+  }
+
+  async #killAll(): Promise<void> {
+    for (const node of allNodes) {
+      await this.#ssh.close(node);
+      await this.#power(node).end();
+      await this.#network.heal(node);
+    }
   }
 
   #power(node: LabNode): HostPower {

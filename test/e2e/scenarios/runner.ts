@@ -1,14 +1,20 @@
+import assert from 'node:assert/strict';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { Lab } from '../lab/lab.ts';
+import { Lab, type LabUp } from '../lab/lab.ts';
 import { LabPaths } from '../lab/lab-paths.ts';
 import { freshHosts } from './fresh-hosts.ts';
+import { installImage, nightHosts } from './patch-night/installed-hosts.ts';
+import { NightSite } from './patch-night/night-site.ts';
+import { describePair, type Pair } from './patch-night/pairs.ts';
+import { playPair } from './patch-night/play-pair.ts';
 import { type Played, play } from './play.ts';
 import { keepEvidence, lineOf } from './report.ts';
 import type { ShippedWay, Way } from './scenario.ts';
 import type { Selected } from './selection.ts';
 import { botNames } from './shipped/bots.ts';
-import { deb } from './shipped/deb-target.ts';
+import { DebTarget, deb } from './shipped/deb-target.ts';
+import { buildPackage, packageOfCommit } from './shipped/debian-package.ts';
 import { helm } from './shipped/helm-target.ts';
 import { startServices } from './shipped/services.ts';
 import { Site } from './shipped/site.ts';
@@ -20,7 +26,7 @@ export interface RunOptions {
   /** Gets a folder of evidence for each case that fails. */
   readonly folder: string;
   readonly keep: boolean;
-  /** Labs side by side, for the checkout. */
+  /** Labs side by side, for the checkout and the patch night. */
   readonly jobs: number;
   /** For a shipped installation. */
   readonly timings: Timings;
@@ -43,18 +49,24 @@ export async function playAll(way: Way, cases: readonly Selected[], options: Run
   }
 }
 
-/** Every case gets new hosts. Most of a case is waiting, so labs run side by side. */
-async function onFreshHosts(cases: readonly Selected[], options: RunOptions): Promise<Played[]> {
+/** Most of a case is waiting, so labs run side by side. */
+async function openLabs(prefix: string, count: number, hosts: LabUp): Promise<Lab[]> {
   const labs: Lab[] = [];
   // One at a time, because the first builds what all share.
-  while (labs.length < Math.min(options.jobs, cases.length)) {
-    const name = `${process.env.UNDERSTUDY_LAB ?? 'scenarios'}-${labs.length + 1}`;
+  while (labs.length < count) {
+    const name = `${process.env.UNDERSTUDY_LAB ?? prefix}-${labs.length + 1}`;
     const lab = new Lab({ folder: isAbsolute(name) ? name : join(LabPaths.shared, name), say });
     cleanUps.push(() => lab.clean());
     await lab.clean();
-    await lab.up({ hypervisor: true });
+    await lab.up(hosts);
     labs.push(lab);
   }
+  return labs;
+}
+
+/** Every case gets new hosts. */
+async function onFreshHosts(cases: readonly Selected[], options: RunOptions): Promise<Played[]> {
+  const labs = await openLabs('scenarios', Math.min(options.jobs, cases.length), { hypervisor: true });
   const results: Played[] = [];
   const queue = cases.entries();
   const work = async (lab: Lab): Promise<void> => {
@@ -73,6 +85,57 @@ async function onFreshHosts(cases: readonly Selected[], options: RunOptions): Pr
   };
   await Promise.all(labs.map(work));
   return results;
+}
+
+interface NightOptions extends RunOptions {
+  /** Its package replaces that of the checkout. */
+  readonly commit: string | undefined;
+  readonly commandFor: (pair: Pair) => string;
+}
+
+/** Every pair gets new hosts, so it can be repeated alone, and its failure stops no other. */
+export async function playNight(pairs: readonly Pair[], options: NightOptions): Promise<Played[]> {
+  const results: Played[] = [];
+  const queue = pairs.entries();
+  const images = join(LabPaths.shared, `images-${process.pid}`);
+  cleanUps.push(async () => rmSync(images, { recursive: true, force: true }));
+  const imageOf = (hasPrograms: boolean) => join(images, hasPrograms ? 'programs' : 'redis-alone');
+  const work = async (lab: Lab): Promise<void> => {
+    const services = await startServices(lab, botNames);
+    cleanUps.push(services.close);
+    for (const [index, pair] of queue) {
+      const folder = join(options.folder, pair.name.replaceAll(' ', '-'));
+      const site = new NightSite(lab, new DebTarget(lab), services, folder, pair.hasPrograms);
+      const about = describePair(pair);
+      const started = site.start(imageOf(pair.hasPrograms));
+      // A failed start is reported as the pair's result.
+      await started.catch(say);
+      const run = () => started.then(() => playPair(site, pair));
+      const result = await play(site, { name: pair.name, about, run });
+      site.close();
+      results[index] = result;
+      say(lineOf('patch-night', result));
+      if (!result.ok) say(`  ${about}\n  Evidence: ${folder}\n  To repeat it: ${options.commandFor(pair)}`);
+      if (result.ok && !options.keep) rmSync(folder, { recursive: true });
+      else await Promise.all([site.keepLogs().catch(say), keepEvidence(site, folder, result).catch(say)]);
+    }
+  };
+  try {
+    const labs = await openLabs('patch-night', Math.min(options.jobs, pairs.length), nightHosts);
+    const [first = assert.fail('there is no pair')] = labs;
+    const file = await (options.commit === undefined
+      ? buildPackage(first)
+      : packageOfCommit(first, options.commit));
+    const kinds = new Set(pairs.map(({ hasPrograms }) => hasPrograms)).values();
+    const install = async (lab: Lab): Promise<void> => {
+      for (const hasPrograms of kinds) await installImage(lab, file, hasPrograms, imageOf(hasPrograms));
+    };
+    await Promise.all(labs.map(install));
+    await Promise.all(labs.map(work));
+    return results;
+  } finally {
+    await cleanUp();
+  }
 }
 
 /** All cases share one installation. Each needs it healthy, so the series stops at the first failure. */

@@ -27,6 +27,8 @@ export interface Ending {
   readonly backedUp?: ReadonlySet<string>;
   /** Diverged data was set aside, and can be loaded. */
   readonly keepsCopy?: boolean;
+  /** What the case's own checks found. */
+  readonly problems?: readonly string[];
   /** How long a program stood still in each of the scenario's steps, where it has some. */
   readonly stoodStillMs?: Readonly<Record<string, number>>;
 }
@@ -89,6 +91,7 @@ export function judge(facts: Facts): Verdict {
   );
   const problems = [
     ...overlapProblems(records),
+    ...(ending.problems ?? []),
     ...lossProblems(facts, ending.mayLose, changes),
     ...endProblems(facts),
     ...botProblems(facts),

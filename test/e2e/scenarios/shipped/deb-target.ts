@@ -20,13 +20,15 @@ const archive = '/root/understudy-controller.tgz';
 const upgradeCommand = 'apt install ./understudy_*_$(dpkg --print-architecture).deb';
 
 /** The Debian package on a third host, operated with the commands of the guides. */
-class DebTarget implements Target {
+export class DebTarget implements Target {
   readonly backupStore = { directory: '/var/lib/understudy-controller/backups' };
   readonly machines = [controller];
   readonly #lab: Lab;
   #built: Promise<string> | undefined;
 
-  constructor(lab: Lab) {
+  /** `built` replaces the package of this checkout. */
+  constructor(lab: Lab, built?: Promise<string>) {
+    this.#built = built;
     this.#lab = lab;
   }
 
@@ -38,9 +40,14 @@ class DebTarget implements Target {
     return { file: `/etc/understudy/${name}` };
   }
 
-  async install(): Promise<void> {
+  /** The first half of `install`, before `setup`. */
+  async unpack(): Promise<void> {
     await this.#prepareMachine();
     await this.#installPackage();
+  }
+
+  async install(): Promise<void> {
+    await this.unpack();
     assert.match(await this.#follow('two-hosts', '2. '), /quantshift is protected/);
     const exposure = await this.#on('systemd-analyze security --no-pager understudy.service | tail -n 1');
     assert.ok(Number(/: (\d+\.\d+)/.exec(exposure)?.[1]) < 3, exposure);

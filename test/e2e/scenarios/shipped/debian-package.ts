@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { repository } from '../../../support/repository.ts';
 import { run } from '../../lab/command.ts';
 import type { Lab } from '../../lab/lab.ts';
+import { releaseCheckout } from './release-checkout.ts';
 
 /** Builds the package of a checkout into the lab's folder, and returns its path. */
 export async function buildPackage(lab: Lab, checkout: string = repository): Promise<string> {
@@ -30,6 +31,12 @@ export async function releasedPackage(lab: Lab, checkout: string): Promise<strin
   copyFileSync(built, `${file}.${process.pid}`);
   renameSync(`${file}.${process.pid}`, file);
   return file;
+}
+
+/** The name is resolved first, since the cache must not hold a branch. */
+export async function packageOfCommit(lab: Lab, name: string): Promise<string> {
+  const commit = await run(['git', '-C', repository, 'rev-parse', '--short=8', `${name}^{commit}`]);
+  return releasedPackage(lab, await releaseCheckout(commit.trim()));
 }
 
 /** Copies a file into root's home on that host. */

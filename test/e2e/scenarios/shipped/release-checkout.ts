@@ -7,7 +7,8 @@ const extract = `git -C "$1" cat-file -e "$2" || { echo "this clone lacks $2: ru
   draft=$3.$$
   mkdir -p "$draft"
   git -C "$1" archive "$2" | tar -xC "$draft"
-  sh "$draft/deploy/bootstrap.sh"
+  # npm leaves out a bundled dependency if its prefix leads through a link.
+  sh "$(realpath "$draft")/deploy/bootstrap.sh"
   # Another stage of the gate may have been faster.
   mv -T "$draft" "$3" || { [ -d "$3" ] && rm -rf "$draft"; }`;
 
