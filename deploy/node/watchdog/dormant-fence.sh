@@ -75,13 +75,15 @@ by_waker() { # FUNCTION
   can_wake_fence $$ && "$1"
 }
 ask_by_waker() { shift && within "${redis_seconds:-1}" await_waker "$@"; } # USER COMMAND...
-# The waker prints the reply to this process's stdout, and then sends USR1.
+# The waker prints the reply to this process's stdout, and then sends USR1. So a subshell writes the request: here, the
+# redirection would replace that stdout for a moment. The empty line ends the waker's timed read, which drops what it has
+# read when it times out.
 await_waker() { # COMMAND...
   local self
   trap 'exit 0' USR1
   read -r self _ </proc/self/stat
   exec 5>"$run/waker-requests"
-  echo "$self $*" >&5
+  (echo "$newline$self $*" >&5)
   /bin/sleep 2 &
   wait
   return 124
@@ -149,6 +151,7 @@ run_fence_waker() {
       printf "%-31s\n" "$watchdog $now $stranded" 1<>"$run/wakes-fence"
       left=$((left > 200 ? 200 : left > 0 ? left : 50))
       printf -v seconds %d.%02d $((left / 100)) $((left % 100))
-      read -r -t "$seconds" asker request <&5 || asker=0
+      read -r -t "$seconds" asker request <&5 || asker=
+      while [ -z "$asker" ] && read -t 0 <&5; do read -r asker request <&5; done
     done' bash "$root/proc/uptime" "$run" $$ "$wake_command"
 }

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { leakClients } from '../../support/redis/leaked-clients.ts';
 import { until } from '../../support/redis/until.ts';
@@ -21,6 +24,36 @@ async function assertSpared({ stage, primary }: DormantNode): Promise<void> {
   assert.equal(await stage.stateOf(redisUnit), 'active');
   assert.notEqual(primary.pid, undefined);
 }
+
+/** The reply to a PING over the waker's connection. `afterWrite` runs before the asker's write of the request returns. */
+async function pingByWaker({ stage }: DormantNode, shell: readonly string[], afterWrite: string) {
+  const source = join(import.meta.dirname, '../../../deploy/node/watchdog/dormant-fence.sh');
+  const script = `run=$1 newline='\n'; . "$0"; echo() { command echo "$@"; ${afterWrite}; }; await_waker ping | cat`;
+  const { stdout } = await promisify(execFile)('env', [
+    ...shell,
+    '-c',
+    script,
+    source,
+    join(stage.folder, run),
+  ]);
+  return stdout;
+}
+
+describe('a request to the waker', { concurrency: 4 }, () => {
+  for (const shell of shells) {
+    it(`is answered if the asker is descheduled as it writes, in ${shell[0]}`, async (t) => {
+      assert.equal(await pingByWaker(await dormantNode(t, shell), shell, 'sleep 1'), 'PONG\n');
+    });
+
+    it(`is answered if it arrives as the waker's wait times out, in ${shell[0]}`, async (t) => {
+      const node = await dormantNode(t, shell);
+      const longestWaitMs = 2_000;
+      await node.signalAll('SIGSTOP');
+      await delay(longestWaitMs);
+      assert.equal(await pingByWaker(node, shell, `kill -CONT -${await node.pid()}`), 'PONG\n');
+    });
+  }
+});
 
 describe('a Redis that turns the watchdog away, while the waker is connected', { concurrency: 4 }, () => {
   for (const shell of shells)
@@ -42,12 +75,7 @@ describe('a Redis that turns the watchdog away, while the waker is connected', {
 
   it('loses its clients on request if it is full and refuses writes, and only then', async (t) => {
     const { stage, primary, client, replica, hold, write, refuses, checks } = await dormantNode(t);
-    const order = async () => verdict(await stage.run(['make-room', group, '4', redisUnit]));
-    // The waker has one second to answer. After an unknown outcome, the controller asks again too.
-    const makeRoom = async () => {
-      const first = await order();
-      return first.startsWith('unknown') ? order() : first;
-    };
+    const makeRoom = async () => verdict(await stage.run(['make-room', group, '4', redisUnit]));
     const isStranded = async () => {
       await checks(2);
       return / stranded/.test((await stage.get(`${run}/wakes-fence`)) ?? '');
