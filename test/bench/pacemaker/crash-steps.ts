@@ -12,11 +12,21 @@ export type CrashSteps = Readonly<Record<string, number>>;
 /** SD_MESSAGE_UNIT_STARTED */
 const unitStarted = '39f53479d3a045ac8e11786248231fbf';
 
+/** The bots log monotonic time, and systemd and the controller wall time. */
+const wallOffsetMs = (): number => Date.now() - monotonicMs();
+
+/** When (ms) the later bot logged its first (0) or last (-1) event of that kind. */
+const botsAt = (lab: Lab, node: string, kind: BotEventKind, index: 0 | -1): number =>
+  Math.max(
+    ...readBotRecords(lab, [node]).map(
+      ({ events }) => events.filter((event) => event.kind === kind).at(index)?.atMs ?? Number.NaN,
+    ),
+  );
+
 export async function crashSteps(lab: Lab, from: NodeName, sinceMs: number): Promise<CrashSteps> {
   const to = otherThan(from);
-  const wallOffsetMs = Date.now() - monotonicMs();
   const journal = async (node: string, filter: string): Promise<Record<string, string>[]> => {
-    const since = ((sinceMs + wallOffsetMs) / 1_000).toFixed(3);
+    const since = ((sinceMs + wallOffsetMs()) / 1_000).toFixed(3);
     const lines = await shell(lab, node, `journalctl -o json --since @${since} ${filter}`);
     return lines.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
   };
@@ -24,26 +34,20 @@ export async function crashSteps(lab: Lab, from: NodeName, sinceMs: number): Pro
     ({ MESSAGE = '' }) => (MESSAGE.startsWith('{') ? [JSON.parse(MESSAGE) as Record<string, string>] : []),
   );
   const loggedAt = (field: string, value: string): number =>
-    Date.parse(logged.find((line) => line[field] === value)?.time ?? '') - wallOffsetMs;
+    Date.parse(logged.find((line) => line[field] === value)?.time ?? '') - wallOffsetMs();
   const spawned = (await journal(to, `MESSAGE_ID=${unitStarted}`))
     .filter(({ UNIT = '' }) => UNIT.startsWith('quantshift-'))
-    .map((entry) => Number(entry._SOURCE_REALTIME_TIMESTAMP) / 1_000 - wallOffsetMs);
-  const botsAt = (node: NodeName, kind: BotEventKind, index: 0 | -1): number =>
-    Math.max(
-      ...readBotRecords(lab, [node]).map(
-        ({ events }) => events.filter((event) => event.kind === kind).at(index)?.atMs ?? Number.NaN,
-      ),
-    );
-  const crashedAt = botsAt(from, 'acked', -1);
+    .map((entry) => Number(entry._SOURCE_REALTIME_TIMESTAMP) / 1_000 - wallOffsetMs());
+  const crashedAt = botsAt(lab, from, 'acked', -1);
   const steps = {
     confirmed: loggedAt('reason', 'PrimaryProcessDead'),
     recorded: loggedAt('action', 'record'),
     promoted: loggedAt('action', 'promote'),
-    programsSignalled: botsAt(from, 'stop', -1),
+    programsSignalled: botsAt(lab, from, 'stop', -1),
     provedStopped: loggedAt('action', 'stopUnits'),
     programsSpawned: Math.max(...spawned),
-    programsLoaded: botsAt(to, 'start', 0),
-    firstWrites: botsAt(to, 'acked', 0),
+    programsLoaded: botsAt(lab, to, 'start', 0),
+    firstWrites: botsAt(lab, to, 'acked', 0),
   };
   return Object.fromEntries(Object.entries(steps).map(([step, at]) => [step, Math.round(at - crashedAt)]));
 }
@@ -55,11 +59,8 @@ export async function crashSteps(lab: Lab, from: NodeName, sinceMs: number): Pro
 export async function plainStopAndStartMs(lab: Lab): Promise<number> {
   const [start, stop] = ['start', 'stop'].map((verb) => `systemctl ${verb} ${units.join(' ')}`);
   const script = `${start}; sleep 1; date +%s%3N; ${stop}; ${start}; sleep 1; ${stop}`;
-  const begunAt = Number(await shell(lab, thirdMachine, script)) - (Date.now() - monotonicMs());
-  const loaded = readBotRecords(lab, [thirdMachine]).map(
-    ({ events }) => events.findLast(({ kind }) => kind === 'start')?.atMs ?? Number.NaN,
-  );
-  return Math.round(Math.max(...loaded) - begunAt);
+  const begunAt = Number(await shell(lab, thirdMachine, script)) - wallOffsetMs();
+  return Math.round(botsAt(lab, thirdMachine, 'start', -1) - begunAt);
 }
 
 export function medianSteps(runs: readonly CrashSteps[]): CrashSteps {

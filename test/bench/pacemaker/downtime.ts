@@ -65,14 +65,14 @@ export function benchPacemaker(
   return sideBySide('failover', contest, async (clusters) => {
     const events: Record<string, Record<System, Counted<Downtime<Percentiles>>>> = {};
     const traces: CrashSteps[] = [];
-    const restarts: number[] = [];
+    const plainStopsAndStarts: number[] = [];
     for (const [event, cause] of Object.entries(causes)) {
       if (only?.includes(event) === false) continue;
       const samples: Record<System, Downtime<number>[]> = { understudy: [], pacemaker: [] };
       for (let run = 1; run <= runs; run += 1) {
         const healthy = await bothHealthy(contest, clusters);
         if (event === 'crash' && healthy.understudy)
-          restarts.push(await plainStopAndStartMs(healthy.understudy.cluster.lab));
+          plainStopsAndStarts.push(await plainStopAndStartMs(healthy.understudy.cluster.lab));
         for (const system of run % 2 === 1 ? systems : systems.toReversed()) {
           const start = healthy[system];
           const sinceMs = monotonicMs();
@@ -102,7 +102,7 @@ export function benchPacemaker(
       ...result,
       crash: {
         steps: medianSteps(traces),
-        plainStopAndStartMs: percentiles(restarts),
+        plainStopAndStartMs: percentiles(plainStopsAndStarts),
         pacemakerTimesPrograms,
       },
     };
