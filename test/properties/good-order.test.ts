@@ -27,7 +27,7 @@ const scaleToZero: OrderlyHistory = {
   ],
 };
 
-test('after only clean stops, starts, pauses, commands and printed advice, in any shipped set-up, every acknowledged write is on the primary, unless an answer gave it up', async () => {
+test('after only clean stops, starts, pauses, commands and printed advice, in any shipped set-up, the programs run without a person, and every acknowledged write is on the primary, unless an answer gave it up', async () => {
   const { numRuns = 0, ...runs } = propertyRuns();
   await fc.assert(
     fc.asyncProperty(orderlyHistories, async (history) => {

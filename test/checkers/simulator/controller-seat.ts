@@ -6,6 +6,7 @@ import type { ControllerEvent } from '../../../controller/loop/pass/controller.t
 import { Controller } from '../../../controller/loop/pass/controller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { startsUnits } from '../../support/node/machine.ts';
 import type { RedisCommands } from '../../support/node/redis-commands.ts';
 import { redisPort } from '../../support/node/redis-commands.ts';
 import { compareContent } from './content.ts';
@@ -83,7 +84,7 @@ export class ControllerSeat {
     const { network, election, note, node } = this.#terms;
     if (this.isUp) return;
     const machine = node === undefined ? undefined : network.stage.machine(node);
-    if (machine !== undefined && (!machine.powered || machine.leaving !== undefined)) return;
+    if (machine !== undefined && !startsUnits(machine)) return;
     note(`${this.name}: started`);
     const process = new SimProcess(this.name, network.time);
     process.clockErrorMs = () => this.#terms.store.clocks.errorMs(this.name);

@@ -10,6 +10,7 @@ import { start } from './node-faults.ts';
 import { placementFaultKinds } from './placement-faults.ts';
 import { routineKinds } from './routines.ts';
 import type { ScenarioEvent } from './scenario.ts';
+import { endShutdown } from './shutdown.ts';
 import { writeFenceFaultKinds } from './write-fence-faults.ts';
 
 /** Kinds that only scenarios use, or that are drawn apart: another kind in the draw would change every seed. */
@@ -109,6 +110,7 @@ export class FaultSchedule {
     this.#context.mendAll();
     network.isStormy = false;
     for (const machine of stage.machines.values()) {
+      if (machine.shutdown !== undefined) endShutdown(this.#context, machine.name);
       machine.leaving = undefined;
       stage.power(machine.name, true);
       start(this.#context, stage.server(machine.name));

@@ -12,6 +12,7 @@ import { type Bench, type Breach, writingMs } from './bench.ts';
 import { Churn } from './churn.ts';
 import { ConfirmedWrites } from './confirmed-writes.ts';
 import { describeStatus } from './describe-status.ts';
+import { IdlePrograms } from './idle-programs.ts';
 import { KeptWrites } from './kept-writes.ts';
 import { Losses } from './losses.ts';
 import { OperatorActs } from './operator-acts.ts';
@@ -47,6 +48,7 @@ export const rules = [
   'flapping',
   'primaryFlapping',
   'kept',
+  'programs',
 ] as const;
 
 export interface Violation {
@@ -76,6 +78,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   readonly costs: ExcuseCosts = {};
   readonly confirmed: ConfirmedWrites;
   readonly kept: KeptWrites;
+  readonly idlePrograms: IdlePrograms;
   readonly primaryChanges: PrimaryChanges;
   violation: Violation | undefined;
   /** When last something was done or written. */
@@ -111,6 +114,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     this.#promotions = new Promotions(bench);
     this.confirmed = new ConfirmedWrites(bench);
     this.kept = new KeptWrites(bench);
+    this.idlePrograms = new IdlePrograms(bench, witnesses, this.kept);
     this.primaryChanges = new PrimaryChanges(bench);
     this.#overlaps = new Overlaps(bench, witnesses);
     this.#losses = new Losses(bench);

@@ -22,6 +22,11 @@ export class KeptWrites {
     this.#givenUp.push(...this.#missingFrom(this.#bench.stage.server(node).data));
   }
 
+  areAllOn(node: string): boolean {
+    const missing = this.#missingFrom(this.#bench.stage.server(node).data);
+    return this.#writtenIn(this.#givenUp.reduce(without, missing)) === 0;
+  }
+
   /** To be called when the group has come to rest. */
   check(): void {
     const { stage, store, tally, accuse } = this.#bench;

@@ -22,7 +22,7 @@ Runs the production controller on a simulated clock, network and nodes.
 --from random: draws the first seed, and prints it.
 --setup: ${setupChoices.join(', ')}. By default, every fourth seed is varied, and the others take the shipped set-ups in turn.
 --placement: runs varied seeds whose controllers are on machines of their own, or one on each node. By default, a fifth of the varied seeds use the nodes.
---orderly: each seed plays a short history of clean stops, pauses and commands in a shipped set-up, which must lose no write.
+--orderly: each seed plays a short history of clean stops, pauses and commands in a shipped set-up, which must lose no write and leave no program down.
 --except: goes on when this rule is broken.
 Exit codes: 0 well, 1 a crash of production code, 2 a safety violation or an excuse above its ceiling, 3 not converged, 64 wrong arguments.`;
 

@@ -2,6 +2,7 @@ import { goOn, hang } from '../../support/node/server.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
 import { giveReplicasAll, start, stop } from './node-faults.ts';
 import { isNeeded } from './pods.ts';
+import { shutDown } from './shutdown.ts';
 
 export type MaintenanceKind =
   | 'restartCleanly'
@@ -27,7 +28,7 @@ export function maintenance(context: FaultContext): Readonly<Record<MaintenanceK
       ),
     saveInVain: (name) => saveInVain(context, name),
     serviceStandby: () => withStandby(context, (at, name) => stop(at, name)),
-    rebootStandby: () => withStandby(context, reboot),
+    rebootStandby: () => withStandby(context, context.stage.options.hasHosts ? shutDown : reboot),
     shutDown: (name) => (context.hasPods ? deletePod : shutDown)(context, name),
     relink: (name) => relink(context, name),
     refuseConfig: (name) => refuseConfig(context, name),
@@ -65,7 +66,7 @@ function withStandby(context: FaultContext, befall: (at: FaultContext, name: str
     );
 }
 
-/** A shutdown of the machine ends its services cleanly first. */
+/** The shutdown of a machine without the node script: Redis stops cleanly first. */
 export function reboot(context: FaultContext, name: string): void {
   const { stage } = context;
   stop(context, name);
@@ -77,31 +78,6 @@ export function reboot(context: FaultContext, name: string): void {
     start(context, stage.server(name));
     context.network.release(name);
   });
-}
-
-const longestHoldMs = 30_000;
-
-/**
- * Somebody types `reboot`. The programs end at once. Redis waits until the other nodes are ready, unless no controller looks
- * (deploy/understudy-node, await_successor).
- */
-export function shutDown(context: FaultContext, name: string): void {
-  const { stage, network } = context;
-  const [machine, server] = [stage.machine(name), stage.server(name)];
-  if (!machine.powered || machine.leaving !== undefined || !stage.options.hasHosts) return;
-  context.note(`${name} begins to shut down`);
-  for (const unit of machine.units.values()) unit.state = 'stopped';
-  const isPrimary = server.role === 'primary';
-  const holds = server.process === 'running' && (isPrimary || server.link === 'up');
-  machine.leaving = holds ? 'waits' : 'goes';
-  machine.leavingSeenAt = network.time.now;
-  const until = network.time.now + longestHoldMs;
-  const patienceMs = isPrimary ? 5_000 : 2_000;
-  const isOver = () =>
-    machine.leaving !== 'waits' ||
-    network.time.now >= until ||
-    network.time.now - machine.leavingSeenAt >= patienceMs;
-  context.onceSo(isOver, () => reboot(context, name), longestHoldMs + 1_000);
 }
 
 const longestStopHookMs = 60_000;

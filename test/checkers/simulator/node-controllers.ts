@@ -104,15 +104,15 @@ export class NodeControllers {
 
   #followMachine(seat: ControllerSeat): void {
     const { stage, time } = this.#terms.network;
-    const { powered, boots, leaving } = stage.machine(seat.node ?? '');
+    const { powered, boots, shutdown } = stage.machine(seat.node ?? '');
     const hasBooted = boots !== this.#boots.get(seat);
     if (seat.isUp && (!powered || hasBooted)) seat.process.kill();
     if (hasBooted) {
       this.#boots.set(seat, boots);
       time.after(this.#chance.scaled(100, 5_000), () => seat.start());
     }
-    // A machine that shuts down sends SIGTERM at once.
-    if (leaving === undefined || !seat.isUp || seat.isStopping || seat.process.isFrozen) return;
+    // A machine that shuts down sends SIGTERM after the handover.
+    if (shutdown !== 'services' || !seat.isUp || seat.isStopping || seat.process.isFrozen) return;
     if (seat.leads) seat.stepDown();
     else seat.process.kill();
   }

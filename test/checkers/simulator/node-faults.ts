@@ -1,4 +1,5 @@
 import { continued, emptyData } from '../../support/node/history.ts';
+import { startsUnits } from '../../support/node/machine.ts';
 import type { Server } from '../../support/node/server.ts';
 import { endProcess, goOn, hang, isThere, startProcess, takesWrites } from '../../support/node/server.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
@@ -114,7 +115,7 @@ export function hangs(context: FaultContext, name: string, by: keyof typeof hang
 /** Starts it where its machine has power and it does not run. */
 export function start(context: FaultContext, server: Server): void {
   const { stage } = context;
-  if (!stage.machine(server.name).powered) return;
+  if (!startsUnits(stage.machine(server.name))) return;
   if (isThere(server)) return;
   context.note(`${server.name}'s Redis starts`);
   startProcess(server, stage.now);

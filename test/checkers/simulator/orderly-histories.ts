@@ -21,6 +21,8 @@ export interface OrderlyHistory {
   readonly saveMs: number;
   /** Apart from `advice` steps, the operator answers no question until every node is back. */
   readonly isPatient: boolean;
+  /** The hosts have the node script of 0.5.0. */
+  readonly stopsWatchdogFirst?: boolean;
   readonly steps: readonly Step[];
 }
 
@@ -48,11 +50,24 @@ const bothNodes = fc
     { after: gap, fault, node: first === 'a' ? 'b' : 'a', lasts: other },
   ]);
 
+/** `poweroff`, drained or not: the node stays off through the next steps, and for longer than programs may be idle. */
+const longAbsence = fc.tuple(node, after, fc.boolean()).map(([name, wait, isDrained]): Step[] => {
+  const powerOff = { after: wait, fault: 'stopNode', node: name, lasts: 480 } as const;
+  return isDrained ? [{ ...powerOff, fault: 'drain', lasts: 540 }, powerOff] : [powerOff];
+});
+
 const steps = fc
-  .array(fc.oneof({ weight: 2, arbitrary: oneStep }, { weight: 1, arbitrary: bothNodes }), {
-    minLength: 1,
-    maxLength: 10,
-  })
+  .array(
+    fc.oneof(
+      { weight: 6, arbitrary: oneStep },
+      { weight: 3, arbitrary: bothNodes },
+      { weight: 1, arbitrary: longAbsence },
+    ),
+    {
+      minLength: 1,
+      maxLength: 10,
+    },
+  )
   .map((groups) => groups.flat());
 
 export const orderlyHistories: fc.Arbitrary<OrderlyHistory> = fc.record(
@@ -65,6 +80,7 @@ export const orderlyHistories: fc.Arbitrary<OrderlyHistory> = fc.record(
     saveMs: fc.constantFrom(250, 3_000, 25_000),
     // An early answer leaves less to check.
     isPatient: fc.constantFrom(true, true, true, false),
+    stopsWatchdogFirst: fc.constantFrom(false, false, true),
   },
   { noNullPrototype: true },
 );
@@ -78,13 +94,13 @@ export function historyOfSeed(seed: number, choice: SetupChoice = 'shipped'): Or
 }
 
 /** The other rules know neither drains nor drills, and have no excuse for a pause in a shipped set-up. */
-const otherRules = rules.filter((rule) => !['kept', 'S1', 'S9'].includes(rule));
+const otherRules = rules.filter((rule) => !['kept', 'programs', 'S1', 'S9'].includes(rule));
 
 /** How long (s) the last stop may take to begin. */
 const stopHookSeconds = 65;
 
 export function playOrderly(
-  { setup, seed, hasAof, loadMs, saveMs, isPatient, steps }: OrderlyHistory,
+  { setup, seed, hasAof, loadMs, saveMs, isPatient, stopsWatchdogFirst = false, steps }: OrderlyHistory,
   { except = [], ...options }: Pick<RunOptions, 'tell' | 'except'> = {},
 ): Promise<RunResult> {
   let at = 0;
@@ -94,7 +110,13 @@ export function playOrderly(
   });
   const seconds =
     Math.max(...events.map(({ at, lasts = 0 }) => at + lasts)) + stopHookSeconds + saveMs / 1000;
-  const setting = { appendOnly: hasAof ? ['a', 'b'] : [], loadMs, saveMs, messageFaults: 0 };
+  const setting = {
+    appendOnly: hasAof ? ['a', 'b'] : [],
+    loadMs,
+    saveMs,
+    stopsWatchdogFirst,
+    messageFaults: 0,
+  };
   const scenario: Scenario = {
     name: 'orderly',
     setting,

@@ -49,6 +49,21 @@ for (const setup of ['pods', 'third-machine', 'two-machines'] as const)
       assert.equal(tally.givenUpBytes, 0);
     });
 
+const whileStandbyIsOff: Readonly<Record<string, Step[]>> = {
+  'a reboot of the primary': [step(30, 'stopNode', 'a', 20)],
+  'a hold': [step(30, 'hold', '', 20)],
+  'a restart of the controller during a hold': [step(30, 'hold', '', 20), step(5, 'stopControllers', '', 8)],
+};
+
+for (const setup of ['third-machine', 'two-machines'] as const)
+  for (const stopsWatchdogFirst of [false, true])
+    for (const [event, steps] of Object.entries(whileStandbyIsOff))
+      test(`${setup} runs its programs after ${event} while the standby is shut down${stopsWatchdogFirst ? ', with the script of 0.5.0' : ''}`, async () => {
+        const undrained = [step(10, 'stopNode', 'b', 400), ...steps];
+        await play(setup, undrained, { stopsWatchdogFirst });
+        await play(setup, [step(10, 'drain', 'b', 450), ...undrained], { stopsWatchdogFirst });
+      });
+
 test('a host keeps every write when its Redis stops within a probe of the standby', async () => {
   const { tally } = await play('third-machine', [
     step(10, 'stopRedis', 'b', 8),

@@ -1,7 +1,8 @@
 import { goOn, hang, type Server } from '../../support/node/server.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
-import { deletePod, reboot, shutDown } from './maintenance.ts';
+import { deletePod, reboot } from './maintenance.ts';
 import { giveReplicasAll, stop } from './node-faults.ts';
+import { shutDown } from './shutdown.ts';
 
 export const routineKinds = ['stopRedis', 'stopNode', 'rollNode', 'stopControllers'] as const;
 export type RoutineKind = (typeof routineKinds)[number];

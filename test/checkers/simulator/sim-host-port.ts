@@ -83,6 +83,8 @@ export class SimHostPort extends HostCalls {
 
   protected isReachable(): boolean {
     const { network, process, node } = this.#terms;
+    const hasSession = this.#boot === this.machine.boots;
+    if (this.machine.shutdown === 'services' && !hasSession) return false;
     return network.reaches(`${process.name}/host`, node);
   }
 

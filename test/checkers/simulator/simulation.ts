@@ -375,7 +375,7 @@ export class Simulation {
 
   async #until(end: number): Promise<void> {
     const time = this.#time;
-    const { recorder } = this.#options;
+    const { recorder, scenario } = this.#options;
     let isThere = false;
     time.at(end, () => {
       isThere = true;
@@ -389,6 +389,7 @@ export class Simulation {
       if (this.#stage.nextEnd() <= time.now) this.#stirs();
       this.#stage.settle(time.now);
       this.#judge.settled();
+      if (scenario?.orderly !== undefined) this.#judge.idlePrograms.settled();
       this.#trace.mix(time.now);
       next.call();
       await settled();

@@ -1,5 +1,6 @@
 /** The commands that findings advise, as a simulated node runs them. */
 import type { Remedy } from '../../../crd/finding-status.ts';
+import { startsUnits } from './machine.ts';
 import { type Server, startProcess } from './server.ts';
 import type { Stage } from './stage.ts';
 
@@ -20,4 +21,4 @@ const commands: Readonly<Record<string, (server: Server, now: number) => boolean
 export const isNodeCommand = ({ args }: Remedy): boolean => Object.hasOwn(commands, args.join(' '));
 
 export const runOnNode = (stage: Stage, { on, args }: Remedy): boolean =>
-  stage.machine(on).powered && commands[args.join(' ')]?.(stage.server(on), stage.now) === true;
+  startsUnits(stage.machine(on)) && commands[args.join(' ')]?.(stage.server(on), stage.now) === true;

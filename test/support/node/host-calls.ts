@@ -44,6 +44,8 @@ export abstract class HostCalls extends HostDouble {
     if (epoch < this.machine.epoch) return refused('EpochTooOld', `${this.machine.epoch} was seen`);
     this.machine.epoch = epoch;
     if (['start', 'stop', 'warm'].includes(verb)) this.machine.suspended = undefined;
+    if (this.machine.shutdown !== undefined && ['start', 'startRedis', 'expectAddress'].includes(verb))
+      return refused('UnitDoesNotStart', 'the machine is shutting down.');
     const invalid = units.find((name) => !/^[\w@-][^/]*\.(service|timer)$/.test(name));
     return invalid === undefined ? apply() : refused('UnitInvalid', `${invalid} is not a unit name.`);
   }
@@ -92,7 +94,7 @@ export abstract class HostCalls extends HostDouble {
   /** Also stops a program that waits behind its gate. */
   override beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
     const apply = (): Outcome => {
-      for (const unit of this.#units(units)) beginStop(unit, this.#stage.now);
+      for (const unit of this.#units(units)) if (!this.#isStopQueued(unit)) beginStop(unit, this.#stage.now);
       return done;
     };
     return this.send({ verb: 'stop', units, epoch, apply });
@@ -101,6 +103,7 @@ export abstract class HostCalls extends HostDouble {
   override warmUp(units: readonly string[], epoch: number): Promise<Outcome> {
     const apply = (): Outcome => {
       const stopped = this.#stop(units);
+      if (this.machine.shutdown !== undefined) return stopped;
       for (const name of units) this.#stage.warmUnit(this.machine.name, name);
       return stopped;
     };
@@ -163,10 +166,16 @@ export abstract class HostCalls extends HostDouble {
     return names.flatMap((name) => this.machine.units.get(name) ?? []);
   }
 
+  /** systemd stops the virtual IP only after the handover. Scripts after 0.5.0 release it themselves. */
+  #isStopQueued({ address }: SimUnit): boolean {
+    return address !== undefined && this.machine.shutdown === 'handover';
+  }
+
   /** A program that waits behind its gate is left there. */
   #stop(names: readonly string[]): Outcome {
-    const { units } = this.machine;
-    for (const unit of this.#units(names).filter(isPastGate)) beginStop(unit, this.#stage.now);
+    const { units, outlastsShutdown: releasesAddress } = this.machine;
+    for (const unit of this.#units(names).filter(isPastGate))
+      if (!this.#isStopQueued(unit) || releasesAddress) beginStop(unit, this.#stage.now);
     const left = names.filter((name) => isPastGate(units.get(name)));
     const stubborn = left.filter((name) => units.get(name)?.stubborn);
     if (stubborn.length > 0) return refused('UnitDoesNotStop', stubborn.join(', '));

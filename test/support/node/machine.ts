@@ -35,6 +35,13 @@ export interface Machine {
   leaseSeconds: number;
   /** When the lease was last renewed, and for how long (ms). */
   renewed: { readonly at: number; readonly forMs: number } | undefined;
+  /**
+   * systemd starts no unit during a shutdown. handover: Redis, the virtual IP, sshd and a controller still run, with their
+   * stops queued. services: they stop, and only an SSH session that is open still answers.
+   */
+  shutdown?: 'handover' | 'services' | undefined;
+  /** false: its script is that of 0.5.0 or older, so a shutdown stops its watchdog first. */
+  outlastsShutdown: boolean;
   /** It shuts down: no program starts there any more. waits: its Redis waits for the other nodes. */
   leaving: 'waits' | 'goes' | undefined;
   /** When a controller last saw that. */
@@ -74,10 +81,13 @@ export interface MachineOptions {
   readonly isWarm?: boolean;
   /** older: the node script of c86ff7c. oldest: of c05b4ec. previous: of 0.4.0. fast: killAfterSeconds is 2. Absent: usual. */
   readonly watchdog?: 'oldest' | 'older' | 'previous' | 'usual' | 'fast';
+  /** With a usual or fast watchdog: the node script of 0.5.0. */
+  readonly stopsWatchdogFirst?: boolean;
 }
 
 export function freshMachine(name: string, options: MachineOptions): Machine {
   const { units, watchHaste, isWarm, watchdog = 'usual' } = options;
+  const stopsRedis = watchdog === 'usual' || watchdog === 'fast';
   return {
     name,
     powered: true,
@@ -98,11 +108,14 @@ export function freshMachine(name: string, options: MachineOptions): Machine {
     killAfterSeconds: { oldest: undefined, older: undefined, previous: 3, usual: 3, fast: 2 }[watchdog],
     refusesAll: watchdog !== 'oldest',
     wakesFence: watchdog !== 'oldest' && watchdog !== 'older',
-    stopsRedis: watchdog === 'usual' || watchdog === 'fast',
+    stopsRedis,
+    outlastsShutdown: stopsRedis && options.stopsWatchdogFirst !== true,
     fenceHeldUntil: 0,
     watchdogResumesAt: 0,
   };
 }
+
+export const startsUnits = ({ powered, shutdown }: Machine): boolean => powered && shutdown === undefined;
 
 /** Returns the snapshots that the node deletes. Like a real host, it goes by the command and not by their content. */
 export function keepCopy(machine: Machine, copy: Copy): Copy[] {

@@ -1,5 +1,5 @@
 import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
-import type { Machine } from './machine.ts';
+import { type Machine, startsUnits } from './machine.ts';
 import type { Server } from './server.ts';
 import { controllerIdleMs, leaseView, type Watched, watchdogFence } from './watchdog.ts';
 import { restMarginMs } from './watchdog-process.ts';
@@ -30,7 +30,7 @@ export function resumePrograms(stage: Stage, machine: Machine): void {
   suspended.resumeAt ??= stage.now + Math.max(machine.leaseSeconds * 1000, leaseTimes.heardMs) + marginMs;
   if (stage.now < suspended.resumeAt) return;
   machine.suspended = undefined;
-  if (machine.leaving !== undefined || stage.refuseStarts.has(machine.name)) return;
+  if (machine.leaving !== undefined || !startsUnits(machine) || stage.refuseStarts.has(machine.name)) return;
   for (const unit of suspended.units) stage.startUnit(machine.name, unit);
 }
 

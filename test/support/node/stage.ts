@@ -306,6 +306,7 @@ export class Stage {
     machine.leaseUntil = undefined;
     machine.renewed = undefined;
     machine.leaving = undefined;
+    machine.shutdown = undefined;
     machine.watchdogResumesAt = 0;
     machine.stoppedRedis = undefined;
     machine.hasPromised = false;

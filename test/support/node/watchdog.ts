@@ -50,6 +50,13 @@ export function restartWatchdog(watched: Watched): void {
   if (watched.machine.leaseUntil !== undefined) connect(watched, watched.machine.leaseUntil);
 }
 
+/** `systemctl stop`. Probes then show no lease. */
+export function stopWatchdog(watched: Watched): void {
+  replaceWatchdog(watched, watched.now);
+  watched.machine.leaseUntil = undefined;
+  watched.machine.renewed = undefined;
+}
+
 /** SIGKILL of its main process. */
 export function killWatchdog(watched: Watched): void {
   replaceWatchdog(watched, watched.now + watchdogRestartMs);
@@ -110,6 +117,10 @@ export function renew(machine: Machine, lease: LeaseTerms, at: { askedAt: number
     return;
   }
   if (lease.epoch < machine.epoch) return;
+  // The adapter arms no node that is leaving, and systemd refuses the unit of an older script during a shutdown.
+  const canArm =
+    machine.shutdown === undefined || (machine.outlastsShutdown && machine.leaving === undefined);
+  if (machine.leaseUntil === undefined && !canArm) return;
   const forMs = lease.seconds * 1000;
   machine.leaseUntil = Math.max(machine.leaseUntil ?? 0, at.askedAt + forMs);
   machine.leaseSeconds = lease.seconds;
