@@ -7,6 +7,7 @@ import type { Lab } from '../lab/lab.ts';
 import { groupName, nodeNames, otherThan } from './group-document.ts';
 import { missingKeys } from './held-keys.ts';
 import { longestPauseMs } from './longest-pause.ts';
+import { NightSite } from './patch-night/night-site.ts';
 import type { Scenario, Way } from './scenario.ts';
 import { Site } from './shipped/site.ts';
 import { Stage } from './stage.ts';
@@ -40,7 +41,8 @@ export async function play(stage: Stage | Site, scenario: Scenario<Way>): Promis
     await stage.replicates(standby);
     const keysBefore = await keyCount(standby);
     // There is no status before the installation.
-    const epochBefore = stage instanceof Site ? (await stage.status()).epoch : 0;
+    const isInSeries = stage instanceof Site && !(stage instanceof NightSite);
+    const epochBefore = isInSeries ? (await stage.status()).epoch : 0;
     const verdictOn = async (ending: Ending, isLast: boolean): Promise<Verdict> => {
       const observed = await stage.observe(ending, isLast);
       // Taken first, since reading long records takes longer than a bot may be silent.
