@@ -15,8 +15,8 @@ const lagMs = 1_000;
 const isolatedMs = 7_000;
 /** Twice the longest downtime in the table. */
 const recoveryMs = 45_000;
-/** A controller that was away for longer cannot bound what a primary that is gone has written alone. */
-const unwatchedMs = 22_000;
+/** "If that takes over about 20 s", less the start of the controller after its boot. */
+const unwatchedMs = 18_000;
 const failoverMs = 12_000;
 const standbyWaitMs = 90_000;
 
@@ -60,7 +60,7 @@ export function patienceMs(events: readonly PlayedEvent[], lastPrimary: string):
   if (survivor === undefined) return undefined;
   const blows = concurrentWith(cause, events).filter((event) => removes(event, survivor));
   if (survivor !== lastPrimary) {
-    // A drained node "is not promoted", and its primary has no lease. Rule 6 covers a standby that was away.
+    // A drained node does not take over, and its primary has no lease. Rule 6 covers a standby that was away.
     const wasDrained = events.some(
       ({ kind, on, isLeft, to }) => kind === 'drain' && on.includes(survivor) && (isLeft || to > cause.from),
     );
