@@ -248,6 +248,8 @@ export interface UnitView {
   readonly life?: number;
   /** It is `starting`, but has no process yet: its start waits for another unit. */
   readonly isQueued?: boolean;
+  /** The age (s) of its main process, where the host knows. */
+  readonly startedSeconds?: number;
   /** Seconds since its main process ended; undefined while it runs or never ran. */
   readonly endedSeconds?: number;
   /** How its latest finished run ended, where the host knows. It outlasts a restart by the supervisor. */
@@ -365,6 +367,9 @@ export type HostView =
       readonly assignment?: { readonly role: 'primary' | 'standby'; readonly epoch: number };
       /** Absent: the host keeps none. */
       readonly journal?: Journal;
+      readonly uptimeSeconds?: number;
+      /** The uptime (s) at which the watchdog last closed Redis, and at which it last found it closed. */
+      readonly refusal?: { readonly from: number; readonly until: number };
       /** How long ago (s) that watch last stopped units that ran. */
       readonly stoppedByWatchSeconds?: number;
       /** The watchdog has stopped Redis, which it could not close, and no Redis has started since. */

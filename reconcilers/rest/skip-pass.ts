@@ -187,6 +187,7 @@ const progress: Tolerance = new Map([
     'unsavedChanges',
   ),
   ...numbers('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'cpuSeconds', 'endedSeconds'),
+  ...numbers('startedSeconds', 'uptimeSeconds', 'stoppedByWatchSeconds'),
 ]);
 
 /** Only a complete probe reads these gauges. They have limits of their own, but start no timer except through memory. */

@@ -112,6 +112,7 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]: adds
   look_at_gates $probed
   ended=''
   [ ! -r "$run/ended" ] || { read -r ended <"$run/ended" && ended="ended $ended$newline"; }
+  [ ! -r "$run/refusal" ] || ! read -r word <"$run/refusal" || ended="${ended}refusal $word$newline"
   [ "$by" != watchdog ] || ended="${ended}stopped-redis$newline"
   uptime_now
   tell_leaving

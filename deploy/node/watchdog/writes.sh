@@ -18,7 +18,7 @@ lists_controller() ( # CLIENTS
 # Fails if Redis may still accept writes that it should not, with 124 after a timeout. One that runs a script or loads its
 # data accepts none, and is closed by a later check.
 refuse_writes() {
-  local reply before
+  local reply before from=''
   reply=$(ask_redis role)
   case $?:$reply in *:master*) ;; *:slave* | *:BUSY*) return 0 ;; 124:*) return 124 ;; *) return 1 ;; esac
   ! controller_asks || return 0
@@ -28,7 +28,13 @@ refuse_writes() {
   note refusing ''
   reply=$(set_fence $closed_by_watchdog) || return
   case $reply in OK | *oading*) ;; *) return 1 ;; esac
-  case $before in *"$closed_by_watchdog"*) ;; *) note refusing unlogged ;; esac
+  case $before in
+    *"$closed_by_watchdog"*) { read -r from _ <"$run/refusal"; } 2>/dev/null || : ;;
+    *) note refusing unlogged ;;
+  esac
+  # For the controller's report of the outage.
+  uptime_now
+  note refusal "${from:-$up} $up"
   # The fence may still be dormant if its waker has failed.
   [ ! -e "$run/wakes-fence" ] || wake_fence
 }

@@ -41,14 +41,15 @@ test('a webhook gets each event of an incident, the lost writes included, and it
     'PrimaryChanged news epoch',
     'PrimaryChanged news outage',
     'ProtectionLost firing protection',
+    'ProgramTrouble news stopped-a',
     'PrimaryChanged news epoch',
     'PrimaryChanged news epoch',
     'ProtectionLost resolved protection',
     'PrimaryChanged news outage',
     'ActionNeeded firing DataPreserved/a',
   ]);
-  assert.equal(sent[3]?.title, 'The failover to b lost writes');
-  assert.equal(sent[6]?.title, 'Protected again, but writes were lost');
+  assert.equal(sent[4]?.title, 'The failover to b lost writes');
+  assert.equal(sent[7]?.title, 'Protected again, but writes were lost');
 });
 
 test('a webhook and a sink for people get the same together as alone', async () => {

@@ -12,6 +12,7 @@ export const redisUnitName = 'redis-server.service';
 export function hostView(stage: Stage, node: string, asked?: readonly string[]): HostView {
   const machine = stage.machine(node);
   const units = [...machine.units].filter(([name]) => asked?.includes(name) ?? true);
+  const { at, stoppedAt, refusal } = machine.boot;
   return {
     state: 'answers',
     bootId: `${node}-${machine.boots}`,
@@ -21,6 +22,9 @@ export function hostView(stage: Stage, node: string, asked?: readonly string[]):
     ...hookView(stage.server(node)),
     lease: leaseView(stage.watched(node)),
     ...(hasStoppedRedis(machine, stage.server(node)) && { redisStoppedByWatchdog: true }),
+    uptimeSeconds: (stage.now - at) / 1000,
+    ...(refusal && { refusal }),
+    ...(stoppedAt !== undefined && { stoppedByWatchSeconds: (stage.now - stoppedAt) / 1000 }),
     freeDiskBytes: 1e12,
     ...(machine.copies.length === 0 ? {} : { copies: machine.copies.map(({ file }) => file) }),
     ...(machine.copying === undefined ? {} : { copying: { state: 'running' } }),

@@ -18,6 +18,8 @@ export interface Machine {
   /** The highest epoch it has accepted; on disk. */
   epoch: number;
   boots: number;
+  /** When (ms) it last booted, and what its watchdog has noted since. */
+  boot: { readonly at: number; stoppedAt?: number; refusal?: { from: number; until: number } };
   readonly units: Map<string, SimUnit>;
   /** When its dead-man lease runs out; undefined while no watch runs there. */
   leaseUntil: number | undefined;
@@ -93,6 +95,7 @@ export function freshMachine(name: string, options: MachineOptions): Machine {
     powered: true,
     epoch: 0,
     boots: 1,
+    boot: { at: 0 },
     units: new Map(units.map((unit) => [unit, freshUnit(unit, isWarm)])),
     leaseUntil: undefined,
     watchdog: freshWatchdog(0),

@@ -312,6 +312,7 @@ export class Stage {
     machine.hasPromised = false;
     if (on) {
       machine.boots += 1;
+      machine.boot = { at: this.now };
       startProcess(this.server(name), this.now);
       return;
     }

@@ -216,9 +216,16 @@ function stopRedis(watched: Watched): void {
   endProcess(server, 'stopped', now);
 }
 
+function noteRefusal({ machine: { boot }, server, now }: Watched): void {
+  const until = (now - boot.at) / 1000;
+  const goesOn = Number(server.config['min-replicas-to-write']) === watchdogFence;
+  boot.refusal = { from: (goesOn ? boot.refusal?.from : undefined) ?? until, until };
+}
+
 function fenceSelf(watched: Watched): void {
   const { machine, server, now } = watched;
   const permitted = [...machine.units].filter(([, unit]) => isPastGate(unit) && unit.state !== 'stopping');
+  if (permitted.length > 0) machine.boot.stoppedAt = now;
   if (permitted.length > 0)
     machine.suspended = { units: permitted.map(([name]) => name), leaseUntil: machine.leaseUntil };
   for (const unit of machine.units.values()) if (isPastGate(unit)) terminate(unit);
@@ -229,6 +236,7 @@ function fenceSelf(watched: Watched): void {
   // A controller that reaches Redis decides for itself.
   if (!isPrimary(server) || now - server.askedAt < leaseTimes.heardMs) return;
   const isClosed = Number(server.config['min-replicas-to-write']) > watchdogFence;
+  if (machine.stopsRedis && !isClosed) noteRefusal(watched);
   if (!machine.refusesAll) server.config['min-replicas-to-write'] = fenceValues.fenced;
   else if (!isClosed)
     Object.assign(

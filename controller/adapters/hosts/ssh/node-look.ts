@@ -31,6 +31,7 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
   const disk = number(facts.get('disk'), /^\d+$/);
   const cpu = number(facts.get('cpu'), /^\d+$/);
   const endedAt = number(facts.get('ended')?.split(' ')[0], /^\d+(\.\d+)?$/);
+  const [, from, until] = /^(\d+\.\d+) (\d+\.\d+)$/.exec(facts.get('refusal') ?? '') ?? [];
   const bootId = facts.get('boot');
   const leaving = facts.get('leaving');
   const assignment = assignmentIn(facts.get('assignment'));
@@ -76,6 +77,7 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
     ...(assignment && { assignment }),
     ...(journal && { journal }),
     ...(endedAt === undefined ? {} : { stoppedByWatchSeconds: Math.max(0, uptime - endedAt) }),
+    ...(from !== undefined && { refusal: { from: Number(from), until: Number(until) } }),
     ...(facts.has('stopped-redis') && { redisStoppedByWatchdog: true }),
     lease,
   };

@@ -190,10 +190,11 @@ export class NodeWitness {
   }
 
   #view(look: NodeLook, { terms: _terms, ...lease }: NodeLook['lease']): HostView {
-    const { uptime: _time, lease: _before, startRecord: _record, ...facts } = look;
+    const { uptime: uptimeSeconds, lease: _before, startRecord: _record, ...facts } = look;
     return {
       state: 'answers',
       ...facts,
+      uptimeSeconds,
       ...(this.#options.lease === undefined && lease.state === 'absent' ? {} : { lease }),
     };
   }

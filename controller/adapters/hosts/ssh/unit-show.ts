@@ -38,7 +38,7 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
     enabledAtBoot: bootStates.has(values.get('UnitFileState') ?? ''),
     restartsItself: (values.get('Restart') ?? 'no') !== 'no',
     ...lifeOf(values),
-    ...ended(values, uptime),
+    ...ageOf(values, uptime),
     ...lastExitOf(values),
     ...(absent.has(load) ? {} : typeOf(values)),
   };
@@ -94,15 +94,18 @@ function count(value: string | undefined): number | undefined {
 }
 
 /**
- * Microseconds since boot, 0 while it runs or never ran. In a container whose uptime is its own (lxcfs) the two
+ * Microseconds since boot, 0 if it never ran. In a container whose uptime is its own (lxcfs) the two
  * do not compare, and the end seems to lie ahead: then nothing is told rather than something wrong.
  */
-function ended(values: ReadonlyMap<string, string>, uptime: number): { endedSeconds?: number } {
-  const at = count(values.get('ExecMainExitTimestampMonotonic')) ?? 0;
+function ageOf(
+  values: ReadonlyMap<string, string>,
+  uptime: number,
+): Pick<UnitView, 'startedSeconds' | 'endedSeconds'> {
   const isRunning = (count(values.get('MainPID')) ?? 0) > 0;
+  const at = count(values.get(`ExecMain${isRunning ? 'Start' : 'Exit'}TimestampMonotonic`)) ?? 0;
   const seconds = uptime - at / 1e6;
-  if (at === 0 || isRunning || seconds < -1) return {};
-  return { endedSeconds: Math.max(seconds, 0) };
+  if (at === 0 || seconds < -1) return {};
+  return { [isRunning ? 'startedSeconds' : 'endedSeconds']: Math.max(seconds, 0) };
 }
 
 interface ShownTimer {

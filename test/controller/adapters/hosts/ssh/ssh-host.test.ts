@@ -534,11 +534,12 @@ test('how long ago the watch stopped programs is told until the machine restarts
     const blocks = units.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
     const facts = [`boot ${bootId}`, 'uptime 1000.00', 'epoch 3', 'lease absent - -'];
     return words[0] === 'observe'
-      ? [...facts, 'ended 940.50 bot.service', ...blocks, 'done'].join('\n')
+      ? [...facts, 'ended 940.50 bot.service', 'refusal 940.25 970.00', ...blocks, 'done'].join('\n')
       : undefined;
   });
   const view = await hostAt(context, (await startServer(context, { answer })).login()).observe();
   assert.ok(view.state === 'answers' && view.stoppedByWatchSeconds === 59.5, inspect(view));
+  assert.deepEqual([view.uptimeSeconds, view.refusal], [1000, { from: 940.25, until: 970 }]);
 });
 
 test('a reader that stops in the middle of a snapshot closes its channel', {
