@@ -3901,6 +3901,9 @@ spec:
                         wellSince:
                           description: Since when everything has worked again
                           type: string
+                        atLeast:
+                          description: The controller did not see all of it
+                          type: boolean
                         lastTime:
                           description: Its latest notification
                           type: string
@@ -3910,6 +3913,22 @@ spec:
                           items:
                             description: What happened
                             type: string
+                        faults:
+                          description: The part of that which is no change of primary
+                          type: array
+                          items:
+                            description: One of them
+                            type: object
+                            required:
+                              - id
+                              - title
+                            properties:
+                              id:
+                                description: Its subject and node
+                                type: string
+                              title:
+                                description: What happened
+                                type: string
                         outages:
                           description: Its latest outages that have ended
                           type: array
@@ -4525,6 +4544,9 @@ spec:
                     relapsed:
                       description: A program exited again soon after its start, and is not proven to work
                       type: boolean
+                    atLeast:
+                      description: The controller did not see its start or its end, so it may have lasted longer
+                      type: boolean
                     endTime:
                       description: Absent while the outage lasts
                       type: string
@@ -4624,6 +4646,9 @@ spec:
                           type: string
                         relapsed:
                           description: A program exited again soon after its start, and is not proven to work
+                          type: boolean
+                        atLeast:
+                          description: The controller did not see its start or its end, so it may have lasted longer
                           type: boolean
                         endTime:
                           description: Absent while the outage lasts
@@ -4867,6 +4892,9 @@ spec:
                             type: string
                           relapsed:
                             description: A program exited again soon after its start, and is not proven to work
+                            type: boolean
+                          atLeast:
+                            description: The controller did not see its start or its end, so it may have lasted longer
                             type: boolean
                           endTime:
                             description: Absent while the outage lasts
@@ -5235,6 +5263,27 @@ spec:
                     refusedSetting:
                       description: Redis has refused a setting of the spec, in these words
                       type: string
+                    primaryRun:
+                      description: The primary as its host last reported it. A difference shows an outage that no probe saw
+                      type: object
+                      required:
+                        - node
+                        - bootId
+                        - runId
+                        - refusedFrom
+                      properties:
+                        node:
+                          description: Name of the node
+                          type: string
+                        bootId:
+                          description: Boot ID of its host
+                          type: string
+                        runId:
+                          description: run_id of its Redis
+                          type: string
+                        refusedFrom:
+                          description: The uptime at which its watchdog last closed Redis, or 0
+                          type: number
                     reminders:
                       description: The schedule of reminders, while a problem stands
                       type: object

@@ -56,8 +56,12 @@ const incidentSchema = z
   .strictObject({
     since: time,
     wellSince: time.optional().describe('Since when everything has worked again'),
+    atLeast: z.boolean().optional().describe('The controller did not see all of it'),
     lastTime: time.describe('Its latest notification'),
     happened: z.array(title).describe('What its summary lists'),
+    faults: listOf('One of them', { id: z.string().describe('Its subject and node'), title })
+      .optional()
+      .describe('The part of that which is no change of primary'),
     outages: listOf('An outage', {
       startTime: time,
       cause: z.string().optional().describe('Its cause in words'),

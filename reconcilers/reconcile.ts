@@ -107,7 +107,10 @@ function report(situation: Situation, { group, verdict, plan, outcome }: Planned
   const { status: before } = situation;
   const settling = withSettling({ group: { ...after, status: reported }, verdict, before });
   const status = withSource(situation, withAbsentPods(after, before, settling));
-  return withNotices(situation, withOutage({ ...after, status, before, verdict }));
+  return withNotices(
+    situation,
+    withOutage({ ...after, status, before, previous: situation.memory, verdict }),
+  );
 }
 
 function withSource({ observation }: Situation, { source: recorded, ...status }: Status): Status {

@@ -108,6 +108,15 @@ export const internalSchema = z
       .optional()
       .describe('The resync guard was in use when a node last answered, and whether it was known to work'),
     refusedSetting: z.string().optional().describe('Redis has refused a setting of the spec, in these words'),
+    primaryRun: z
+      .strictObject({
+        node: z.string().describe('Name of the node'),
+        bootId: z.string().describe('Boot ID of its host'),
+        runId: z.string().describe('run_id of its Redis'),
+        refusedFrom: z.number().describe('The uptime at which its watchdog last closed Redis, or 0'),
+      })
+      .optional()
+      .describe('The primary as its host last reported it. A difference shows an outage that no probe saw'),
     reminders: remindersSchema.optional(),
     snapshotQuestion: snapshotQuestionSchema.optional(),
     ...restoreBookkeeping,

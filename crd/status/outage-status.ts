@@ -21,6 +21,10 @@ export const outageSchema = z.strictObject({
     .boolean()
     .optional()
     .describe('A program exited again soon after its start, and is not proven to work'),
+  atLeast: z
+    .boolean()
+    .optional()
+    .describe('The controller did not see its start or its end, so it may have lasted longer'),
   endTime: time('Absent while the outage lasts'),
 });
 

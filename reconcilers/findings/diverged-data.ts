@@ -62,7 +62,7 @@ function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
   const stays = `The preserved snapshot ${path} stays ${onController === true ? `on ${placeOf(snapshot)}` : 'there'} until you dismiss it.${found}`;
   const dismiss = understudy(group, 'dismiss', id);
   if (hasNothingToRestore(snapshot))
-    return say`The newest snapshot of ${node} has nothing to restore. ${stays} To delete it, run: ${dismiss}`;
+    return say`The newest snapshot of ${node} has nothing to restore, so you need not do anything. ${stays} If you want its disk space back, run: ${dismiss}`;
   const diff = say`To list the keys that differ, run: ${understudy(group, 'diff', id)}`;
   if (!isLargerDataSet(snapshot))
     return say`${node} had data that the primary may lack. ${stays} ${diff}\nTo copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;

@@ -1,33 +1,31 @@
 import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
 import type { TransitionRecord } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
+import { hasNothingToRestore } from '../facts/replication/snapshot-comparisons.ts';
 import { instantOf, restamp, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
-import { causeText, describeChange, lossTexts, sentences } from '../report/change-lines.ts';
-import { formatSeconds, formatTime } from '../report/quantities.ts';
+import { causeText, describeChange, downtimeFigure, lossTexts, sentences } from '../report/change-lines.ts';
+import { formatTime } from '../report/quantities.ts';
+import { isWatchStop } from '../transition/history.ts';
 import { allClear, type Context, orderOf, otherProblems } from './trouble-record.ts';
 import { isAftermath, isAlarming } from './troubles.ts';
 
-interface Aside {
-  /** The troubles that outlast the incident. */
-  readonly remaining: readonly Trouble[];
-  /** What has happened, without the changes of primary. */
-  readonly besideChanges: readonly string[];
-}
-
-/** The last notification of an incident: what happened, the downtime, the loss, and what is left to do. */
+/** The last notification of an incident: what happened, the downtime, the loss, and what is left to do. `remaining` outlast it. */
 export function summaryOf(
   incident: Incident,
   context: Context,
-  { remaining, besideChanges }: Aside,
+  remaining: readonly Trouble[],
 ): Pick<Notice, 'title' | 'text' | 'severity'> {
   const { status, wall } = context;
   const { findings = [], history = [], preserved = [] } = status;
   const isDuring = (time: string): boolean => instantOf(wall, time) >= instantOf(wall, incident.since);
-  const changes = history.filter(({ completionTime }) => isDuring(completionTime)).reverse();
+  const changes = history.filter((one) => !isWatchStop(one) && isDuring(one.completionTime)).reverse();
   const isLost = changes.some(({ lostBytes = 0 }) => lostBytes > 0);
   const hasNewSnapshot = (name: string): boolean =>
-    preserved.some(({ node, comparison }) => node === name && isDuring(comparison?.time ?? incident.since));
+    preserved.some(
+      (one) =>
+        one.node === name && !hasNothingToRestore(one) && isDuring(one.comparison?.time ?? incident.since),
+    );
   const left = findings
     .filter((one) => one.acknowledged !== true || (isLost && isAftermath(one)))
     .filter((one) =>
@@ -38,18 +36,19 @@ export function summaryOf(
     context,
   );
   const steps = [
-    ...(isLost && !left.some(isAftermath)
+    ...(isLost && !left.some((one) => isAftermath(one) && !isOverlap(one))
       ? ['No snapshot has the lost writes. Check whether your programs must repeat them.']
       : []),
     // A long text is truncated.
     ...(others === undefined ? [] : [others]),
     ...left.map(({ message }) => message),
   ];
-  const caveat = isLost
-    ? ', but writes were lost'
-    : left.some(isAlarming)
-      ? ', but some data needs your attention'
-      : '';
+  const harms = [
+    ...(isLost ? ['writes were lost'] : []),
+    ...(left.some(isOverlap) ? ['a program may have run twice'] : []),
+  ];
+  const harm = harms.join(' and ') || (left.some(isAlarming) && 'some data needs your attention');
+  const caveat = harm ? `, but ${harm}` : '';
   const isProtectedAgain =
     isTrue(status, 'FailoverReady') && incident.sinks.some(({ kind }) => kind !== 'ProgramTrouble');
   const next = steps.length === 0 ? [allClear(status, remaining) ?? []].flat() : steps;
@@ -58,7 +57,7 @@ export function summaryOf(
   // A long text is truncated, so a list comes last.
   const lines =
     events.length > 1
-      ? [`${lengthOf(incident, context)}.`, ...next, ...listOf(events, besideChanges, context)]
+      ? [`${lengthOf(incident, context)}.`, ...next, ...listOf(events, incident, context)]
       : [
           storyOf(incident, context, changes),
           only?.downtime || 'No downtime was seen.',
@@ -72,9 +71,14 @@ export function summaryOf(
   };
 }
 
-function lengthOf({ since, wellSince = since }: Incident, { wall }: Context): string {
-  const length = formatSeconds(Math.max(0, instantOf(wall, wellSince) - instantOf(wall, since)) / 1000);
-  return `The incident lasted ${length}. It began at ${formatTime(restamp(wall, since))}`;
+const isOverlap = ({ reason }: { readonly reason: string }): boolean => reason === Reason.ProgramsOverlapped;
+
+function lengthOf({ since, wellSince = since, atLeast }: Incident, { wall }: Context): string {
+  const length = downtimeFigure(
+    { atLeast },
+    Math.max(0, instantOf(wall, wellSince) - instantOf(wall, since)) / 1000,
+  );
+  return `The incident lasted ${length}. It began ${atLeast ? 'no later than' : 'at'} ${formatTime(restamp(wall, since))}`;
 }
 
 function storyOf(incident: Incident, context: Context, changes: readonly TransitionRecord[]): string {
@@ -133,7 +137,8 @@ function eventsOf(
 
 const clockTime = (wall: Wall, time: string): string => formatTime(restamp(wall, time)).replace(/^\S+ /, '');
 
-function listOf(events: readonly IncidentEvent[], others: readonly string[], { wall }: Context): string[] {
+function listOf(events: readonly IncidentEvent[], { faults = [] }: Incident, { wall }: Context): string[] {
+  const others = faults.map(({ title }) => title);
   return [
     ...events.map(({ time, title, downtime, loss }) =>
       [clockTime(wall, time), `${title}.`, downtime, loss].filter((part) => part !== '').join(' '),

@@ -4,7 +4,7 @@ import type { Incident } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isPending } from '../facts/replication/snapshot-comparisons.ts';
 import { type Clocks, instantOf, stamp } from '../facts/time/wall-clock.ts';
-import { causeText, describeChange, outageDowntime, sentences } from '../report/change-lines.ts';
+import { causeText, outageDowntime, sentences } from '../report/change-lines.ts';
 import type { News } from '../report/occurrences.ts';
 import { type Alerts, forPeople, joined, webhookAlerts } from './audiences.ts';
 import { summaryOf } from './incident-summary.ts';
@@ -15,16 +15,26 @@ interface Notified extends Alerts {
   readonly incident: Incident | undefined;
 }
 
+interface Happening {
+  /** The same for its repetitions. */
+  readonly id: string;
+  readonly title: string;
+  readonly isChange: boolean;
+}
+
 const mostListed = 5;
 
 /** The notifications of one pass, and the records that they leave. */
 export function notificationsOf(news: readonly News[], context: Context): Notified {
   const { status, recipients } = context;
+  // An outage that no controller saw is over before its incident begins.
+  const since = news.some(({ part }) => part === 'recovery') ? status.outage?.startTime : undefined;
   let incident = status.notices?.incident;
   const drafts: Draft[] = [];
   const people = forPeople(context);
   const isPerson = (name: string): boolean => people.recipients.some((one) => one.name === name);
-  for (const { part, ...one } of news) {
+  for (const { part, variant = '', ...one } of news) {
+    const id = `${one.subject}/${variant}`;
     const wanting = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
     const draft: Draft = { ...one, state: 'news', to: wanting };
     // A drill has a summary of its own.
@@ -35,11 +45,16 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
       drafts.push(draft);
       continue;
     }
-    const { wellSince: _disturbed, ...open } =
-      incident ?? begun(context, part === 'recovery' ? status.outage?.startTime : undefined);
-    const to = wanting.filter((name) => !isPerson(name) || isSent({ ...one, part }, name, open, context));
+    const { wellSince: _disturbed, ...open } = incident ?? begun(context, since);
+    const to = wanting.filter((name) => !isPerson(name) || isSent({ part, id }, name, open, context));
     const isEvent = part === 'change' || part === 'fault' || part === 'consequence';
-    incident = noted(open, draft, to.filter(isPerson), isEvent ? one.title : undefined, context);
+    incident = noted(
+      open,
+      draft,
+      to.filter(isPerson),
+      isEvent ? { id, title: one.title, isChange: part === 'change' } : undefined,
+      context,
+    );
     drafts.push({ ...draft, to });
   }
   incident &&= followed(incident, context);
@@ -55,7 +70,8 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
     if (trouble === undefined || cause === undefined) continue;
     // An outage names its own cause.
     const isStory = incident === undefined && !hasOutage(status);
-    const event = isStory ? `The alert was "${alert.title}" (${cause.reason}, ${cause.subject})` : undefined;
+    const title = `The alert was "${alert.title}" (${cause.reason}, ${cause.subject})`;
+    const event = isStory ? { id: alert.subject, title, isChange: false } : undefined;
     incident = noted(
       incident ?? begun(context, trouble.since),
       alert,
@@ -107,10 +123,15 @@ function begun(
 }
 
 /** What is not sent is left to the summary. */
-function isSent({ part, title }: News, name: string, incident: Incident, { status, wall }: Context): boolean {
+function isSent(
+  { part, id }: Pick<News, 'part'> & Pick<Happening, 'id'>,
+  name: string,
+  incident: Incident,
+  { status, wall }: Context,
+): boolean {
   const sent = incident.sinks.find((sink) => sink.name === name)?.sent ?? 0;
   if (part === 'change') return true;
-  if (part === 'fault') return sent === 0 || !incident.happened.includes(title);
+  if (part === 'fault') return sent === 0 || !incident.faults?.some((one) => one.id === id);
   if (part === 'loss') return sent < 2;
   if (part !== 'recovery') return sent === 0;
   // A node may stay away for days, and an outage meanwhile must not wait for its return.
@@ -125,7 +146,7 @@ function noted(
   incident: Incident,
   { kind, to }: Draft,
   sentTo: readonly string[],
-  event: string | undefined,
+  event: Happening | undefined,
   { now, wall }: Clocks,
 ): Incident {
   const added = to.filter((name) => !incident.sinks.some((sink) => sink.name === name));
@@ -133,14 +154,26 @@ function noted(
     ...sink,
     sent: sink.sent + Number(sentTo.includes(sink.name)),
   }));
-  const happened = [...new Set([...incident.happened, event ?? []].flat())].slice(0, mostListed);
-  return { ...incident, sinks, happened, ...(sentTo.length === 0 ? {} : { lastTime: stamp(wall, now) }) };
+  const happened = [...new Set([...incident.happened, event?.title ?? []].flat())].slice(0, mostListed);
+  const { faults: known = [] } = incident;
+  const isNew = event?.isChange === false && !known.some(({ id }) => id === event.id);
+  const faults = isNew && { faults: [...known, { id: event.id, title: event.title }].slice(0, mostListed) };
+  return {
+    ...incident,
+    sinks,
+    happened,
+    ...faults,
+    ...(sentTo.length === 0 ? {} : { lastTime: stamp(wall, now) }),
+  };
 }
 
 /** Status keeps only the last outage, so the incident notes each one's downtime. */
 function followed({ wellSince, ...incident }: Incident, { status, now, wall }: Context): Incident {
-  const { startTime = '', endTime, cause = '', node } = status.outage ?? {};
-  const earlier = incident.outages.filter((one) => one.startTime !== startTime);
+  const { startTime = '', endTime, cause = '', node, atLeast } = status.outage ?? {};
+  // A host that answers late can move the start of an outage back.
+  const earlier = incident.outages.filter(
+    (one) => startTime === '' || orderOf(wall, one.startTime) < orderOf(wall, startTime),
+  );
   const ended =
     orderOf(wall, endTime) >= orderOf(wall, incident.since)
       ? [{ startTime, cause: causeText(cause, node), downtime: sentences(outageDowntime(status)) }]
@@ -148,6 +181,11 @@ function followed({ wellSince, ...incident }: Incident, { status, now, wall }: C
   const outages = [...earlier, ...ended].slice(-mostListed);
   return {
     ...incident,
+    ...(atLeast &&
+      ended.length > 0 && {
+        atLeast,
+        since: orderOf(wall, startTime) < orderOf(wall, incident.since) ? startTime : incident.since,
+      }),
     outages,
     ...(isUnderWay(status, { outages }) ? {} : { wellSince: wellSince ?? stamp(wall, now) }),
   };
@@ -158,12 +196,7 @@ function closed(incident: Incident, earlier: readonly Draft[], context: Context)
   const people = forPeople(context);
   const { troubles, drafts } = troublesAfter({ ...people, status: withSummarised(incident, people) });
   const webhooks = webhookAlerts(context);
-  const { title, text, severity } = summaryOf(incident, context, {
-    remaining: [...troubles, ...webhooks.troubles],
-    besideChanges: incident.happened.filter(
-      (one) => !context.status.history?.some((change) => describeChange(change).title === one),
-    ),
-  });
+  const { title, text, severity } = summaryOf(incident, context, [...troubles, ...webhooks.troubles]);
   const isLast = ({ state, subject }: Draft): boolean =>
     state === 'resolved' &&
     people.status.notices?.troubles?.some((one) => one.subject === subject && one.ofIncident) === true;

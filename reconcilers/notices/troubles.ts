@@ -221,7 +221,7 @@ export const isDisruption = (finding: ReportedFinding): boolean =>
 
 /** What an incident leaves behind. */
 export const isAftermath = ({ reason }: Pick<ReportedFinding, 'reason'>): boolean =>
-  reason === Reason.DataPreserved || reason === Reason.DataDiscarded;
+  reason === Reason.DataPreserved || reason === Reason.DataDiscarded || reason === Reason.ProgramsOverlapped;
 
 type Troubles = Map<string, ReportedFinding[]>;
 

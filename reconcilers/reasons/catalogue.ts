@@ -80,6 +80,7 @@ export const catalogue = {
   "UnitsWaitForPrimary": {},
   "UnitsNotProvedStopped": {"advice":"judgement"},
   "UnitsMisplaced": {"title":"Programs run on a node that is not the primary"},
+  "ProgramsOverlapped": {"title":"A program may have run twice"},
   "UnitsStarting": {"severity":"info","waitsFor":"start"},
   "UnitsStopping": {"severity":"info","advice":"judgement","waitsFor":"start"},
   "UnitsNotRunning": {"advice":"judgement"},

@@ -19,6 +19,11 @@ reasons:
     remedy: Find what started them there.
     repaired:
       fully: stops them
+  ProgramsOverlapped:
+    title: A program may have run twice
+    meaning: A program ran on another node while it also ran on the primary, for example after a frozen machine resumed. The warning stays for an hour.
+    remedy: Check the logs on both nodes for work that was done twice. Power fencing keeps a frozen machine from resuming.
+    repaired: { ground: over }
   UnitsStarting:
     waitsFor: start
     severity: info

@@ -96,6 +96,7 @@ export const sentences = (clauses: readonly string[]): string =>
 
 function titleOf(record: TransitionRecord): string {
   const { kind, from, to, cause } = record;
+  if (cause === Reason.StoppedByWatch) return summaryOf(record);
   if (isOwnRestart(record)) return `${to} restarted without its newest data`;
   return `${kind === 'Failover' ? 'Failover: ' : ''}${to} is primary now, ${why(cause, from)}`;
 }
@@ -112,6 +113,10 @@ const secondsBetween = (from: string, to: string): number =>
 
 const secondsInto = (outage: Outage | undefined, time: string | undefined): number | undefined =>
   outage === undefined || time === undefined ? undefined : secondsBetween(outage.startTime, time);
+
+/** A duration within an outage. */
+export const downtimeFigure = (outage: Pick<Outage, 'atLeast'> | undefined, seconds: number): string =>
+  `${outage?.atLeast ? 'at least ' : ''}${formatSeconds(seconds)}`;
 
 /** A shorter outage (s) is reported only as part of a change of primary. */
 const notableSeconds = 5;
@@ -135,11 +140,11 @@ export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> |
   const seconds = secondsInto(outage, outage?.endTime);
   const [changes, downtime] = [changesInOutage(status), outageDowntime(status)];
   if (outage === undefined || seconds === undefined || downtime.length === 0) return undefined;
-  if (changes.length === 0 && seconds < notableSeconds) return undefined;
+  if (changes.length === 0 && seconds < notableSeconds && !outage.atLeast) return undefined;
   const node = outage.node ?? changes.at(-1)?.from ?? currentPrimary;
-  const began = `it began at ${formatTime(outage.startTime)}, because ${causeText(outage.cause, node)}`;
+  const began = `it began ${outage.atLeast ? 'no later than' : 'at'} ${formatTime(outage.startTime)}, because ${causeText(outage.cause, node)}`;
   return {
-    title: `The outage is over after ${formatSeconds(seconds)}`,
+    title: `The outage is over after ${downtimeFigure(outage, seconds)}`,
     text: sentences([began, ...downtime]),
   };
 }
@@ -181,8 +186,8 @@ export function drillDowntime(
   };
 }
 
-const downUntilHeartbeat = (gaps: readonly number[]): string =>
-  `the programs were down for ${gaps.map((gap) => formatSeconds(gap)).join(' and ')}, until their first heartbeat`;
+const downUntilHeartbeat = (gaps: readonly number[], outage?: Outage): string =>
+  `the programs were down for ${gaps.map((gap) => downtimeFigure(outage, gap)).join(' and ')}, until their first heartbeat`;
 
 export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime): string[] => [
   ...(gapSeconds.length === 0 ? [] : [sentences([downUntilHeartbeat(gapSeconds)])]),
@@ -197,17 +202,17 @@ function downtimeTexts(
 ): string[] {
   return [
     ...programDowntime(outage, writes ?? 0, unitsSeconds),
-    ...(writes === undefined ? [] : [`no writes for ${formatSeconds(writes)}`]),
+    ...(writes === undefined ? [] : [`no writes for ${downtimeFigure(outage, writes)}`]),
   ];
 }
 
 function programDowntime(outage: Outage | undefined, writeSeconds: number, unitsSeconds?: number): string[] {
   const beat = secondsInto(outage, outage?.heartbeatTime);
   const started = outage === undefined ? unitsSeconds : secondsInto(outage, outage.unitsStartTime);
-  if (beat !== undefined) return [downUntilHeartbeat([beat])];
+  if (beat !== undefined) return [downUntilHeartbeat([beat], outage)];
   const isOver = outage === undefined || outage.endTime !== undefined;
   if (started === undefined) return isOver ? [] : ['the programs are not working yet'];
-  const start = `the programs were started after ${formatSeconds(started)}`;
+  const start = `the programs were started after ${downtimeFigure(outage, started)}`;
   if (!isOver) return [`${start}, but have written no heartbeat yet`];
   // Programs that run can do nothing without Redis, so a shorter time would mislead.
   return started < writeSeconds ? [] : [`${start} (unit start, not counting their load time)`];
@@ -219,7 +224,10 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
   const decided = at(startTime) ?? detectSeconds;
   const detected = kind === 'Failover' ? (at(outage?.detectionTime) ?? decided) : undefined;
   // A change that was taken over counts its steps from then.
-  const resumed = kind === 'Failover' ? at(outage?.writesResumeTime) : undefined;
+  const resumed =
+    kind === 'Failover' && (outage?.writesStopTime ?? '') <= record.completionTime
+      ? at(outage?.writesResumeTime)
+      : undefined;
   const base = resumed === undefined || promoteSeconds === undefined ? decided : resumed - promoteSeconds;
   const steps: readonly (readonly [string, number | undefined])[] = [
     ['detected', detected],

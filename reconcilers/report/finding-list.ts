@@ -17,6 +17,7 @@ import {
 import { undoneChanges } from '../findings/manual-changes.ts';
 import { membershipFindings, silentDns } from '../findings/membership.ts';
 import { outdatedScripts } from '../findings/outdated-scripts.ts';
+import { overlappedPrograms } from '../findings/overlapped-programs.ts';
 import { persistenceFindings } from '../findings/persistence.ts';
 import { podFindings, unresolvedNames } from '../findings/pods.ts';
 import { fenceFindings } from '../findings/power-fences.ts';
@@ -94,6 +95,7 @@ const checks: readonly Check[] = [
   { find: ({ group }) => preservedSnapshots(group) },
   { find: ({ group }) => backedUpWrites(group) },
   { find: discardedData },
+  { find: ({ group }) => overlappedPrograms(group) },
   { find: ({ group, plan }) => undoneChanges(group, plan.actions) },
   { find: ({ group }) => ineffectiveActions(group) },
   { find: ({ group }) => scriptFindings(group) },

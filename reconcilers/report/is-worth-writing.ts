@@ -15,9 +15,11 @@ export function isWorthWriting(before: Status, after: Status, wall?: Wall): bool
   return (
     !isSame(lasting(before), lasting(after)) ||
     !isSame(before.nodes ?? [], after.nodes ?? [], moving) ||
-    // A write would delay the change of primary, whose end is recorded anyway. No later pass could report discarded data.
+    // A write would delay the change of primary, whose end is recorded anyway. No later pass could report these two.
     ((after.transition === undefined ||
-      after.findings?.some(({ reason }) => reason === Reason.DataDiscarded) === true) &&
+      after.findings?.some(
+        ({ reason }) => reason === Reason.DataDiscarded || reason === Reason.ProgramsOverlapped,
+      ) === true) &&
       !sameFindings(before, after)) ||
     isSightDue(before, after, wall)
   );

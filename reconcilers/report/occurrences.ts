@@ -6,7 +6,7 @@ import { wholeSecond } from '../facts/iso-time.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { freshRepairs } from '../facts/repairs.ts';
-import { isDamagedFiles, keptId } from '../facts/replication/kept-copies.ts';
+import { isDamagedFiles } from '../facts/replication/kept-copies.ts';
 import {
   comparisonText,
   hasNothingToRestore,
@@ -42,6 +42,8 @@ export type Target = Pick<Situation, 'spec' | 'commandOptions'>;
 export interface News extends Pick<Notice, 'kind' | 'subject' | 'severity' | 'title' | 'text'> {
   /** What people may do now. It follows the text, and may end with a command. */
   readonly advice?: (target: Target) => string;
+  /** Tells the faults of one subject apart. An incident sends each only once. */
+  readonly variant?: string | undefined;
   /** Its place in an incident, which decides whether it is sent or left to the summary. Absent: it stands alone. */
   readonly part?: 'change' | 'fault' | 'consequence' | 'loss' | 'aftermath' | 'recovery' | undefined;
 }
@@ -189,7 +191,8 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
   const { outage, lastTransition: last, drills, rollouts } = after;
   const isWithChange =
     after.transition !== undefined || freshChanges(before, after).some((one) => one.outage);
-  const hasEnded = before.outage?.endTime !== outage?.endTime && outage?.relapsed !== true;
+  const isNews = before.outage?.endTime !== outage?.endTime || before.outage?.startTime !== outage?.startTime;
+  const hasEnded = isNews && outage?.relapsed !== true;
   const ended = hasEnded && !isWithChange ? describeOutage(after) : undefined;
   if (ended === undefined || outage === undefined) return [];
   const event = observed('info', Reason.OutageEnded, `${ended.title}. ${ended.text}`);
@@ -292,7 +295,6 @@ function keptNews(snapshot: PreservedSnapshot, found: string, { history }: Statu
   return {
     ...news,
     title: `A snapshot of ${node} is kept, but has nothing to restore`,
-    advice: (target) => `To delete it, run: ${operatorCommand(target, 'dismiss', keptId(snapshot))}`,
   };
 }
 
@@ -323,6 +325,7 @@ function restarted(
         kind: 'ProgramTrouble',
         part: 'fault',
         subject: `hung-${name}`,
+        variant: node,
         severity: 'warning',
         title: `${name} hung${place} and is restarted`,
         text: `It gave no sign of life since ${formatTime(since)}.`,
@@ -340,6 +343,7 @@ function exited({ unitExits: known = [], outage }: Status, { unitExits = [] }: S
       kind: 'ProgramTrouble',
       part: lacksRedis ? 'consequence' : 'fault',
       subject: `exited-${name}`,
+      variant: result === 'watchdog' ? `${node}/watchdog` : node,
       severity: 'warning',
       title:
         result === 'watchdog'

@@ -6,7 +6,7 @@ import { lastBeatAt } from '../../../reconcilers/facts/programs/heartbeat.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
 import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { underCauses } from '../../../reconcilers/findings/reported.ts';
-import { describeChange } from '../../../reconcilers/report/change-lines.ts';
+import { describeChange, downtimeFigure } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import { isPlanned } from '../../../reconcilers/transition/change.ts';
 import { accountOf } from '../render/conditions.ts';
@@ -196,7 +196,7 @@ function lastChange(record: TransitionRecord): NonNullable<PageView['change']> {
     steps: timeline.map(({ name, seconds }) => ({
       name,
       share: seconds / whole,
-      text: formatSeconds(seconds),
+      text: downtimeFigure(record.outage, seconds),
     })),
     lines: [
       ...lastChangeLines(record),

@@ -117,7 +117,7 @@ function timelineLines(record: TransitionRecord): string[] {
   const steps = describeChange(record).timeline.map(
     ({ name, seconds }) => `${name} at ${formatSeconds(seconds)}`,
   );
-  return steps.length === 0 ? [] : [steps.join(', ')];
+  return steps.length === 0 ? [] : [`${record.outage?.atLeast ? 'at least: ' : ''}${steps.join(', ')}`];
 }
 
 function historyLine({ preserved: _snapshot, ...record }: TransitionRecord): string {

@@ -1,11 +1,13 @@
 import { mapStrings } from '../../../crd/mask.ts';
 import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import { hasTooFewReplicas } from '../../facts/closed-to-writes.ts';
-import { isTrue } from '../../facts/condition-of.ts';
+import { hasTooFewReplicas, maxLagSeconds, requiredReplicas } from '../../facts/closed-to-writes.ts';
+import { conditionOf, isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { isBehindGate, type UnitView } from '../../facts/observation.ts';
+import { withInternal } from '../../facts/internal.ts';
+import type { Memory } from '../../facts/memory.ts';
+import { acknowledging, isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts';
 import { processEvidence } from '../../facts/process-evidence.ts';
 import { isUnreadable, lastBeatAt } from '../../facts/programs/heartbeat.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
@@ -14,6 +16,7 @@ import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
 import { isResting, recoveryMs } from '../../facts/programs/unit-run.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
 import { instantOf, pastInstantOf, restamp, stamp, type Wall } from '../../facts/time/wall-clock.ts';
+import { withFields } from '../../fields.ts';
 import { briefSeconds } from '../../findings/redis-limits.ts';
 import { lastingBlock } from '../../primary/blocked-writes.ts';
 import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
@@ -23,10 +26,13 @@ import { Reason } from '../../reasons.ts';
 import { lostCopy } from '../../restore/only-copy.ts';
 import { freshWatchStops } from '../../transition/history.ts';
 import { stoppedSeconds } from '../change-lines.ts';
+import { primaryRun, unseenStop } from './unseen-stops.ts';
 
 /** One pass. `before` is the status on record; the facts have the status after the pass. */
 interface Pass extends GroupFacts {
   readonly before: Status;
+  /** The memory before this probe. */
+  readonly previous: Memory;
   readonly verdict: PrimaryVerdict;
 }
 
@@ -34,6 +40,8 @@ interface Pass extends GroupFacts {
 interface Fault {
   readonly cause: string;
   readonly since: number;
+  /** It may have begun earlier. */
+  readonly atLeast?: boolean;
 }
 
 /**
@@ -41,23 +49,100 @@ interface Fault {
  * first stop of writes or programs until all of them work again, across any number of changes and controllers.
  */
 export function withOutage(pass: Pass): Status {
-  const { status, wall } = pass;
-  const outage = pass.before.currentPrimary === undefined ? undefined : outageAfter(pass);
-  const { outage: _previous, ...rest } = status;
-  if (outage === undefined) return rest;
+  const { before, wall } = pass;
+  const amended = { ...pass, before: { ...before, outage: amendedOutage(pass) } };
+  const outage = before.currentPrimary === undefined ? undefined : outageAfter(amended);
+  const run = primaryRun(nodeOf(pass, pass.status.currentPrimary ?? ''), before);
+  const status = withInternal(withFields(pass.status, { outage }), { primaryRun: run });
   const { lastTransition: last, history = [] } = status;
+  if (outage === undefined || last === undefined) return status;
   const { startTime, endTime = stamp(wall, pass.now), writesStopTime = startTime } = outage;
   const isInOrder = (one: string, other: string): boolean => instantOf(wall, one) <= instantOf(wall, other);
-  const isWithin =
-    last !== undefined && isInOrder(startTime, last.startTime) && isInOrder(last.startTime, endTime);
-  // A later stop of writes belongs to the next change.
-  if (!isWithin || !isInOrder(writesStopTime, last.completionTime)) return { ...rest, outage };
+  if (!isInOrder(startTime, last.startTime) || !isInOrder(last.startTime, endTime)) return status;
+  // A later stop of writes belongs to the next change, if there is one.
+  if (!isInOrder(writesStopTime, last.completionTime) && (outage.endTime === undefined || status.transition))
+    return status;
   const record = { ...last, outage };
-  return { ...rest, outage, lastTransition: record, history: [record, ...history.slice(1)] };
+  return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 
 export const lacksWrites = (outage: Outage | undefined): boolean =>
   outage?.writesStopTime !== undefined && outage.writesResumeTime === undefined;
+
+/** Times (ms) that differ by less count as the same: a replica counts in whole seconds, and probes are a second apart. */
+const slackMs = 2_000;
+
+/** Whether the controller has just started, or was frozen until this probe. */
+const isBack = ({ previous, absences = [], now }: Pass): boolean =>
+  Object.keys(previous.nodes).length === 0 ||
+  absences.some(({ from, to }) => to - from > slackMs && now - to < slackMs);
+
+const isHostBack = (pass: Pass, node: string): boolean =>
+  isBack(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
+
+/** The outage on record, corrected by what the primary shows of the time in which the controller did not see it. */
+function amendedOutage(pass: Pass): Outage | undefined {
+  const { before, status, now, wall } = pass;
+  const node = nodeOf(pass, before.currentPrimary ?? '');
+  // The same Redis process has carried on, so only its node knows whether anything was down.
+  const wasOnlyCutOff =
+    before.outage?.cause === Reason.PrimaryUnreachable &&
+    lacksWrites(before.outage) &&
+    pass.verdict.settled &&
+    node.primary?.replicationId === before.primaryReplicationId &&
+    !isTrue(before, 'PrimaryAvailable');
+  let outage = wasOnlyCutOff ? undefined : before.outage;
+  const expired = freshWatchStops(before, status).find(({ to }) => to === node.name);
+  const at = (time: string | undefined): number => (time === undefined ? 0 : instantOf(wall, time));
+  // An old stop looks fresh again once it has dropped out of the history.
+  if (at(expired?.startTime) > at(before.lastTransition?.startTime) && wantedPrograms(pass).length > 0) {
+    const fault = { cause: Reason.StoppedByWatch, since: at(expired?.startTime) };
+    outage = withFields(including(pass, outage, fault), { endTime: undefined });
+  }
+  const stop = isHostBack(pass, node.name) ? unseenStop(node, before, now) : undefined;
+  if (stop === undefined) return outage;
+  const isRestart = stop.cause !== Reason.PrimaryRefusesWrites;
+  if (!isRestart && stop.until < at(outage?.startTime) - slackMs) return outage;
+  const since = isRestart && isBack(pass) ? Math.min(stop.since, lastAliveAt(pass, node)) : stop.since;
+  outage = including(pass, outage, { ...stop, since });
+  const { writesStopTime = stamp(wall, now), writesResumeTime = stamp(wall, 0) } = outage;
+  const isKnown = lacksWrites(outage) || instantOf(wall, writesResumeTime) >= since;
+  if (!isKnown) outage = withStop(pass, outage, { ...stop, since, atLeast: true });
+  else if (since < instantOf(wall, writesStopTime) - slackMs && outage.earlierStopSeconds === undefined)
+    outage = { ...outage, writesStopTime: stamp(wall, since) };
+  const isOverUnseen = lacksWrites(outage) && (!isKnown || isBack(pass)) && node.primary && !isFenced(node);
+  return isOverUnseen ? resumedUnseen(pass, outage, stop.until) : outage;
+}
+
+/** The outage that a past fault belongs to: the last one, or a new one if that was over by then. */
+function including(pass: Pass, last: Outage | undefined, fault: Fault): Outage {
+  const { now, wall } = pass;
+  if (last === undefined || pastInstantOf(pass, last.endTime ?? stamp(wall, now)) < Math.floor(fault.since))
+    return begun(pass, { ...fault, atLeast: true });
+  if (fault.since > instantOf(wall, last.startTime) - slackMs) return last;
+  return { ...last, cause: fault.cause, startTime: stamp(wall, fault.since), atLeast: true };
+}
+
+function withStop({ wall }: Pass, open: Outage, { since, atLeast }: Fault): Outage {
+  return withFields(open, {
+    earlierStopSeconds: stoppedSeconds(open) || undefined,
+    writesStopTime: stamp(wall, Math.max(since, instantOf(wall, open.writesResumeTime ?? open.startTime))),
+    writesResumeTime: undefined,
+    unitsStartTime: undefined,
+    endTime: undefined,
+    atLeast: atLeast || open.atLeast,
+  });
+}
+
+/** Writes count as stopped only for as long as that is certain. */
+function resumedUnseen({ before, wall }: Pass, open: Outage, until = 0): Outage {
+  const known = [open.writesStopTime, before.outage?.detectionTime, before.transition?.startTime];
+  const at = Math.max(until, ...known.map((time) => (time === undefined ? 0 : instantOf(wall, time))));
+  return { ...open, writesResumeTime: stamp(wall, at), atLeast: true };
+}
+
+const isFenced = ({ primary }: NodeFacts): boolean =>
+  primary !== undefined && acknowledging(primary, maxLagSeconds) < requiredReplicas(primary);
 
 function outageAfter(pass: Pass): Outage | undefined {
   const { before, verdict, now, wall } = pass;
@@ -70,27 +155,21 @@ function outageAfter(pass: Pass): Outage | undefined {
       ? { ...open, writesResumeTime: stamp(wall, now) }
       : before.outage;
   const stop = writeFault(pass, primary);
-  if (stop !== undefined) {
-    if (lacksWrites(open)) return open;
-    const { writesResumeTime: _resumed, unitsStartTime: _started, ...outage } = open ?? begun(pass, stop);
-    const since = Math.max(stop.since, instantOf(wall, open?.writesResumeTime ?? outage.startTime));
-    const earlier = stoppedSeconds(open);
-    return {
-      ...outage,
-      ...(earlier ? { earlierStopSeconds: earlier } : {}),
-      writesStopTime: stamp(wall, since),
-    };
-  }
+  if (stop !== undefined) return lacksWrites(open) ? open : withStop(pass, open ?? begun(pass, stop), stop);
   if (!verdict.settled || primary.primary === undefined) return before.outage;
   const fault = programFault(pass, primary, open);
   if (open === undefined) return fault === undefined ? before.outage : begunOrContinued(pass, fault);
-  // Only the controller was cut off: the same Redis process and its programs have carried on.
-  const isSameRun =
-    primary.primary.replicationId === before.primaryReplicationId && !isTrue(before, 'PrimaryAvailable');
-  if (open.cause === Reason.PrimaryUnreachable && lacksWrites(open) && isSameRun && !fault) return undefined;
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
-  const outage = lacksWrites(open) ? { ...open, writesResumeTime: stamp(wall, promotedAt ?? now) } : open;
+  // A controller that takes a change over has had one probe already.
+  const isUnseen =
+    promotedAt === undefined &&
+    (isBack(pass) ||
+      (isPromoted && pass.previous.nodes[primary.name]?.knownRole === 'primary' && progress !== undefined));
+  const resumed = isUnseen
+    ? resumedUnseen(pass, open)
+    : { ...open, writesResumeTime: stamp(wall, promotedAt ?? pass.begunAt) };
+  const outage = lacksWrites(open) ? resumed : open;
   const { unitsStartTime: _started, ...unstarted } = outage;
   return fault === undefined ? recovering(pass, primary, outage) : unstarted;
 }
@@ -110,7 +189,7 @@ const isServedByHand = ({ nodes, before, verdict }: Pass): boolean =>
 const restamped = (outage: Outage | undefined, wall: Wall): Outage | undefined =>
   wall === undefined ? outage : mapStrings(outage, (text) => restamp(wall, text));
 
-const begun = ({ before, now, wall }: Pass, { cause, since }: Fault): Outage => ({
+const begun = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault): Outage => ({
   cause,
   ...(before.currentPrimary === undefined ? {} : { node: before.currentPrimary }),
   startTime: stamp(
@@ -118,6 +197,7 @@ const begun = ({ before, now, wall }: Pass, { cause, since }: Fault): Outage => 
     Math.min(now, Math.max(since, pastInstantOf({ now, wall }, before.outage?.endTime ?? stamp(wall, 0)))),
   ),
   detectionTime: stamp(wall, now),
+  ...(atLeast && { atLeast }),
 });
 
 /** A program that exits in its trial or soon after its start, without a heartbeat, has not been working. */
@@ -129,7 +209,8 @@ function begunOrContinued(pass: Pass, fault: Fault): Outage {
   const isSoon = transition !== undefined || fault.since - instantOf(pass.wall, unitsStartTime) < recoveryMs;
   // After a promotion by hand, the programs have not exited: they have yet to move.
   const hasExited = fault.cause === Reason.UnitsNotRunning && currentPrimary === pass.verdict.current;
-  const hasFailed = fault.cause === Reason.PutBack || hasExited;
+  const isShutDown = nodeOf(pass, currentPrimary ?? '').isLeaving || fault.atLeast === true;
+  const hasFailed = fault.cause === Reason.PutBack || (hasExited && !isShutDown);
   return isSoon && hasFailed ? { ...continued, relapsed: true } : begun(pass, fault);
 }
 
@@ -146,13 +227,24 @@ function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const restore = activeRestore(pass.status);
   if (restore !== undefined)
     return { cause: Reason.RestoreInProgress, since: instantOf(pass.wall, restore.stepTime) };
-  if (lostCopy(pass) !== undefined) return { cause: whyLost(primary), since: lastAliveAt(pass, primary) };
+  const lost = (cause: string): Fault => ({
+    cause,
+    since: lastAliveAt(pass, primary),
+    atLeast: failedUnseen(pass, primary),
+  });
+  if (lostCopy(pass) !== undefined) return lost(whyLost(primary));
   if (analysis !== undefined && analysis.verdict !== 'alive' && !unproven.includes(analysis.reason))
-    return { cause: analysis.reason, since: lastAliveAt(pass, primary) };
+    return lost(analysis.reason);
+  // The controller lifts a write fence sooner than a trial write can show it.
+  const isFirstAnswer =
+    isBack(pass) || pass.now - (pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now) > slackMs;
+  if (isFenced(primary) && (isFirstAnswer || lacksWrites(pass.before.outage)))
+    return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
   const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefSeconds);
   if (block === undefined) return undefined;
   const cause = block === 'pause' || block === 'failover' ? Reason.WritesPaused : Reason.PrimaryRefusesWrites;
-  return { cause, since: primary.memory.writeBlock?.since ?? pass.now };
+  const since = primary.memory.writeBlock?.since ?? pass.now;
+  return { cause, since, atLeast: since - (primary.memory.run?.since ?? 0) < slackMs };
 }
 
 /** A group that has lost its only copy has no analysis. */
@@ -163,13 +255,16 @@ function whyLost({ data, host }: NodeFacts): string {
   return says === 'stopping' || says === 'stoppedCleanly' ? Reason.PrimaryStopped : Reason.PrimaryProcessDead;
 }
 
-/** A replica dates its last contact in whole seconds, so that counts only where it differs by more than this (ms). */
-const contactSlackMs = 2_000;
+const failedUnseen = (pass: Pass, { memory }: NodeFacts): boolean =>
+  isBack(pass) ||
+  (memory.redisHeardAt ?? Number.NEGATIVE_INFINITY) < (memory.redisDownSince ?? pass.now) - slackMs;
 
 /** Replicas know better than a controller that was cut off from the primary, or was not probing when it failed. */
-function lastAliveAt({ nodes, before, now, wall }: Pass, { name, memory }: NodeFacts): number {
+function lastAliveAt(pass: Pass, primary: NodeFacts): number {
+  const { nodes, before, now, wall } = pass;
+  const { name, memory } = primary;
   const unansweredSince = memory.redisDownSince ?? now;
-  const wasAbsent = (memory.redisHeardAt ?? Number.NEGATIVE_INFINITY) < unansweredSince - contactSlackMs;
+  const wasAbsent = failedUnseen(pass, primary);
   const contacts = nodes.flatMap(({ follows, replica, memory: { heard } }) => {
     const silentSeconds = replica?.linkDownSeconds ?? replica?.lastIoSeconds;
     if (follows !== name || silentSeconds === undefined) return [];
@@ -180,8 +275,8 @@ function lastAliveAt({ nodes, before, now, wall }: Pass, { name, memory }: NodeF
     ...contacts,
     pastInstantOf({ now, wall }, before.primaryLastSeen?.time ?? stamp(wall, 0)),
   );
-  const wasMissed = wasAbsent && contact < unansweredSince - contactSlackMs;
-  return wasMissed || contact > unansweredSince + contactSlackMs ? contact : unansweredSince;
+  const wasMissed = wasAbsent && contact < unansweredSince - slackMs;
+  return wasMissed || contact > unansweredSince + slackMs ? contact : unansweredSince;
 }
 
 const wantedPrograms = (pass: Pass) => programsOf(pass.spec).filter(({ name }) => !isHeld(pass, name));
@@ -200,18 +295,25 @@ function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
 /** Why the programs do not work beside a primary that accepts writes. */
 function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined): Fault | undefined {
   const { before, status, now, wall } = pass;
-  const { transition, lastTransition: last } = status;
+  const { transition } = status;
   const { name, host, memory } = primary;
   const wanted = wantedPrograms(pass);
   if (wanted.length === 0) return undefined;
   const [hung] = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
   if (hung !== undefined) return { cause: Reason.ProgramHung, since: hung.since };
   if (transition !== undefined && transition.to !== name)
-    return { cause: transition.cause, since: instantOf(wall, transition.startTime) };
+    return {
+      cause: transition.cause,
+      since: instantOf(wall, transition.startTime),
+      atLeast: primary.isLeaving && isHostBack(pass, name),
+    };
   const notRunning = { cause: Reason.UnitsNotRunning, since: now };
   if (host.state !== 'answers') {
-    const hasMoved = transition !== undefined || last?.outage?.startTime === open?.startTime;
-    return open !== undefined && hasMoved && open.unitsStartTime === undefined ? notRunning : undefined;
+    // Without its host, only programs that were last seen running beside this Redis process count as running.
+    const wereRunning = wanted.every(
+      (unit) => memory.unitRuns?.[unit.name]?.seen === 'running' && !memory.unitRuns[unit.name]?.isGated,
+    );
+    return open === undefined || (wereRunning && !memory.mayLackWatch) ? undefined : notRunning;
   }
   const isDown = (unit: UnitView): boolean =>
     (unit.state !== 'running' && !isResting(memory, unit.name)) ||
@@ -226,24 +328,34 @@ function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined):
   );
   if (down.length === 0) return undefined;
   if (open !== undefined || before.currentPrimary !== name) return notRunning;
-  const [expired] = freshWatchStops(before, status);
-  if (expired?.to === name) return { cause: expired.cause, since: instantOf(wall, expired.startTime) };
-  // A program that was just added or released has not been interrupted.
-  const recorded = before.nodes?.find((node) => node.name === name)?.units ?? [];
-  const exited = down.find((unit) =>
-    recorded.some((one) => one.name === unit.name && one.state === 'running'),
+  // A program that was just added or released has not been interrupted, unless another node holds up its start.
+  const recorded = before.nodes?.find((node) => node.name === name)?.units;
+  const exited = down.find(
+    (unit) =>
+      recorded?.some((one) => one.name === unit.name && one.state === 'running') ?? isHostBack(pass, name),
   );
-  return exited && { ...notRunning, since: now - (exited.endedSeconds ?? 0) * 1000 };
+  if (exited !== undefined)
+    return { ...notRunning, since: now - (exited.endedSeconds ?? 0) * 1000, atLeast: isHostBack(pass, name) };
+  return conditionOf(status, 'UnitsPlaced')?.reason === Reason.UnitsNotProvedStopped ? notRunning : undefined;
 }
 
 /** Writes work and the programs run. The outage ends with the last heartbeat that is due, or else with their start. */
-function recovering(pass: Pass, { memory: { unitRuns } }: NodeFacts, outage: Outage): Outage {
+function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
+  const { unitRuns, run } = primary.memory;
   const { memory, heartbeats, now, wall } = pass;
   const began = instantOf(wall, outage.startTime);
   const resumed = instantOf(wall, outage.writesResumeTime ?? outage.startTime);
   // A new controller has not seen the start that its predecessor recorded.
   const latestStart = instantOf(wall, outage.unitsStartTime ?? stamp(wall, now));
-  const startOf = (unit: string): number => Math.min(unitRuns?.[unit]?.upSince ?? 0, latestStart);
+  const isUnseen = (unit: string): boolean =>
+    outage.unitsStartTime === undefined &&
+    unitRuns?.[unit]?.upSince === now &&
+    isHostBack(pass, primary.name);
+  const startOf = (unit: string): number => {
+    if (!isUnseen(unit)) return Math.min(unitRuns?.[unit]?.upSince ?? 0, latestStart);
+    const age = unitsOn(primary.host).find(({ name }) => name === unit)?.startedSeconds;
+    return age === undefined ? resumed : now - age * 1000;
+  };
   const programs = wantedPrograms(pass);
   const started = programs.filter(({ name }) => startOf(name) >= began);
   const isEveryOneHit = outage.writesStopTime !== undefined || outage.cause === Reason.ProgramHung;
@@ -263,14 +375,30 @@ function recovering(pass: Pass, { memory: { unitRuns } }: NodeFacts, outage: Out
     return beat !== undefined && beat > Math.max(resumed, startOf(name)) ? beat : Number.NaN;
   });
   const starts = started.map(({ name }) => startOf(name));
-  const running =
-    starts.length === 0 ? outage : { ...outage, unitsStartTime: stamp(wall, Math.max(...starts)) };
+  const recorded = pass.before.nodes?.find(({ name }) => name === primary.name)?.units ?? [];
+  // A unit may take long to start, and a hold ends an outage only from now on.
+  const wasStarting = started.some(({ name }) =>
+    recorded.some((one) => one.name === name && one.state === 'starting'),
+  );
+  const isJustHeld = pass.held.length > (pass.before.heldUnits?.length ?? 0);
+  if (wasStarting && beats.length === 0 && !isHostBack(pass, primary.name)) starts.push(now);
+  // The first heartbeat that a new controller reads may be far from the program's first.
+  const watchedFrom = run?.since ?? 0;
+  const isBeatUnseen =
+    Math.max(resumed, ...starts) < watchedFrom - slackMs &&
+    beats.length > 0 &&
+    beats.every((beat) => beat < watchedFrom + slackMs);
+  const seenBeats = isBeatUnseen ? [] : beats;
+  const running = withFields(outage, {
+    unitsStartTime: starts.length === 0 ? outage.unitsStartTime : stamp(wall, Math.max(...starts)),
+    atLeast: isBeatUnseen || programs.some(({ name }) => isUnseen(name)) || outage.atLeast,
+  });
   if (beats.some(Number.isNaN)) return running;
-  const end = Math.max(resumed, ...starts, ...beats);
+  const end = isJustHeld ? now : Math.max(resumed, ...starts, ...seenBeats);
   const { relapsed: _relapsed, ...proven } = running;
   return {
     ...(beats.length > 0 || now - end >= recoveryMs ? proven : running),
-    ...(beats.length === 0 ? {} : { heartbeatTime: stamp(wall, Math.max(...beats)) }),
+    ...(seenBeats.length === 0 ? {} : { heartbeatTime: stamp(wall, Math.max(...beats)) }),
     endTime: stamp(wall, end),
   };
 }

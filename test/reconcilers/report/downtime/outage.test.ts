@@ -300,7 +300,8 @@ for (const isControllerRestarted of [false, true])
     await bots.minutes(2);
     assertLasted(bots.group, 38, 51);
     assert.deepEqual(pages(bots.group), ['firing units', 'resolved units']);
-    assert.match(told(bots.group), /incident lasted.*The programs were down for \d\d s/s);
+    const figure = `${isControllerRestarted ? 'at least ' : ''}\\d\\d s`;
+    assert.match(told(bots.group), new RegExp(`incident lasted.*The programs were down for ${figure}`, 's'));
   });
 
 test('programs that work again soon after such a restart are reported, and page nobody', async () => {

@@ -1,0 +1,45 @@
+import { isAddressUnit } from '../../crd/spec/address-spec.ts';
+import { nodeOf } from '../facts/derive.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
+import { Reason } from '../reasons.ts';
+import { freshWatchStops, withWatchStops } from '../transition/history.ts';
+import { recordedFindings } from './current.ts';
+import type { Found } from './reported.ts';
+
+/** How long (ms) an overlap stays in the list. */
+const listedMs = 3_600_000;
+
+/** The nodes that have lately run programs beside the primary's, as a frozen machine does when it resumes. */
+export function overlappedPrograms(group: GroupFacts): Found[] {
+  const { nodes, status, now, wall } = group;
+  const reason = Reason.ProgramsOverlapped;
+  const earlier = recordedFindings(status, now, wall).filter((one) => one.reason === reason);
+  const primary = nodeOf(group, status.currentPrimary ?? '');
+  const active = (primary.activeUnits ?? []).filter((unit) => !isAddressUnit(unit));
+  const movedAt = status.lastTransition === undefined ? 0 : instantOf(wall, status.lastTransition.startTime);
+  const found = othersThan(nodes, primary).flatMap((node): Found[] => {
+    const stoppedAt = lateStopAt(group, node);
+    const units = active.filter((unit) => stoppedAt !== undefined || node.activeUnits?.includes(unit));
+    const isListed = earlier.some(
+      ({ subject, until = '' }) =>
+        subject === node.name && instantOf(wall, until) - listedMs + 1_000 > movedAt,
+    );
+    if (units.length === 0 || isListed) return [];
+    const message = `${units.join(', ')} may have run on both ${node.name} and ${primary.name} at about ${stampSecond(wall, stoppedAt ?? now)}. That happens when a frozen machine resumes, or after a start by hand. Check the logs on both nodes for work that was done twice.`;
+    return [
+      { reason, severity: 'warning', subject: node.name, until: stampSecond(wall, now + listedMs), message },
+    ];
+  });
+  return [...found, ...earlier.map((one) => ({ ...one, reason }))];
+}
+
+/** When (ms) the watchdog of a replaced primary stopped its programs, if they had started elsewhere by then. */
+function lateStopAt(group: GroupFacts, { name }: NodeFacts): number | undefined {
+  const { status, wall } = group;
+  const started = status.history?.find(({ from }) => from === name)?.outage?.unitsStartTime;
+  const stop = freshWatchStops(status, withWatchStops(group)).find(({ to }) => to === name);
+  if (started === undefined || stop === undefined) return undefined;
+  const at = instantOf(wall, stop.startTime);
+  return at > instantOf(wall, started) ? at : undefined;
+}

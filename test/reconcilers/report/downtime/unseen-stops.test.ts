@@ -1,0 +1,122 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isolate } from '../../../support/world/events.ts';
+import { MeasuredGroup } from '../../../support/world/true-downtime.ts';
+
+type Story = (group: MeasuredGroup) => void;
+
+/** Each with the seconds of its downtime of which no node has a record. */
+const unseen: readonly (readonly [string, number, Story])[] = [
+  [
+    'the standby and the controller are away, and the standby returns first',
+    6,
+    (group) => {
+      group.losePower('b', 30);
+      group.loseController(60);
+    },
+  ],
+  [
+    'the standby and the controller are away, and the controller returns first',
+    6,
+    (group) => {
+      group.losePower('b', 60);
+      group.loseController(30);
+    },
+  ],
+  [
+    'every machine loses power',
+    21,
+    (group) => {
+      group.losePower('a', 20);
+      group.losePower('b', 20);
+      group.loseController(29);
+    },
+  ],
+  ['the switch reboots', 6, (group) => group.loseSwitch(25)],
+];
+
+for (const hasPrograms of [true, false])
+  for (const [name, unknownSeconds, story] of unseen)
+    test(`when ${name}, a group ${hasPrograms ? 'with' : 'without'} programs reports a lower bound, once`, async () => {
+      const group = await MeasuredGroup.healthy(hasPrograms);
+      story(group);
+      await group.run(110);
+      group.loseController(1);
+      await group.run(5);
+      assert.deepEqual(
+        group.outages.map(({ atLeast }) => atLeast),
+        [true],
+      );
+      const missingMs = group.downMs - group.reportedMs;
+      assert.ok(-1_000 <= missingMs && missingMs <= unknownSeconds * 1000, `${missingMs} ms are missing`);
+      assert.match(group.notified, /incident lasted at least.*No writes for at least/s);
+      assert.doesNotMatch(group.notified, /is primary now|No downtime/);
+    });
+
+const seen: Readonly<Record<string, Story>> = {
+  'the new primary reboots while the old one is away': (group) => {
+    group.reboot('a', 20);
+    group.after(8, () => group.reboot('b', 20));
+  },
+  'Redis is back long before its host answers': (group) => {
+    group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
+    group.losePower('a', 10);
+    group.after(13, () => group.world.cut('@host', 'a', true));
+    group.after(40, () => group.world.cut('@host', 'a', false));
+  },
+  'a hold ends the wait for a program': (group) => {
+    group.world.refuseStarts.add('a').add('b');
+    group.world.crashUnit('a', 'bot-a.service');
+    group.after(8, () => group.edit({ units: group.spec.units.map((unit) => ({ ...unit, hold: true })) }));
+  },
+};
+
+for (const [name, story] of Object.entries(seen))
+  test(`when ${name}, the reported downtime is the true one`, async () => {
+    const group = await MeasuredGroup.healthy(true);
+    story(group);
+    await group.run(60);
+    assert.ok(group.works() && group.downMs > 5_000);
+    assert.ok(
+      Math.abs(group.reportedMs - group.downMs) <= 2_000,
+      `${group.reportedMs} of ${group.downMs} ms`,
+    );
+    assert.doesNotMatch(group.notified, /(?:for|after) at least/);
+  });
+
+test('an outage that ended while no controller ran does not count the wait for one', async () => {
+  const group = await MeasuredGroup.healthy(true);
+  group.edit({ paused: true });
+  group.world.crashUnit('a', 'bot-a.service');
+  group.after(5, () => group.loseController(100));
+  group.after(10, () => group.world.startUnit('a', 'bot-a.service'));
+  await group.run(110);
+  assert.equal(Math.round(group.reportedMs / 1000), 10);
+  assert.equal(group.status.outage?.atLeast, true);
+});
+
+for (const [stopper, frozenSeconds] of [
+  ['its watchdog in time', 0],
+  ['its watchdog after a freeze', 28],
+  ['the controller after a freeze', 35],
+] as const)
+  test(`programs of a replaced primary that are stopped by ${stopper} are ${frozenSeconds ? '' : 'not '}reported as run twice`, async () => {
+    const group = await MeasuredGroup.healthy(true);
+    const { world } = group;
+    world.host('a').watchdogResumesAt = world.now + frozenSeconds * 1000;
+    isolate(world, 'a', true);
+    group.after(30, () => isolate(world, 'a', false));
+    await group.run(130);
+    const ranTwice = frozenSeconds > 0;
+    assert.equal(world.violations.length > 0, ranTwice);
+    assert.equal(
+      group.status.findings?.some(({ reason }) => reason === 'ProgramsOverlapped'),
+      ranTwice,
+    );
+    assert.equal(
+      /but a program may have run twice.*on both a and b/s.test(group.notified),
+      ranTwice,
+      group.notified,
+    );
+    assert.doesNotMatch(group.notified, /a is primary now/);
+  });
