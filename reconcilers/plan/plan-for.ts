@@ -1,10 +1,13 @@
+import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
+import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { unitsToRun } from '../facts/programs/held-units.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { withFields } from '../fields.ts';
 import type { Analysis } from '../primary/analysis.ts';
@@ -14,7 +17,6 @@ import type { Change } from '../transition/change.ts';
 import { isUnderWay, openTransition, stepOf } from '../transition/open-transition.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import { admissible, admitOnly, heldBack, revokeWhileDown, separatePrimaries } from './admission.ts';
-import { allowStop } from './allow-stop.ts';
 import { failover } from './failover.ts';
 import { refusedRole, restoreGuards } from './followers.ts';
 import { guardWhilePaused } from './paused-guard.ts';
@@ -163,6 +165,40 @@ function strike({ status, spec }: Pick<GroupFacts, 'status' | 'spec'>): Effect[]
   const services = spec.units.map(({ name }) => name).filter((name) => !isTimer(name));
   const units = kind === 'kill-redis' ? [spec.redis.unit] : services;
   return [{ kind: 'kill', node, units }];
+}
+
+/** How long (ms) a standby may be away until the primary's host does not wait for it any more: longer than a reboot takes. */
+const mayComeBackMs = 60_000;
+
+/** Hosts on which Redis waits for another primary before it stops, and that need not wait any more. */
+function allowStop(
+  group: GroupFacts,
+  { current, change }: Pick<PrimaryVerdict, 'current' | 'change'>,
+  planned: readonly Effect[],
+): EffectOf<'allowStop'>[] {
+  const isBusy = ({ name }: NodeFacts) =>
+    change !== undefined || planned.some((action) => 'node' in action && action.node === name);
+  const mayStop = (node: NodeFacts): boolean => {
+    if (group.spec.paused) return true;
+    if (isBusy(node)) return false;
+    return node.name === current ? hasNobody(group, node) : node.primary === undefined;
+  };
+  return group.nodes
+    .filter((node) => node.host.state === 'answers' && node.host.leaving === 'waits' && mayStop(node))
+    .map(({ name: node }) => ({ kind: 'allowStop', node }));
+}
+
+/** Whether no standby is worth waiting for. A shutdown stops the programs first, and from then on the wait is downtime. */
+function hasNobody(group: GroupFacts, primary: NodeFacts): boolean {
+  const { nodes, spec, now } = group;
+  const programs = unitsToRun(group).filter((unit) => !isAddressUnit(unit));
+  const isDown = programs.length > 0 && !programs.some((unit) => primary.activeUnits?.includes(unit));
+  return othersThan(nodes, primary).every((node) => {
+    const awayMs = now - (node.memory.outOfSyncSince ?? now);
+    const isUnreachable = node.data === undefined && awayMs >= spec.failover.unreachableAfterSeconds * 1000;
+    const isAway = node.isLeaving || isUnreachable;
+    return isDrained(group, node) || (isAway && isDown) || awayMs >= mayComeBackMs;
+  });
 }
 
 /** A change of primary, from its record to the last repointed replica. */
