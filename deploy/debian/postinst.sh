@@ -3,7 +3,10 @@ set -e
 [ "$1" = configure ] || [ "$1" = abort-remove ] || exit 0
 
 [ -d /etc/understudy ] || mkdir -m 700 /etc/understudy
+# The link of DynamicUser= may have outlived its folder.
+find /var/lib -maxdepth 1 -name understudy-controller -xtype l -lname '*private/*' -delete
 [ -e /var/lib/understudy-controller ] || [ -L /var/lib/understudy-controller ] || mkdir /var/lib/understudy-controller
+sh /usr/lib/understudy/deploy/systemd/repair-state-folders.sh
 # Not a conffile: setup and the guides edit it, so dpkg would stop an upgrade to ask about it.
 [ -e /etc/default/understudy ] || [ -L /etc/default/understudy ] || cp /usr/share/understudy/default /etc/default/understudy
 rm -rf /var/cache/understudy

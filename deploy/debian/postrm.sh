@@ -10,8 +10,11 @@ if [ "$1" = purge ]; then
   rm -f /etc/default/understudy
   rm -rf /run/understudy-controller /run/private/understudy-controller
   # Secrets, groups and backups may be the only copies.
-  for folder in /etc/understudy /var/lib/understudy-controller /var/lib/understudy-state; do
-    [ ! -e "$folder" ] || rmdir "$folder" 2>/dev/null || echo "understudy: $folder was kept. Delete it when you no longer need it."
+  for folder in /etc/understudy /var/lib/private/understudy-* /var/lib/understudy-controller /var/lib/understudy-state; do
+    case $(readlink "$folder") in
+      *private/understudy-*) [ -e "$folder" ] || rm "$folder" ;;
+      *) [ ! -e "$folder" ] || rmdir "$folder" 2>/dev/null || echo "understudy: $folder was kept. Delete it when you no longer need it." ;;
+    esac
   done
 fi
 if [ -d /run/systemd/system ]; then

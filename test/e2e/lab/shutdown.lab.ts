@@ -1,4 +1,4 @@
-/** Shutdowns under real systemd, in the group that `setup` writes, with a program and a virtual IP. Needs root. */
+/** Shutdowns and an uninstall under real systemd, in the group that `setup` writes, with a program and a virtual IP. Needs root. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -62,4 +62,14 @@ test('the watchdog kills a program that holds up the shutdown of an isolated pri
   await lab.heal(primary);
   await system.untilHealthy();
   assert.match(await on(primary, `journalctl -b -1 -o cat -u ${program}`), /status=9\/KILL/);
+});
+
+test('setup works after an uninstall that deleted only the links, and the backups are kept', async () => {
+  await system.untilHealthy();
+  await on(controller, `touch ${folder}/backup; understudy teardown --yes`);
+  assert.match(await on(controller, 'apt-get purge -y understudy'), /private\/understudy-controller/);
+  await on(controller, `rm -r ${folder} /var/lib/understudy-state; apt-get install -y ./understudy_*.deb`);
+  await on(controller, `understudy setup ct100 ct101 --name ${groupName} --yes`);
+  await system.untilHealthy();
+  await on(controller, 'ls /var/lib/private/understudy-controller.old-*/backup');
 });

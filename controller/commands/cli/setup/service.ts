@@ -23,9 +23,11 @@ export function checkMachine(): void {
     );
 }
 
-export async function systemctl(...args: string[]): Promise<string> {
+export const systemctl = (...args: string[]): Promise<string> => run('systemctl', args);
+
+async function run(command: string, args: readonly string[]): Promise<string> {
   try {
-    return (await promisify(execFile)('systemctl', args, { timeout: 120_000 })).stdout.trim();
+    return (await promisify(execFile)(command, args, { timeout: 120_000 })).stdout.trim();
   } catch (cause) {
     throw new UnderstudyError('EditFailed', (cause as Error).message.trim(), { cause });
   }
@@ -84,7 +86,9 @@ export async function serviceChanges(hasNewSecrets: boolean): Promise<Change[]> 
       summary: `Enable ${service} at boot`,
       apply: () => systemctl('enable', service),
     });
-  const apply = async (): Promise<void> => {
+  const apply: Change['apply'] = async (report) => {
+    const moved = await run('sh', [shippedFile('deploy/systemd/repair-state-folders.sh')]);
+    for (const line of moved.match(/.+/g) ?? []) report(line);
     await systemctl('daemon-reload');
     await systemctl('restart', service);
   };
