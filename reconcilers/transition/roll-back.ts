@@ -60,7 +60,7 @@ function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Ca
   if (from === undefined || !isPlanned({ kind }) || cause === Reason.PutBack) return undefined;
   const primary = nodeOf(group, to);
   const old = nodeOf(group, from);
-  if (primary.primary === undefined || old.inSyncWith !== to) return undefined;
+  if (primary.primary === undefined || primary.isLeaving || old.inSyncWith !== to) return undefined;
   // The programs would not even start there.
   if (old.isLeaving || isVacated(group, old)) return undefined;
   const refusal = isRefusalExpected(primary, group) ? undefined : group.progress?.unitsRefusal;
@@ -98,7 +98,9 @@ function runnable(group: Wanted, units: readonly UnitView[]): UnitView[] {
  * Whether a planned change still has to wait until it is clear that the programs stay up on the new primary's node. Nothing
  * is known about them while the host does not answer.
  */
-export function isOnTrial({ host, memory }: NodeFacts, group: Wanted): boolean {
+export function isOnTrial({ host, memory, isLeaving }: NodeFacts, group: Wanted): boolean {
+  // A shutdown stops the programs and refuses their start, which says nothing about them.
+  if (isLeaving) return false;
   if (group.spec.units.every(({ name }) => isAddressUnit(name)) || host.state === 'none') return false;
   if (host.state !== 'answers') return true;
   const { trialSeconds } = group.spec.switchover;
