@@ -70,6 +70,6 @@ test('setup works after an uninstall that deleted only the links, and the backup
   assert.match(await on(controller, 'apt-get purge -y understudy'), /private\/understudy-controller/);
   await on(controller, `rm -r ${folder} /var/lib/understudy-state; apt-get install -y ./understudy_*.deb`);
   await on(controller, `understudy setup ct100 ct101 --name ${groupName} --yes`);
-  await system.untilHealthy();
+  await on(controller, 'systemctl is-active understudy');
   await on(controller, 'ls /var/lib/private/understudy-controller.old-*/backup');
 });
