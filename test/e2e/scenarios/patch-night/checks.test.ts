@@ -69,6 +69,6 @@ test('a lost primary needs a person only if the controller was away for long', (
   const lost = (seconds: number) => [
     at(10, { kind: 'power loss', on: ['ct100', controller], seconds, isLeft: true }),
   ];
-  assert.notEqual(patienceMs(lost(10), 'ct100'), undefined);
+  assert.notEqual(patienceMs(lost(5), 'ct100'), undefined);
   assert.equal(patienceMs(lost(40), 'ct100'), undefined);
 });

@@ -72,7 +72,7 @@ const span = (start: string, end: string = start): Report => {
 
 export function downtimeProblems(
   real: Downtime,
-  outages: readonly (Outage & { readonly atLeast?: boolean | undefined })[],
+  outages: readonly Outage[],
   changes: readonly TransitionRecord[],
 ): string[] {
   const handovers = changes

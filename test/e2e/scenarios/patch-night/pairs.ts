@@ -64,7 +64,7 @@ export const fixedPairs: readonly Pair[] = [
   {
     name: 'primary lost, controller soon back',
     hasPrograms: false,
-    first: { kind: 'power loss', on: [controller], seconds: 10 },
+    first: { kind: 'power loss', on: [controller], seconds: 6 },
     gapSeconds: 5,
     second: { kind: 'power loss', on: ['ct100'], isLeft: true },
   },

@@ -6,7 +6,7 @@ import { changesOf, type Ending } from '../verdict.ts';
 import { type Downtime, describeGaps, downtimeProblems, gapsBetween, touches } from './downtime.ts';
 import type { NightSite } from './night-site.ts';
 import { heldBot, Operator } from './operator.ts';
-import { describePair, type Pair } from './pairs.ts';
+import { controller, describePair, type Pair } from './pairs.ts';
 import { isHarmless, losableTimes, type PlayedEvent, patienceMs } from './promises.ts';
 
 /** The controller gets this long to make a mistake, where it may also wait for a person. */
@@ -43,7 +43,11 @@ export async function playPair(site: NightSite, pair: Pair): Promise<Ending> {
   const errors = eventsOf(site.remoteClients(), 'refused').filter(({ atMs }) => atMs > beganMs);
   if (isHarmless(events) && errors.length > 0)
     problems.push(`remote clients got ${errors.length} errors, although nothing happened to the primary`);
-  return { primary, mayLose: true, problems };
+  // Known limit "Loss reports rest on probes". `losableTimes` still bounds the loss, and `lostWrites` counts it.
+  const isAdmitted =
+    events.some((event) => event.kind === 'switch' || event.on.includes(controller)) &&
+    changesOf(status).some(({ lostBytesExact }) => lostBytesExact === false);
+  return { primary, mayLose: isAdmitted ? 'uncounted' : true, problems };
 }
 
 async function readiness(site: NightSite): Promise<string> {

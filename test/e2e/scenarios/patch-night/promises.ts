@@ -15,8 +15,8 @@ const lagMs = 1_000;
 const isolatedMs = 7_000;
 /** Twice the longest downtime in the table. */
 const recoveryMs = 45_000;
-/** "If that takes over about 20 s", less the start of the controller after its boot. */
-const unwatchedMs = 18_000;
+/** "If that takes over 10 s", less the start of the controller after its boot. */
+const unwatchedMs = 7_000;
 const failoverMs = 12_000;
 const standbyWaitMs = 90_000;
 
@@ -67,9 +67,8 @@ export function patienceMs(events: readonly PlayedEvent[], lastPrimary: string):
     const wasUnwatched = events.some(
       (one) =>
         stoppedBy(one).includes(controller) &&
-        one.to - one.from > unwatchedMs &&
-        one.from < cause.from + failoverMs &&
-        one.to > cause.from,
+        one.to - cause.from > unwatchedMs &&
+        one.from < cause.from + failoverMs,
     );
     return wasDrained || wasUnwatched || blows.length > 0 ? undefined : recoveryMs;
   }
