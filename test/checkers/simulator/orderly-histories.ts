@@ -70,20 +70,27 @@ const steps = fc
   )
   .map((groups) => groups.flat());
 
-export const orderlyHistories: fc.Arbitrary<OrderlyHistory> = fc.record(
-  {
-    steps,
-    setup: fc.constantFrom(...shippedSetups),
-    seed: fc.noShrink(fc.nat({ max: 9_999 })),
-    hasAof: fc.boolean(),
-    loadMs: fc.constantFrom(0, 1_500, 25_000),
-    saveMs: fc.constantFrom(250, 3_000, 25_000),
-    // An early answer leaves less to check.
-    isPatient: fc.constantFrom(true, true, true, false),
-    stopsWatchdogFirst: fc.constantFrom(false, false, true),
-  },
-  { noNullPrototype: true },
-);
+export const orderlyHistories: fc.Arbitrary<OrderlyHistory> = fc
+  .record(
+    {
+      steps,
+      setup: fc.constantFrom(...shippedSetups),
+      seed: fc.noShrink(fc.nat({ max: 9_999 })),
+      hasAof: fc.boolean(),
+      loadMs: fc.constantFrom(0, 1_500, 25_000),
+      saveMs: fc.constantFrom(250, 3_000, 25_000),
+      // An early answer leaves less to check.
+      isPatient: fc.constantFrom(true, true, true, false),
+      stopsWatchdogFirst: fc.constantFrom(false, false, true),
+    },
+    { noNullPrototype: true },
+  )
+  // That script leaves no proof in a paused group (docs/design/fencing.md#a-node-that-shuts-down).
+  .map((history) =>
+    history.steps.some(({ fault }) => fault === 'pause')
+      ? { ...history, stopsWatchdogFirst: false }
+      : history,
+  );
 
 export function historyOfSeed(seed: number, choice: SetupChoice = 'shipped'): OrderlyHistory {
   const [history] = fc.sample(orderlyHistories, { seed, numRuns: 1, unbiased: true });
