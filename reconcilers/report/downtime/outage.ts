@@ -301,10 +301,14 @@ function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined):
   if (wanted.length === 0) return undefined;
   const [hung] = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
   if (hung !== undefined) return { cause: Reason.ProgramHung, since: hung.since };
+  // A shutdown stops the programs before its switchover begins.
+  const exits = unitsOn(host)
+    .filter((unit) => primary.isLeaving && !unit.runsOnce && wanted.some((one) => one.name === unit.name))
+    .map(({ endedSeconds = 0 }) => now - endedSeconds * 1000);
   if (transition !== undefined && transition.to !== name)
     return {
       cause: transition.cause,
-      since: instantOf(wall, transition.startTime),
+      since: Math.min(instantOf(wall, transition.startTime), ...exits),
       atLeast: primary.isLeaving && isHostBack(pass, name),
     };
   const notRunning = { cause: Reason.UnitsNotRunning, since: now };
@@ -352,9 +356,15 @@ function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
     unitRuns?.[unit]?.upSince === now &&
     isHostBack(pass, primary.name);
   const startOf = (unit: string): number => {
-    if (!isUnseen(unit)) return Math.min(unitRuns?.[unit]?.upSince ?? 0, latestStart);
     const age = unitsOn(primary.host).find(({ name }) => name === unit)?.startedSeconds;
-    return age === undefined ? resumed : now - age * 1000;
+    if (isUnseen(unit)) return age === undefined ? resumed : now - age * 1000;
+    // Until the outcome of a slow start arrives, `upSince` is the last probe that found the program down.
+    const last = pass.previous.nodes[primary.name]?.unitRuns?.[unit];
+    if (last?.isGated) return now;
+    const upSince = Math.min(unitRuns?.[unit]?.upSince ?? 0, latestStart);
+    return last?.seen === 'down' && last.restingSince === undefined
+      ? Math.max(upSince, now - (age ?? 0) * 1000)
+      : upSince;
   };
   const programs = wantedPrograms(pass);
   const started = programs.filter(({ name }) => startOf(name) >= began);
@@ -375,6 +385,7 @@ function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
     return beat !== undefined && beat > Math.max(resumed, startOf(name)) ? beat : Number.NaN;
   });
   const starts = started.map(({ name }) => startOf(name));
+  if (outage.unitsStartTime !== undefined) starts.push(latestStart);
   const recorded = pass.before.nodes?.find(({ name }) => name === primary.name)?.units ?? [];
   // A unit may take long to start, and a hold ends an outage only from now on.
   const wasStarting = started.some(({ name }) =>
@@ -390,7 +401,7 @@ function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
     beats.every((beat) => beat < watchedFrom + slackMs);
   const seenBeats = isBeatUnseen ? [] : beats;
   const running = withFields(outage, {
-    unitsStartTime: starts.length === 0 ? outage.unitsStartTime : stamp(wall, Math.max(...starts)),
+    unitsStartTime: starts.length === 0 ? undefined : stamp(wall, Math.max(...starts)),
     atLeast: isBeatUnseen || programs.some(({ name }) => isUnseen(name)) || outage.atLeast,
   });
   if (beats.some(Number.isNaN)) return running;

@@ -213,7 +213,7 @@ test('a snapshot has one event, when it stays or is deleted', () => {
 });
 
 for (const result of ['PrimaryHasMore', 'Redundant'] as const)
-  test(`a snapshot that stays as ${result} is not said to have data of its own, and can only be dismissed`, () => {
+  test(`a snapshot that stays as ${result} is not said to have data of its own, and asks nothing of people`, () => {
     const preserved = [{ ...snapshot, comparison: { time, result, missingKeys: 0, changedKeys: 0 } }];
     const record = { ...failover, lostBytes: 9, lostBytesExact: false, preserved: 'ct101:/new.rdb' };
     const status = { lastTransition: record, history: [record], preserved };
@@ -222,8 +222,9 @@ for (const result of ['PrimaryHasMore', 'Redundant'] as const)
     const [notice] = changeNotices(before, status, { spec: groupOf().spec });
     const [event] = eventsOf(before, status);
     assert.ok(finding && notice && event);
-    for (const text of [finding.message, notice.text])
-      assert.deepEqual(text.match(/understudy .*/g), ['understudy dismiss ct101/new']);
+    assert.deepEqual(finding.message.match(/understudy .*/g), ['understudy dismiss ct101/new']);
+    assert.match(finding.message, /need not do anything/);
+    assert.doesNotMatch(notice.text, /understudy /);
     for (const text of [finding.message, notice.title, event.message, ...lossTexts(record)])
       assert.doesNotMatch(text, /data that/i);
     if (result === 'PrimaryHasMore') assert.match(finding.message, /may still have keys that were deleted/);

@@ -120,3 +120,26 @@ for (const [stopper, frozenSeconds] of [
     );
     assert.doesNotMatch(group.notified, /a is primary now/);
   });
+
+test('a start whose outcome the controller has not heard counts from the new process, not from the probe before it', async () => {
+  const group = await MeasuredGroup.healthy(true);
+  const { world } = group;
+  group.edit({ paused: true });
+  world.crashUnit('a', 'bot-a.service');
+  await group.pass();
+  world.advance(4_000);
+  world.startUnit('a', 'bot-a.service');
+  await group.run(2);
+  assert.equal(Math.round(group.reportedMs / 1000), 4);
+});
+
+test('the outage of a shutdown begins when the programs exited, not when the switchover did', async () => {
+  const group = await MeasuredGroup.healthy(true);
+  const { world } = group;
+  for (const unit of world.host('a').units.values())
+    Object.assign(unit, { state: 'stopped', since: world.now, lastExit: { result: 'success' } });
+  world.host('a').leaving = 'waits';
+  world.advance(3_000);
+  await group.run(2);
+  assert.equal(Math.round(group.reportedMs / 1000), 3);
+});
