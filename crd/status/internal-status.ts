@@ -112,6 +112,7 @@ export const internalSchema = z
       .strictObject({
         node: z.string().describe('Name of the node'),
         bootId: z.string().describe('Boot ID of its host'),
+        since: utcTime.describe('When that boot was first recorded'),
         runId: z.string().describe('run_id of its Redis'),
         refusedFrom: z.number().describe('The uptime at which its watchdog last closed Redis, or 0'),
       })

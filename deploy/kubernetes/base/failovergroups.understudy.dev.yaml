@@ -5269,6 +5269,7 @@ spec:
                       required:
                         - node
                         - bootId
+                        - since
                         - runId
                         - refusedFrom
                       properties:
@@ -5277,6 +5278,9 @@ spec:
                           type: string
                         bootId:
                           description: Boot ID of its host
+                          type: string
+                        since:
+                          description: When that boot was first recorded
                           type: string
                         runId:
                           description: run_id of its Redis

@@ -52,7 +52,7 @@ export function withOutage(pass: Pass): Status {
   const { before, wall } = pass;
   const amended = { ...pass, before: { ...before, outage: amendedOutage(pass) } };
   const outage = before.currentPrimary === undefined ? undefined : outageAfter(amended);
-  const run = primaryRun(nodeOf(pass, pass.status.currentPrimary ?? ''), before);
+  const run = primaryRun(nodeOf(pass, pass.status.currentPrimary ?? ''), before, pass);
   const status = withInternal(withFields(pass.status, { outage }), { primaryRun: run });
   const { lastTransition: last, history = [] } = status;
   if (outage === undefined || last === undefined) return status;
@@ -99,7 +99,7 @@ function amendedOutage(pass: Pass): Outage | undefined {
     const fault = { cause: Reason.StoppedByWatch, since: at(expired?.startTime) };
     outage = withFields(including(pass, outage, fault), { endTime: undefined });
   }
-  const stop = isHostBack(pass, node.name) ? unseenStop(node, before, now) : undefined;
+  const stop = isHostBack(pass, node.name) ? unseenStop(node, before, pass) : undefined;
   if (stop === undefined) return outage;
   const isRestart = stop.cause !== Reason.PrimaryRefusesWrites;
   if (!isRestart && stop.until < at(outage?.startTime) - slackMs) return outage;

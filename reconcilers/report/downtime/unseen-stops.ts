@@ -2,6 +2,7 @@
 import type { Internal } from '../../../crd/status/internal-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
+import { type Clocks, instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { Reason } from '../../reasons.ts';
 
 /** Writes were stopped at least between these times (ms). */
@@ -12,28 +13,36 @@ export interface UnseenStop {
 }
 
 /** The record by which each stop counts once. */
-export function primaryRun({ name, host, data }: NodeFacts, { internal }: Status): Internal['primaryRun'] {
+export function primaryRun(
+  { name, host, data }: NodeFacts,
+  { internal }: Status,
+  { now, wall }: Clocks,
+): Internal['primaryRun'] {
   const known = internal?.primaryRun?.node === name ? internal.primaryRun : undefined;
   if (host.state !== 'answers' || host.uptimeSeconds === undefined) return known;
   const runId = data?.runId ?? known?.runId ?? '';
-  return { node: name, bootId: host.bootId, runId, refusedFrom: host.refusal?.from ?? 0 };
+  const since = known?.bootId === host.bootId ? known.since : stamp(wall, now);
+  return { node: name, bootId: host.bootId, since, runId, refusedFrom: host.refusal?.from ?? 0 };
 }
 
 /** The boot, refusal by the watchdog or start of Redis that status has no record of. */
 export function unseenStop(
   { name, host, data }: NodeFacts,
   { internal }: Status,
-  now: number,
+  { now, wall }: Clocks,
 ): UnseenStop | undefined {
   const known = internal?.primaryRun;
   if (known?.node !== name || host.state !== 'answers' || host.uptimeSeconds === undefined) return undefined;
   const { refusal, redisUnit, uptimeSeconds } = host;
   const at = (uptime: number): number => now - (uptimeSeconds - uptime) * 1000;
-  const startedAt = now - (redisUnit?.startedSeconds ?? uptimeSeconds) * 1000;
-  if (host.bootId !== known.bootId) return { cause: Reason.PrimaryHostDown, since: at(0), until: startedAt };
+  // A container may show the uptime of its hypervisor.
+  const bootedAt = at(0) > instantOf(wall, known.since) ? at(0) : undefined;
+  const age = redisUnit?.startedSeconds;
+  const startedAt = age === undefined ? (bootedAt ?? now) : now - age * 1000;
+  if (host.bootId !== known.bootId)
+    return { cause: Reason.PrimaryHostDown, since: bootedAt ?? startedAt, until: startedAt };
   if (refusal !== undefined && refusal.from !== known.refusedFrom)
     return { cause: Reason.PrimaryRefusesWrites, since: at(refusal.from), until: at(refusal.until) };
-  const hasRestarted =
-    redisUnit?.startedSeconds !== undefined && (data?.runId ?? known.runId) !== known.runId;
+  const hasRestarted = age !== undefined && (data?.runId ?? known.runId) !== known.runId;
   return hasRestarted ? { cause: Reason.PrimaryProcessDead, since: startedAt, until: startedAt } : undefined;
 }

@@ -125,7 +125,7 @@ test('a start whose outcome the controller has not heard counts from the new pro
   const group = await MeasuredGroup.healthy(true);
   const { world } = group;
   group.edit({ paused: true });
-  world.crashUnit('a', 'bot-a.service');
+  world.stopUnit('a', 'bot-a.service');
   await group.pass();
   world.advance(4_000);
   world.startUnit('a', 'bot-a.service');
@@ -142,4 +142,14 @@ test('the outage of a shutdown begins when the programs exited, not when the swi
   world.advance(3_000);
   await group.run(2);
   assert.equal(Math.round(group.reportedMs / 1000), 3);
+});
+
+test('a container that shows the uptime of its hypervisor has not been down since that booted', async () => {
+  const group = await MeasuredGroup.healthy(true);
+  group.losePower('a', 10);
+  group.loseController(15);
+  group.after(11, () => Object.assign(group.world.host('a'), { boot: { at: 0 } }));
+  await group.run(20);
+  assert.equal(group.outages.length, 1);
+  assert.ok(group.reportedMs <= group.downMs + 2_000, `${group.reportedMs} of ${group.downMs} ms`);
 });
