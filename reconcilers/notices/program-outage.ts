@@ -3,7 +3,7 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Outage } from '../../crd/status/outage-status.ts';
 import { Reason } from '../reasons.ts';
 import { causeText } from '../report/change-lines.ts';
-import { lacksWrites } from '../report/downtime/outage.ts';
+import { lacksWrites } from '../report/downtime/faults.ts';
 import { formatTime } from '../report/quantities.ts';
 import { isPlanned } from '../transition/change.ts';
 import { type Context, orderOf } from './trouble-record.ts';

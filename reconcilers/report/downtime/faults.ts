@@ -1,0 +1,184 @@
+/** What stops writes or programs in this pass, and since when. */
+
+import type { Outage } from '../../../crd/status/outage-status.ts';
+import type { Status } from '../../../crd/status.ts';
+import { maxLagSeconds, requiredReplicas } from '../../facts/closed-to-writes.ts';
+import { conditionOf } from '../../facts/condition-of.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import type { Memory } from '../../facts/memory.ts';
+import { acknowledging, isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts';
+import { processEvidence } from '../../facts/process-evidence.ts';
+import { isHeld } from '../../facts/programs/held-units.ts';
+import { programsOf } from '../../facts/programs/rolling-out.ts';
+import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
+import { isResting } from '../../facts/programs/unit-run.ts';
+import { activeRestore } from '../../facts/replication/restoring.ts';
+import { instantOf, pastInstantOf, stamp } from '../../facts/time/wall-clock.ts';
+import { briefSeconds } from '../../findings/redis-limits.ts';
+import { lastingBlock } from '../../primary/blocked-writes.ts';
+import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
+import { hungPrograms, startedUpProcess } from '../../primary/hung-programs.ts';
+import { Reason } from '../../reasons.ts';
+import { lostCopy } from '../../restore/only-copy.ts';
+
+/** One pass. `before` is the status on record; the facts have the status after the pass. */
+export interface Pass extends GroupFacts {
+  readonly before: Status;
+  /** The memory before this probe. */
+  readonly previous: Memory;
+  readonly verdict: PrimaryVerdict;
+}
+
+/** What stopped writes or programs, and when (ms). */
+export interface Fault {
+  readonly cause: string;
+  readonly since: number;
+  /** It may have begun earlier. */
+  readonly atLeast?: boolean;
+}
+
+export const lacksWrites = (outage: Outage | undefined): boolean =>
+  outage?.writesStopTime !== undefined && outage.writesResumeTime === undefined;
+
+/** Times (ms) that differ by less count as the same: a replica counts in whole seconds, and probes are a second apart. */
+export const slackMs = 2_000;
+
+/** Whether the controller has just started, or was frozen until this probe. */
+export const isBack = ({ previous, absences = [], now }: Pass): boolean =>
+  Object.keys(previous.nodes).length === 0 ||
+  absences.some(({ from, to }) => to - from > slackMs && now - to < slackMs);
+
+export const isHostBack = (pass: Pass, node: string): boolean =>
+  isBack(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
+
+export const isFenced = ({ primary }: NodeFacts): boolean =>
+  primary !== undefined && acknowledging(primary, maxLagSeconds) < requiredReplicas(primary);
+
+/** The primary may be serving its clients in these states, although the controller cannot use it. */
+const unproven: readonly string[] = [
+  Reason.PrimaryNotAnswering,
+  Reason.PrimaryIsolatedFromController,
+  Reason.PrimaryUnauthorised,
+  Reason.PrimaryUnusable,
+  Reason.PrimaryUnverified,
+];
+export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
+  const { analysis } = pass.verdict;
+  const restore = activeRestore(pass.status);
+  if (restore !== undefined)
+    return { cause: Reason.RestoreInProgress, since: instantOf(pass.wall, restore.stepTime) };
+  const lost = (cause: string): Fault => ({
+    cause,
+    since: lastAliveAt(pass, primary),
+    atLeast: failedUnseen(pass, primary),
+  });
+  if (lostCopy(pass) !== undefined) return lost(whyLost(primary));
+  if (analysis !== undefined && analysis.verdict !== 'alive' && !unproven.includes(analysis.reason))
+    return lost(analysis.reason);
+  // The controller lifts a write fence sooner than a trial write can show it.
+  const isFirstAnswer =
+    isBack(pass) || pass.now - (pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now) > slackMs;
+  if (isFenced(primary) && (isFirstAnswer || lacksWrites(pass.before.outage)))
+    return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
+  const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefSeconds);
+  if (block === undefined) return undefined;
+  const cause = block === 'pause' || block === 'failover' ? Reason.WritesPaused : Reason.PrimaryRefusesWrites;
+  const since = primary.memory.writeBlock?.since ?? pass.now;
+  return { cause, since, atLeast: since - (primary.memory.run?.since ?? 0) < slackMs };
+}
+
+/** A group that has lost its only copy has no analysis. */
+function whyLost({ data, host }: NodeFacts): string {
+  if (data !== undefined) return Reason.PrimaryRestartedStale;
+  if (host.state === 'silent') return Reason.PrimaryHostDown;
+  const says = processEvidence(host);
+  return says === 'stopping' || says === 'stoppedCleanly' ? Reason.PrimaryStopped : Reason.PrimaryProcessDead;
+}
+
+const failedUnseen = (pass: Pass, { memory }: NodeFacts): boolean =>
+  isBack(pass) ||
+  (memory.redisHeardAt ?? Number.NEGATIVE_INFINITY) < (memory.redisDownSince ?? pass.now) - slackMs;
+
+/** Replicas know better than a controller that was cut off from the primary, or was not probing when it failed. */
+export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
+  const { nodes, before, now, wall } = pass;
+  const { name, memory } = primary;
+  const unansweredSince = memory.redisDownSince ?? now;
+  const wasAbsent = failedUnseen(pass, primary);
+  const contacts = nodes.flatMap(({ follows, replica, memory: { heard } }) => {
+    const silentSeconds = replica?.linkDownSeconds ?? replica?.lastIoSeconds;
+    if (follows !== name || silentSeconds === undefined) return [];
+    return (wasAbsent ? undefined : heard?.at) ?? now - silentSeconds * 1000;
+  });
+  if (contacts.length === 0) return unansweredSince;
+  const contact = Math.max(
+    ...contacts,
+    pastInstantOf({ now, wall }, before.primaryLastSeen?.time ?? stamp(wall, 0)),
+  );
+  const wasMissed = wasAbsent && contact < unansweredSince - slackMs;
+  return wasMissed || contact > unansweredSince + slackMs ? contact : unansweredSince;
+}
+
+export const wantedPrograms = (pass: Pass) => programsOf(pass.spec).filter(({ name }) => !isHeld(pass, name));
+
+export const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
+  status.heartbeats?.some(({ name }) => name === unit) === true;
+
+/** Whether this probe found a new process of a program with a heartbeat. `systemctl restart` often fits between two probes. */
+function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
+  const writer = pass.before.heartbeats?.find(({ name }) => name === unit)?.writer;
+  const run = primary.memory.unitRuns?.[unit];
+  if (writer === undefined || run?.life === undefined || run.upSince !== pass.now) return false;
+  return startedUpProcess(pass, primary, unit) === undefined;
+}
+
+/** Why the programs do not work beside a primary that accepts writes. */
+export function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined): Fault | undefined {
+  const { before, status, now, wall } = pass;
+  const { transition } = status;
+  const { name, host, memory } = primary;
+  const wanted = wantedPrograms(pass);
+  if (wanted.length === 0) return undefined;
+  const [hung] = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
+  if (hung !== undefined) return { cause: Reason.ProgramHung, since: hung.since };
+  // A shutdown stops the programs before its switchover begins.
+  const exits = unitsOn(host)
+    .filter((unit) => primary.isLeaving && !unit.runsOnce && wanted.some((one) => one.name === unit.name))
+    .map(({ endedSeconds = 0 }) => now - endedSeconds * 1000);
+  if (transition !== undefined && transition.to !== name)
+    return {
+      cause: transition.cause,
+      since: Math.min(instantOf(wall, transition.startTime), ...exits),
+      atLeast: primary.isLeaving && isHostBack(pass, name),
+    };
+  const notRunning = { cause: Reason.UnitsNotRunning, since: now };
+  if (host.state !== 'answers') {
+    // Without its host, only programs that were last seen running beside this Redis process count as running.
+    const wereRunning = wanted.every(
+      (unit) => memory.unitRuns?.[unit.name]?.seen === 'running' && !memory.unitRuns[unit.name]?.isGated,
+    );
+    return open === undefined || (wereRunning && !memory.mayLackWatch) ? undefined : notRunning;
+  }
+  const isDown = (unit: UnitView): boolean =>
+    (unit.state !== 'running' && !isResting(memory, unit.name)) ||
+    isBehindGate(unit) ||
+    isCrashLooping(primary, unit.name) ||
+    (memory.unitRuns?.[unit.name]?.exitedWith !== undefined && hasHeartbeat(pass, unit.name));
+  const down = host.units.filter(
+    (unit) =>
+      wanted.some((one) => one.name === unit.name) &&
+      unit.runsOnce !== true &&
+      (isDown(unit) || (open === undefined && wasRestarted(pass, primary, unit.name))),
+  );
+  if (down.length === 0) return undefined;
+  if (open !== undefined || before.currentPrimary !== name) return notRunning;
+  // A program that was just added or released has not been interrupted, unless another node holds up its start.
+  const recorded = before.nodes?.find((node) => node.name === name)?.units;
+  const exited = down.find(
+    (unit) =>
+      recorded?.some((one) => one.name === unit.name && one.state === 'running') ?? isHostBack(pass, name),
+  );
+  if (exited !== undefined)
+    return { ...notRunning, since: now - (exited.endedSeconds ?? 0) * 1000, atLeast: isHostBack(pass, name) };
+  return conditionOf(status, 'UnitsPlaced')?.reason === Reason.UnitsNotProvedStopped ? notRunning : undefined;
+}

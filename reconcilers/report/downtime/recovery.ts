@@ -1,0 +1,80 @@
+import type { Outage } from '../../../crd/status/outage-status.ts';
+import type { NodeFacts } from '../../facts/group-facts.ts';
+import { unitsOn } from '../../facts/observation.ts';
+import { isUnreadable, lastBeatAt } from '../../facts/programs/heartbeat.ts';
+import { recoveryMs } from '../../facts/programs/unit-run.ts';
+import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
+import { withFields } from '../../fields.ts';
+import { Reason } from '../../reasons.ts';
+import { hasHeartbeat, isHostBack, type Pass, slackMs, wantedPrograms } from './faults.ts';
+
+/** Writes work and the programs run. The outage ends with the last heartbeat that is due, or else with their start. */
+export function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
+  const { unitRuns, run } = primary.memory;
+  const { memory, heartbeats, now, wall } = pass;
+  const began = instantOf(wall, outage.startTime);
+  const resumed = instantOf(wall, outage.writesResumeTime ?? outage.startTime);
+  // A new controller has not seen the start that its predecessor recorded.
+  const latestStart = instantOf(wall, outage.unitsStartTime ?? stamp(wall, now));
+  const isUnseen = (unit: string): boolean =>
+    outage.unitsStartTime === undefined &&
+    unitRuns?.[unit]?.upSince === now &&
+    isHostBack(pass, primary.name);
+  const startOf = (unit: string): number => {
+    const age = unitsOn(primary.host).find(({ name }) => name === unit)?.startedSeconds;
+    if (isUnseen(unit)) return age === undefined ? resumed : now - age * 1000;
+    // Until the outcome of a slow start arrives, `upSince` is the last probe that found the program down.
+    const last = pass.previous.nodes[primary.name]?.unitRuns?.[unit];
+    if (last?.isGated) return now;
+    const upSince = Math.min(unitRuns?.[unit]?.upSince ?? 0, latestStart);
+    return last?.seen === 'down' && last.restingSince === undefined
+      ? Math.max(upSince, now - (age ?? 0) * 1000)
+      : upSince;
+  };
+  const programs = wantedPrograms(pass);
+  const started = programs.filter(({ name }) => startOf(name) >= began);
+  const isEveryOneHit = outage.writesStopTime !== undefined || outage.cause === Reason.ProgramHung;
+  const beats = (isEveryOneHit ? programs : started).flatMap(({ name, heartbeat }) => {
+    const known = memory.heartbeats?.[name];
+    // A heartbeat that has never worked, or cannot be read, may never come.
+    if (heartbeat === undefined || !hasHeartbeat(pass, name)) return [];
+    if (known !== undefined && isUnreadable(known, heartbeat, began)) return [];
+    // A source that failed with the writes gets its time to answer from their return.
+    const goodAt = Math.max(known?.goodAt ?? now, resumed);
+    if (isUnreadable({ goodAt }, heartbeat, now)) return [];
+    const view = heartbeats.find(({ unit }) => unit === name);
+    // A key without a timestamp outlives the program that wrote it.
+    const isLeftOver = heartbeat.redis !== undefined && view !== undefined && view.beatAt === view.readAt;
+    if (isLeftOver && outage.unitsStartTime === undefined && startOf(name) >= began) return [];
+    const beat = known === undefined ? undefined : lastBeatAt(known, view);
+    return beat !== undefined && beat > Math.max(resumed, startOf(name)) ? beat : Number.NaN;
+  });
+  const starts = started.map(({ name }) => startOf(name));
+  if (outage.unitsStartTime !== undefined) starts.push(latestStart);
+  const recorded = pass.before.nodes?.find(({ name }) => name === primary.name)?.units ?? [];
+  // A unit may take long to start, and a hold ends an outage only from now on.
+  const wasStarting = started.some(({ name }) =>
+    recorded.some((one) => one.name === name && one.state === 'starting'),
+  );
+  const isJustHeld = pass.held.length > (pass.before.heldUnits?.length ?? 0);
+  if (wasStarting && beats.length === 0 && !isHostBack(pass, primary.name)) starts.push(now);
+  // The first heartbeat that a new controller reads may be far from the program's first.
+  const watchedFrom = run?.since ?? 0;
+  const isBeatUnseen =
+    Math.max(resumed, ...starts) < watchedFrom - slackMs &&
+    beats.length > 0 &&
+    beats.every((beat) => beat < watchedFrom + slackMs);
+  const seenBeats = isBeatUnseen ? [] : beats;
+  const running = withFields(outage, {
+    unitsStartTime: starts.length === 0 ? undefined : stamp(wall, Math.max(...starts)),
+    atLeast: isBeatUnseen || programs.some(({ name }) => isUnseen(name)) || outage.atLeast,
+  });
+  if (beats.some(Number.isNaN)) return running;
+  const end = isJustHeld ? now : Math.max(resumed, ...starts, ...seenBeats);
+  const { relapsed: _relapsed, ...proven } = running;
+  return {
+    ...(beats.length > 0 || now - end >= recoveryMs ? proven : running),
+    ...(seenBeats.length === 0 ? {} : { heartbeatTime: stamp(wall, Math.max(...beats)) }),
+    endTime: stamp(wall, end),
+  };
+}
