@@ -45,3 +45,10 @@ export const webAllowances = {
   // In each move of the primary, messages are missed if the publisher is back before the subscriber. That is chance too.
   'subscriber-reconnects': { row: 'Redis keeps no message for a subscriber that is away', times: 1 },
 } as const satisfies Record<string, Allowance>;
+
+/** What the patch night tolerates. It prints each use. */
+export const nightAllowances = {
+  // The controller was away or cut off, and status calls its count inexact. This many changes of primary may then
+  // count too little. `losableTimes` still bounds the loss itself.
+  'unseen-loss': { row: 'Loss reports rest on probes', times: 2 },
+} as const satisfies Record<string, Allowance>;

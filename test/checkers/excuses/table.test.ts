@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { read, root } from '../../docs/pages.ts';
 import { restartExcuses } from '../restarts/excuses.ts';
 import { excusedScenarios } from '../simulator/excused-scenarios.ts';
-import { allowances, fenceAllowances, webAllowances } from './allowances.ts';
+import { allowances, fenceAllowances, nightAllowances, webAllowances } from './allowances.ts';
 import { measured } from './measured.ts';
 import { type Excuse, excuses } from './table.ts';
 
@@ -18,7 +18,13 @@ test('every excuse and allowance names one of the known limits', () => {
   );
   const uncovered = [
     ...table,
-    ...Object.entries({ ...allowances, ...fenceAllowances, ...webAllowances, ...restartExcuses }),
+    ...Object.entries({
+      ...allowances,
+      ...fenceAllowances,
+      ...nightAllowances,
+      ...webAllowances,
+      ...restartExcuses,
+    }),
   ].filter(([, { row }]) => !rows.includes(row));
   assert.deepEqual(uncovered, []);
 });

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { nightAllowances } from '../../../checkers/excuses/allowances.ts';
 import { type BotEvent, type BotRecord, monotonicMs } from '../../lab/bot-log.ts';
 import { missingKeys } from '../held-keys.ts';
 import { conditionOf } from '../installation.ts';
@@ -7,7 +8,7 @@ import { type Downtime, describeGaps, downtimeProblems, gapsBetween, touches } f
 import type { NightSite } from './night-site.ts';
 import { heldBot, Operator } from './operator.ts';
 import { controller, describePair, type Pair } from './pairs.ts';
-import { isHarmless, losableTimes, type PlayedEvent, patienceMs } from './promises.ts';
+import { isHarmless, losableTimes, mayAwaitStandby, type PlayedEvent, patienceMs } from './promises.ts';
 
 /** The controller gets this long to make a mistake, where it may also wait for a person. */
 const temptationMs = 15_000;
@@ -24,7 +25,8 @@ export async function playPair(site: NightSite, pair: Pair): Promise<Ending> {
   const beganMs = monotonicMs();
   const operator = new Operator(site);
   const events = await operator.play(pair);
-  const problems = [...operator.problems, ...(await unattendedProblems(site, events))];
+  const problems = await unattendedProblems(site, events);
+  if (!mayAwaitStandby(pair, events)) problems.push(...operator.slowShutdowns);
   await operator.finish();
   const status = await site.settled().catch(async (error: Error) => {
     throw new Error([...problems, `${error.message}: ${await readiness(site)}`].join('\n'));
@@ -43,10 +45,10 @@ export async function playPair(site: NightSite, pair: Pair): Promise<Ending> {
   const errors = eventsOf(site.remoteClients(), 'refused').filter(({ atMs }) => atMs > beganMs);
   if (isHarmless(events) && errors.length > 0)
     problems.push(`remote clients got ${errors.length} errors, although nothing happened to the primary`);
-  // Known limit "Loss reports rest on probes". `losableTimes` still bounds the loss, and `lostWrites` counts it.
-  const isAdmitted =
-    events.some((event) => event.kind === 'switch' || event.on.includes(controller)) &&
-    changesOf(status).some(({ lostBytesExact }) => lostBytesExact === false);
+  const inexact = changesOf(status).filter(({ lostBytesExact }) => lostBytesExact === false).length;
+  const wasUnseen = events.some((event) => event.kind === 'switch' || event.on.includes(controller));
+  const isAdmitted = wasUnseen && inexact > 0 && inexact <= nightAllowances['unseen-loss'].times;
+  if (isAdmitted) process.stderr.write(`${pair.name}: allowance unseen-loss, ${inexact} times\n`);
   return { primary, mayLose: isAdmitted ? 'uncounted' : true, problems };
 }
 

@@ -1,7 +1,7 @@
 /** What docs/what-happens-when.md promises for the events of a pair. The comments quote its rows and rules. */
 import type { Window } from '../../../../controller/commands/demo/traffic/gap.ts';
 import { nodeNames, otherThan } from '../group-document.ts';
-import { controller, type NightEvent, stoppedBy } from './pairs.ts';
+import { controller, type NightEvent, type Pair, stoppedBy } from './pairs.ts';
 
 /** An event as it was played. The window is in `monotonicMs()`, and ends when all is undone that is not left. */
 export interface PlayedEvent extends NightEvent, Window {
@@ -82,3 +82,7 @@ export const isHarmless = (events: readonly NightEvent[]): boolean =>
   ['ct101', controller].some((machine) =>
     events.every(({ kind, on }) => kind !== 'switch' && on.every((one) => one === machine)),
   );
+
+/** A primary without programs serves its clients while its shutdown waits for an absent standby (docs/maintenance.md). */
+export const mayAwaitStandby = ({ hasPrograms }: Pair, events: readonly PlayedEvent[]): boolean =>
+  !hasPrograms && events.some((event) => !event.hadStandby || nodesOf(event).length > 1);
