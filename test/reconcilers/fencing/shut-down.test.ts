@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isDown } from '../../../controller/commands/cli/hold/hold-command.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { proofOfStop } from '../../../reconcilers/fencing/proofs.ts';
 import { nodeStatuses } from '../../../reconcilers/report/status-report.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
+import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
 import type { GroupTerms, NodeTerms } from '../group-of.ts';
 import { cutOff, groupOf, machine, now, openSwitchover, primaryView } from '../group-of.ts';
 
@@ -44,3 +46,13 @@ for (const [when, node, terms] of unproved)
   test(`a node without a watchdog is not proved free of programs if ${when}`, () => {
     assert.equal(proofAfter(node, terms), undefined);
   });
+
+test('a hold is complete once the lease of a node that is off has expired', async () => {
+  const group = await settledGroup(['a', 'b'], 5);
+  group.world.power('b', false);
+  group.edit({ units: group.spec.units.map((unit) => ({ ...unit, hold: true })) });
+  await runLoop(group, 4);
+  assert.equal(isDown(group.status, 'bot-a.service'), false);
+  await runLoop(group, 15);
+  assert.equal(isDown(group.status, 'bot-a.service'), true);
+});

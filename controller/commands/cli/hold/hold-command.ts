@@ -84,9 +84,10 @@ async function whereItRuns(access: GroupAccess, unit: string): Promise<string> {
     : `still runs on ${names.map(({ name }) => name).join(', ')}`;
 }
 
-/** The controller knows of it, and every host says that the unit does not run there. */
-function isDown({ heldUnits = [], nodes = [] }: Status, unit: string): boolean {
-  const states = nodes.map(({ units = [] }) => units.find(({ name }) => name === unit)?.state);
+/** The controller knows of it, and every host is fenced or says that the unit does not run there. */
+export function isDown({ heldUnits = [], nodes = [], fences = [] }: Status, unit: string): boolean {
+  const unfenced = nodes.filter(({ name }) => !fences.some(({ node }) => node === name));
+  const states = unfenced.map(({ units = [] }) => units.find(({ name }) => name === unit)?.state);
   return heldUnits.some(({ name }) => name === unit) && states.every((state) => endedStates.includes(state));
 }
 
