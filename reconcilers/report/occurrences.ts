@@ -108,6 +108,11 @@ function change(record: TransitionRecord, after: Status, wall: Wall): Occurrence
   const part = isIncident(record) ? 'change' : undefined;
   const notice = { kind: 'PrimaryChanged', subject: `epoch-${epoch}`, severity, title, text, part } as const;
   if (kind !== 'Failover') return { event, notice };
+  if (after.drainedNodes?.some(({ name }) => name === record.to)) {
+    const advice = (): string =>
+      `${record.to} is drained, so the primary moves on once another node has its data.`;
+    return { event, notice: { ...notice, advice } };
+  }
   const advice = (target: Target): string =>
     from === undefined ? '' : `${powerText(from, after, target)}${afterFailover(from, target)}`;
   return { event, notice: { ...notice, advice } };

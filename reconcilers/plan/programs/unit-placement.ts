@@ -73,9 +73,8 @@ export function startBeside(
   node: NodeFacts,
   stops: readonly EffectOf<'stopUnits'>[],
 ): UnitStart {
-  const idle = idleUnits(group, node);
-  const units = isVacated(group, node) ? idle.filter(isAddressUnit) : idle;
-  const refusal = units.length < idle.length ? keptOffDrained(group, node) : whyNotRunUnits(group, node);
+  const units = idleUnits(group, node).filter((unit) => isAddressUnit(unit) || !isVacated(group, node));
+  const refusal = whyNotRunUnits(group, node);
   const blocked = refusal === undefined ? {} : { blocked: refusal };
   // systemd starts nothing on a host that is shutting down.
   if (units.length === 0 || node.isLeaving) return { actions: [], ...blocked };
@@ -96,11 +95,6 @@ export function startBeside(
   const loop = starts?.refusal === undefined ? crashLoop(group, node) : undefined;
   return { actions, blocked: { ...(loop ?? doNotStay(node, held, starts?.refusal)), retryInMs } };
 }
-
-const keptOffDrained = (group: GroupFacts, { name }: NodeFacts): Finding => ({
-  reason: Reason.UnitsNotRunning,
-  ...say`The programs start on another node once it has copied the data of ${name}. They may be half installed on ${name}, because it is drained. ${howToUndrain(group, name)}`,
-});
 
 /** A host may refuse a whole start because of one unit. So programs that the primary has moved for start last, by themselves. */
 function inBatches({ status: { hungUnits = [] } }: GroupFacts, units: readonly string[]): string[][] {
@@ -191,12 +185,11 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
       message: `${waiting.map((unit) => unit.name).join(', ')} on ${name} ${isOrAre(waiting)} starting or stopping.`,
     };
   const idle = idleUnits(group, node).filter((unit) => !isResting(node.memory, unit));
-  return idle.length === 0
-    ? undefined
-    : {
-        reason: Reason.UnitsNotRunning,
-        message: `${idle.join(', ')} ${isOrAre(idle)} not running on ${name}.`,
-      };
+  if (idle.length === 0) return undefined;
+  const advice = isVacated(group, node)
+    ? say`The programs start on another node once it has copied the data of ${name}. They may be half installed on ${name}, because it is drained. ${howToUndrain(group, name)}`
+    : { message: `${idle.join(', ')} ${isOrAre(idle)} not running on ${name}.` };
+  return { reason: Reason.UnitsNotRunning, ...advice };
 }
 
 type Wanted = (unit: string) => boolean;

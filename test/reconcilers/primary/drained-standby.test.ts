@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { drainAnnotation } from '../../../crd/annotations.ts';
+import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
 import { isPastGate } from '../../support/node/unit.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
@@ -54,6 +55,19 @@ for (const [variant, prepare] of Object.entries(variants))
     assertWorksOn(group, 'a');
     assert.deepEqual(group.preserved, []);
   });
+
+test('the notification of the promotion asks for no failback', async () => {
+  const group = await drainedGroup();
+  const texts: string[] = [];
+  let before = group.status;
+  crashPrimary(group);
+  await runDrained(group, 15, () => {
+    texts.push(...changeNotices(before, group.status, group).map(({ text }) => text));
+    before = group.status;
+  });
+  assert.match(texts.join(), /b is drained, so the primary moves on/);
+  assert.doesNotMatch(texts.join(), /failback/);
+});
 
 test('the data is handed back wherever the controller is killed', async () => {
   for (let effects = 1; effects <= 30; effects += 1) {
