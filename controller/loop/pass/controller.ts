@@ -157,11 +157,23 @@ export class Controller {
    */
   async stop(why: 'exit' | 'termEnded' = 'exit'): Promise<void> {
     await this.#queue.close();
+    if (this.#options.isElected !== true) await this.#recordPromotions();
     this.#tasks?.stop();
     if (why === 'exit') await this.#retirement.beforeExit(this.#timers);
     await this.#options.store.stop();
     this.#owners.stop();
     this.#groups.releaseAll();
+  }
+
+  /** A machine that shuts down together with the primary's stops this process right after the handover. */
+  async #recordPromotions(): Promise<void> {
+    const { store } = this.#options;
+    const unrecorded = store.keys().filter((key) => {
+      const { transition, currentPrimary } = store.get(key)?.status ?? {};
+      const isPromoted = this.#groups.get(key)?.memory.progress?.promotedAt !== undefined;
+      return isPromoted && transition !== undefined && transition.to !== currentPrimary;
+    });
+    await Promise.all(unrecorded.map((key) => this.#work(key)));
   }
 
   async #work(key: string): Promise<void> {

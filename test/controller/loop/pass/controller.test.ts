@@ -14,6 +14,7 @@ import { World } from '../../../support/world/world.ts';
 class OneGroupStore implements StorePort {
   status: Status = {};
   unknownToCrd: string | undefined;
+  primary = 'a';
   touch: () => void = () => undefined;
   readonly #waits: { holds: (status: Status) => boolean; resolve: () => void }[] = [];
 
@@ -30,7 +31,7 @@ class OneGroupStore implements StorePort {
       apiVersion: 'understudy.dev/v1alpha1' as const,
       kind: 'FailoverGroup' as const,
       metadata: { name: 'one', generation: 1 },
-      spec: simSpec(['a', 'b']),
+      spec: { ...simSpec(['a', 'b']), primary: this.primary },
     };
     const { status, unknownToCrd } = this;
     return {
@@ -145,4 +146,27 @@ test('a CRD that is older than the controller is told with the command that upda
   const problem = decided?.kind === 'decided' ? decided.situation.problem : undefined;
   assert.equal(problem?.reason, 'CrdTooOld');
   assert.match(problem?.message ?? '', /status\.configNotSaved\. .*kubectl apply -f \S+\.yaml$/);
+});
+
+test('a controller that is stopped during a handover records the new primary before it exits', async () => {
+  const store = new OneGroupStore();
+  const world = new World(['a', 'b'], units);
+  const stopped = Promise.withResolvers<void>();
+  const loop: Controller = new Controller({
+    store,
+    connect: async () => [...simNodes(world, calm()).values()],
+    clock: simClock(world),
+    commandTimeoutMs: 500,
+    probeMs: 5,
+    tell: (event) => {
+      if (event.kind === 'decided') world.advance(100);
+      if (event.kind === 'acted' && event.action.kind === 'handOver') stopped.resolve(loop.stop());
+    },
+  });
+  await loop.start();
+  await store.until((status) => readyReason(status) === 'Converged');
+  store.primary = 'b';
+  await stopped.promise;
+  assert.equal(store.status.currentPrimary, 'b');
+  assert.ok(store.status.outage?.endTime);
 });
