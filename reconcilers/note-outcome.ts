@@ -73,8 +73,11 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'applyConfig': {
       const { settings, mayPass } = action;
       if (refused?.reason === invalidSetting) return refuseConfig(memory, action, refused, now);
-      const passing = mayPass === true ? { passingSetAt: now } : {};
-      return isDone ? withNodeMemory(acceptConfig(memory, node, settings), node, passing) : memory;
+      const times = {
+        ...(mayPass && { passingSetAt: now }),
+        ...(opensToWrites(action) && { openedAt: now }),
+      };
+      return isDone ? withNodeMemory(acceptConfig(memory, node, settings), node, times) : memory;
     }
     case 'startUnits': {
       if (isDone && areResting(known, action)) return note({ unitRuns: runsBegun(memory, action, now) });

@@ -317,6 +317,8 @@ export interface NodeMemory extends WitnessMemory {
   readonly lastUsers?: UsersOfServer | undefined;
   /** When (ms) a setting was last changed that may soon change again. Its config file is written once the setting has lasted. */
   readonly passingSetAt?: number | undefined;
+  /** When (ms) the controller last let it accept writes without a replica. */
+  readonly openedAt?: number | undefined;
   /** Its role after the last look or action (`roleName`). */
   readonly knownRole?: string | undefined;
   /** false: its role has changed, and its config file may have another one. */

@@ -132,6 +132,13 @@ function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
   return startedUpProcess(pass, primary, unit) === undefined;
 }
 
+/** systemd forgets a unit that a shutdown has stopped, so that exit counts from the previous probe. */
+function exitedAt(pass: Pass, { name, isLeaving }: NodeFacts, { endedSeconds, state }: UnitView): number {
+  if (endedSeconds !== undefined) return pass.now - endedSeconds * 1000;
+  const isForgotten = isLeaving && state !== 'running' && !isHostBack(pass, name);
+  return isForgotten ? (pass.previous.nodes[name]?.hostHeardAt ?? pass.now) : pass.now;
+}
+
 /** Why the programs do not work beside a primary that accepts writes. */
 export function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined): Fault | undefined {
   const { before, status, now, wall } = pass;
@@ -144,7 +151,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
   // A shutdown stops the programs before its switchover begins.
   const exits = unitsOn(host)
     .filter((unit) => primary.isLeaving && !unit.runsOnce && wanted.some((one) => one.name === unit.name))
-    .map(({ endedSeconds = 0 }) => now - endedSeconds * 1000);
+    .map((unit) => exitedAt(pass, primary, unit));
   if (transition !== undefined && transition.to !== name)
     return {
       cause: transition.cause,
@@ -179,6 +186,6 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
       recorded?.some((one) => one.name === unit.name && one.state === 'running') ?? isHostBack(pass, name),
   );
   if (exited !== undefined)
-    return { ...notRunning, since: now - (exited.endedSeconds ?? 0) * 1000, atLeast: isHostBack(pass, name) };
+    return { ...notRunning, since: exitedAt(pass, primary, exited), atLeast: isHostBack(pass, name) };
   return conditionOf(status, 'UnitsPlaced')?.reason === Reason.UnitsNotProvedStopped ? notRunning : undefined;
 }

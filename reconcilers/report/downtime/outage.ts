@@ -53,7 +53,7 @@ export function withOutage(pass: Pass): Status {
 /** The outage on record, corrected by what the primary shows of the time in which the controller did not see it. */
 function amendedOutage(pass: Pass): Outage | undefined {
   const { before, status, now, wall } = pass;
-  const node = nodeOf(pass, before.currentPrimary ?? '');
+  const node = nodeOf(pass, status.currentPrimary ?? '');
   // The same Redis process has carried on, so only its node knows whether anything was down.
   const wasOnlyCutOff =
     before.outage?.cause === Reason.PrimaryUnreachable &&
@@ -67,7 +67,9 @@ function amendedOutage(pass: Pass): Outage | undefined {
   // An old stop looks fresh again once it has dropped out of the history.
   if (at(expired?.startTime) > at(before.lastTransition?.startTime) && wantedPrograms(pass).length > 0) {
     const fault = { cause: Reason.StoppedByWatch, since: at(expired?.startTime) };
-    outage = withFields(including(pass, outage, fault), { endTime: undefined });
+    // Programs that a watchdog stopped on the new primary had ended the outage of their move.
+    const own = outage?.node === node.name || at(outage?.startTime) > fault.since ? outage : undefined;
+    outage = withFields(including(pass, own, fault), { endTime: undefined });
   }
   const stop = isHostBack(pass, node.name) ? unseenStop(node, before, pass) : undefined;
   if (stop === undefined) return outage;
@@ -133,9 +135,13 @@ function outageAfter(pass: Pass): Outage | undefined {
     promotedAt === undefined &&
     (isBack(pass) ||
       (isPromoted && pass.previous.nodes[primary.name]?.knownRole === 'primary' && progress !== undefined));
+  const { openedAt = 0 } = primary.memory;
+  const isOpenedByUs =
+    openedAt >=
+    Math.max(instantOf(wall, open.writesStopTime ?? open.startTime), primary.memory.run?.since ?? 0);
   const resumed = isUnseen
     ? resumedUnseen(pass, open)
-    : { ...open, writesResumeTime: stamp(wall, promotedAt ?? pass.begunAt) };
+    : { ...open, writesResumeTime: stamp(wall, promotedAt ?? (isOpenedByUs ? openedAt : pass.begunAt)) };
   const outage = lacksWrites(open) ? resumed : open;
   const { unitsStartTime: _started, ...unstarted } = outage;
   return fault === undefined ? recovering(pass, primary, outage) : unstarted;

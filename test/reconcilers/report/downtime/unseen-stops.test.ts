@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess, startProcess, takesWrites } from '../../../support/node/server.ts';
 import { isolate } from '../../../support/world/events.ts';
 import { MeasuredGroup } from '../../../support/world/true-downtime.ts';
 
@@ -152,4 +153,35 @@ test('a container that shows the uptime of its hypervisor has not been down sinc
   await group.run(20);
   assert.equal(group.outages.length, 1);
   assert.ok(group.reportedMs <= group.downMs + 2_000, `${group.reportedMs} of ${group.downMs} ms`);
+});
+
+test('writes resume when the controller opens a restarted primary, however late the next probe is', async () => {
+  const group = await MeasuredGroup.healthy(false);
+  const { world } = group;
+  const primary = world.get('a');
+  world.power('b', false);
+  await group.run(20);
+  endProcess(primary, 'stopped', world.now);
+  await group.run(5);
+  startProcess(primary, world.now);
+  assert.equal(takesWrites(primary, world.now), false);
+  for (let pass = 0; pass < 100 && !takesWrites(primary, world.now); pass += 1) {
+    world.advance(1_000);
+    await group.pass();
+  }
+  const openedAt = world.now;
+  world.advance(1_500);
+  await group.run(3);
+  assert.equal(Date.parse(group.status.outage?.writesResumeTime ?? ''), Math.floor(openedAt));
+});
+
+test('the time in which programs ran unseen on a new primary is no downtime', async () => {
+  const group = await MeasuredGroup.healthy(true);
+  group.edit({ primary: 'b' });
+  await group.pass();
+  group.loseController(60);
+  group.after(30, () => group.losePower('a', 40));
+  await group.run(100);
+  assert.equal(group.outages.at(-1)?.atLeast, true);
+  assert.ok(group.reportedMs <= group.downMs + 1_000, `${group.reportedMs} ms for ${group.downMs} ms`);
 });
