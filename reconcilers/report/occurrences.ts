@@ -75,10 +75,10 @@ export const occurrencesOf = (before: Status, after: Status, wall?: Wall) =>
 
 function watchStop(record: TransitionRecord, { currentPrimary, nodes }: Status): Occurrence {
   const fact = watchStopText(record);
-  const { units = [] } = nodes?.find(({ name }) => name === record.to) ?? {};
-  const runAgain = currentPrimary === record.to && units.some(({ state }) => state === 'running');
+  const { units = [] } = nodes?.find(({ name }) => name === currentPrimary) ?? {};
+  const runAgain = units.some(({ state }) => state === 'running');
   const next = runAgain
-    ? 'They run there again.'
+    ? `They run ${currentPrimary === record.to ? 'there again' : `on ${currentPrimary} now`}.`
     : 'They start again beside the primary as soon as the controller knows which node that is.';
   return {
     event: observed('warning', Reason.StoppedByWatch, fact),

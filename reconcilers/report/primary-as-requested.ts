@@ -2,7 +2,7 @@ import type { TransitionKind } from '../../crd/status.ts';
 import { forCount } from '../../crd/text/plural.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { hasNoHeir, howToUndrain, isDrained } from '../facts/drained-nodes.ts';
+import { hasNoHeir, howToUndrain, isDrained, isVacated } from '../facts/drained-nodes.ts';
 import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
@@ -45,8 +45,9 @@ export function pausedChange({ group, verdict: { change } }: Pass): Finding | un
 export function changeInProgress({ group, verdict: { current, change } }: Pass): Finding | undefined {
   const open = group.status.transition;
   if (change === undefined && open === undefined) return undefined;
+  const mayReturn = open?.from !== undefined && isPlanned(open) && !isVacated(group, { name: open.from });
   const message =
-    change === undefined && open?.from !== undefined && open.to === current && isPlanned(open)
+    change === undefined && mayReturn && open.to === current
       ? `${open.to} is primary. The switchover is complete when its programs have stayed up for a while. If one of them ends before that, ${open.from} becomes primary again.`
       : 'A change of primary is under way.';
   return { reason: Reason.SwitchoverInProgress, message };

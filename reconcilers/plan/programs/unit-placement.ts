@@ -187,7 +187,7 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const idle = idleUnits(group, node).filter((unit) => !isResting(node.memory, unit));
   if (idle.length === 0) return undefined;
   const advice = isVacated(group, node)
-    ? say`The programs start on another node once it has copied the data of ${name}. They may be half installed on ${name}, because it is drained. ${howToUndrain(group, name)}`
+    ? say`${name} is drained, and is primary only until another node has copied its data. The programs then start there. If that fails and the work on ${name} is done, only its drain keeps them down. ${howToUndrain(group, name)}`
     : { message: `${idle.join(', ')} ${isOrAre(idle)} not running on ${name}.` };
   return { reason: Reason.UnitsNotRunning, ...advice };
 }
