@@ -35,7 +35,7 @@ test('every field of spec and status that the pages name is in the CRD', () => {
 
 test('every npm script that the pages name exists', () => {
   const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
-  assertAllExist(/npm run ([\w-]+(?::\w+)?)/g, (name) => Object.hasOwn(scripts, name));
+  assertAllExist(/npm run ([\w-]+(?::[\w-]+)?)/g, (name) => Object.hasOwn(scripts, name));
 });
 
 test('every reason that the troubleshooting tables list is one that the controller reports', () => {
