@@ -34,8 +34,8 @@ export function chooseSuccessor(
   const eligible = current.filter(
     ({ inSyncWith }) => !current.some(({ name, primary }) => primary && name === inSyncWith),
   );
-  const isAskedEligible = eligible.some(({ name }) => name === asked);
-  const rescuers = isAskedEligible ? [] : drainedRescuers(group, from, eligible);
+  const isChosenByPerson = eligible.some(({ name }) => name === asked || isDataAccepted(group, name));
+  const rescuers = isChosenByPerson ? [] : drainedRescuers(group, from, eligible);
   const preferred = byPreference(group, [...eligible, ...rescuers], from);
   const most = withMostData(group, preferred);
   if (most === undefined) return { refusals };
