@@ -67,10 +67,12 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const restore = activeRestore(pass.status);
   if (restore !== undefined)
     return { cause: Reason.RestoreInProgress, since: instantOf(pass.wall, restore.stepTime) };
+  const { hostHeardAt = Number.NEGATIVE_INFINITY, redisDownSince = pass.now } = primary.memory;
+  const wereProgramsUnseen = hostHeardAt < redisDownSince - slackMs && wantedPrograms(pass).length > 0;
   const lost = (cause: string): Fault => ({
     cause,
     since: lastAliveAt(pass, primary),
-    atLeast: failedUnseen(pass, primary),
+    atLeast: failedUnseen(pass, primary) || wereProgramsUnseen,
   });
   if (lostCopy(pass) !== undefined) return lost(whyLost(primary));
   if (analysis !== undefined && analysis.verdict !== 'alive' && !unproven.includes(analysis.reason))

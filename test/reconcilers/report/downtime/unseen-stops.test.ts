@@ -185,3 +185,12 @@ test('the time in which programs ran unseen on a new primary is no downtime', as
   assert.equal(group.outages.at(-1)?.atLeast, true);
   assert.ok(group.reportedMs <= group.downMs + 1_000, `${group.reportedMs} ms for ${group.downMs} ms`);
 });
+
+test('an outage is a lower bound if the host of the programs was out of sight before Redis stopped', async () => {
+  const group = await MeasuredGroup.healthy(true);
+  group.world.cut('@host', 'a', true);
+  group.world.stopUnit('a', 'bot-a.service');
+  group.after(6, () => group.losePower('a', 10));
+  await group.run(40);
+  assert.equal(group.outages[0]?.atLeast, true);
+});
