@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, globSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, matchesGlob } from 'node:path';
 import { test } from 'node:test';
 import { pages, proseOf, read, root } from './pages.ts';
 
@@ -38,6 +38,23 @@ test('every page that a message, comment or manifest refers to exists', () => {
   const links = sources.flatMap((file) => read(file).match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []);
   assert.ok(links.length > 0);
   assert.deepEqual(links.filter(isBroken), []);
+});
+
+test('the npm package has every page of the manual that its pages link to', () => {
+  const { files }: { files: string[] } = JSON.parse(read('package.json'));
+  const isPacked = (path: string): boolean => {
+    const rule = ['README.md', ...files].findLast((entry) =>
+      matchesGlob(path, `${entry.replace(/^!/, '')}{,/**}`),
+    );
+    return rule !== undefined && !rule.startsWith('!');
+  };
+  const targets = pages
+    .filter(isPacked)
+    .flatMap(linksOf)
+    .map((link) => link.replace(/#.*/, ''))
+    .filter((path) => /^(docs\/.*|[^/]+)\.md$/.test(path));
+  assert.ok(targets.length > 0);
+  assert.deepEqual([...new Set(targets.filter((path) => !isPacked(path)))], []);
 });
 
 /** Pages with the rarer cases of one guide, which leads to them. */
