@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import { ExitCode } from '../../../../controller/commands/cli/exit-code.ts';
 import { durationHelp } from '../../../../controller/commands/cli/program-frame.ts';
 import { commandsOf, type NamedCommand } from '../extract/commands.ts';
@@ -14,33 +14,52 @@ const exitCodes: Readonly<Record<ExitCode, string>> = {
     'Still in progress: `--timeout` expired, or Ctrl-C stopped only the wait. The controller continues with the request.',
 };
 
+/** Flags that several commands have in the same words. The page describes each set once, as the command `from` has it. */
+const flagSets: readonly { title: string; from: string; pattern: RegExp }[] = [
+  { title: 'Cluster flags', from: 'status', pattern: /^--(namespace|kubeconfig|context)$/ },
+  { title: 'Git flags', from: 'run', pattern: /^--git/ },
+  { title: 'Login flags', from: 'setup', pattern: /^--(as|identity|new-host-key)$/ },
+  { title: 'Node flags', from: 'install', pattern: /^--(node|as|identity|user|data|accept-new-host-key)$/ },
+];
+
+type Row = readonly [parameter: string, description: string];
+
+interface SharedFlags {
+  readonly title: string;
+  readonly rows: readonly Row[];
+}
+
+const head = ['Parameter', 'Description'];
+
 export async function commandsPage(root: string): Promise<string> {
   const [program, ...all] = await commandsOf(root);
   if (program === undefined) throw new Error('There is no root command');
   const commands = all.filter(({ command }) => command.commands.length === 0 && isVisible(command));
+  const shared = flagSets.map(({ title, from, pattern }): SharedFlags => {
+    const source = commands.find(({ command }) => command.name() === from);
+    if (source === undefined) throw new Error(`There is no command ${from}`);
+    return { title, rows: flagRows(source.command, ({ long = '' }) => pattern.test(long)) };
+  });
+  const withoutJson = commands.filter(({ command }) => !command.options.some(isJson));
   return page(
     'Commands',
+    'The commands are grouped by task, as in `understudy --help`. See also the [global flags](#global-flags), [exit codes](#exit-codes) and [JSON output](#json-output).',
     ...[...Map.groupBy(commands, ({ command }) => taskOf(command))].flatMap(([task, members]) => [
       `## ${task}`,
-      table(
-        ['Command', 'Purpose'],
-        members.map(({ name, command }) => [
-          `[${code(name)}](#${name.replaceAll(' ', '-')})`,
-          command.summary() || command.description(),
-        ]),
-      ),
+      ...members.flatMap((member) => section(member, shared)),
     ]),
     '## Global flags',
-    parameterTable(program.command),
+    table(head, flagRows(program.command)),
     'Every command has `-h, --help`. Without `--file`, the file is `$UNDERSTUDY_FILE`, then `./failovergroup.yaml`, then the groups of the service in `/var/lib/understudy-controller`. [Limits](limits.md) lists the values that flags accept.',
+    ...shared.flatMap(({ title, rows }) => [`## ${title}`, table(head, rows)]),
     '## Durations',
     durationHelp.replace('\n', ' '),
     '## Exit codes',
     table(['Code', 'Meaning'], Object.entries(exitCodes)),
     'A command whose work Ctrl-C cancels, such as a full `restore`, exits with 1. `understudy demo` exits with 130 on Ctrl-C.',
     '## JSON output',
-    'With `--json`, the last line of stdout is one JSON document, and progress goes to stderr. An error has `ok: false`, `exitCode`, `outcome: "error"`, a [`reason`](conditions.md) and a `message`. Fields and values are added but never renamed or removed; the wording of messages may change. The `json` entries of the [public surface](../../test/compat/surface.txt) list the fields.',
-    ...commands.flatMap(section),
+    `Every command has \`--json\`, except ${withoutJson.map(({ name }) => code(name)).join(', ')}.`,
+    'With `--json`, the last line of stdout is one JSON document, and progress goes to stderr. An error has `ok: false`, `exitCode`, `outcome: "error"`, a [`reason`](conditions.md) and a `message`. The `json` entries of the [public surface](../../test/compat/surface.txt) list the fields.',
   );
 }
 
@@ -52,31 +71,39 @@ function isVisible(command: Command): boolean {
   return command.parent === null || command.createHelp().visibleCommands(command.parent).includes(command);
 }
 
-function section({ name, command }: NamedCommand): string[] {
+const isJson = ({ long }: Option): boolean => long === '--json';
+
+const hasRow = (rows: readonly Row[], [parameter, description]: Row): boolean =>
+  rows.some((row) => row[0] === parameter && row[1] === description);
+
+function section({ name, command }: NamedCommand, shared: readonly SharedFlags[]): string[] {
   const description = command.description().replace(/^./, (first) => first.toUpperCase());
+  const flags = flagRows(command, (option) => !isJson(option));
+  const sets = shared.filter(({ rows }) => rows.every((row) => hasRow(flags, row)));
+  const links = sets.map(({ title }) => `[${title}](#${title.toLowerCase().replace(' ', '-')})`);
   return [
-    `## ${name}`,
-    prose(sentence(description)),
-    `\`\`\`text\n${name} ${command.usage()}\n\`\`\``,
-    parameterTable(command),
+    `### ${name}`,
+    prose(sentence(description)) + (links.length > 0 ? ` ${links.join(' and ')} apply.` : ''),
+    table(head, [
+      ...argumentRows(command),
+      ...flags.filter((row) => !sets.some(({ rows }) => hasRow(rows, row))),
+    ]),
   ];
 }
 
-function parameterTable(command: Command): string {
-  const help = command.createHelp();
-  return table(
-    ['Parameter', 'Description'],
-    [
-      ...command.registeredArguments.map((argument) => [
-        code(argument.name()),
-        help.argumentDescription(argument),
-      ]),
-      ...command.options
-        .filter(({ hidden }) => !hidden)
-        .map((option) => [
-          code(option.flags),
-          help.optionDescription(option) + (option.mandatory ? ' (required)' : ''),
-        ]),
-    ],
-  );
+function argumentRows(command: Command): Row[] {
+  return command.registeredArguments.map((argument) => {
+    const name = argument.name() + (argument.variadic ? '...' : '');
+    const usage = argument.required ? `<${name}>` : `[${name}]`;
+    return [code(usage), command.createHelp().argumentDescription(argument)];
+  });
+}
+
+function flagRows(command: Command, isWanted: (option: Option) => boolean = () => true): Row[] {
+  return command.options
+    .filter((option) => !option.hidden && isWanted(option))
+    .map((option) => [
+      code(option.flags),
+      command.createHelp().optionDescription(option) + (option.mandatory ? ' (required)' : ''),
+    ]);
 }

@@ -45,8 +45,8 @@ export function conditionsPage(root: string): string {
       Object.entries(conditions).map(([type, meaning]) => [code(type), meaning]),
     ),
     '## What the controller repairs',
-    'Where an operator has exactly one safe thing to do, the controller does it, except for the few remedies marked "not automated". The column "Repaired" gives the answer for each reason. A field of [`spec.repair`](spec.md) in that column turns the repair off. In `Manual` mode no repair moves the primary, and a paused group gets none.',
-    'Whatever the controller leaves to you has one of these grounds:',
+    'The column "Repaired" says whether the controller [repairs](../repairs.md) the fault. A field of [`spec.repair`](spec.md#specrepair) in that column turns the repair off.',
+    'Whatever the controller leaves to you has one of these grounds. Where a row names none, it is "out of reach".',
     table(
       ['Ground', 'Meaning'],
       Object.values(grounds).map(({ label, meaning }) => [label, meaning]),
@@ -67,18 +67,33 @@ const meaningOf = ({ meaning, inDoctor, sameFault, setup }: Section['reasons'][s
     .filter(Boolean)
     .join(' ');
 
-/** A statement that holds for a whole section is made once, above its table. */
+type Entry = readonly [name: string, reason: Section['reasons'][string]];
+
+const needsNothing = ([, { repaired, remedy }]: Entry): boolean =>
+  repaired === 'notAFault' && (remedy === undefined || /^(None|Wait|Wait until it ends)\.$/.test(remedy));
+
 function sectionBlocks({ title, intro = '', reasons }: Section): string[] {
-  const entries = Object.values(reasons);
-  const [first, ...others] = new Set(entries.map(({ repaired }) => repairedText(repaired)));
-  const isUniform = others.length === 0;
+  const entries = Object.entries(reasons);
+  const notices = entries.filter(needsNothing).map(([name, entry]) => [code(name), meaningOf(entry)]);
   return [
     `## ${title}`,
     intro,
-    isUniform && entries[0]?.repaired !== 'notAFault' ? `Repaired: ${first}` : '',
+    ...remedyBlocks(entries.filter((entry) => !needsNothing(entry))),
+    notices.length > 0 ? 'These are not faults, and need no action:' : '',
+    table(['Reason', 'Meaning'], notices),
+  ];
+}
+
+/** A statement that holds for a whole table is made once, above it. */
+function remedyBlocks(entries: readonly Entry[]): string[] {
+  if (entries.length === 0) return [];
+  const [first, ...others] = new Set(entries.map(([, { repaired }]) => repairedText(repaired)));
+  const isUniform = others.length === 0;
+  return [
+    isUniform ? `Repaired: ${first}` : '',
     table(
       ['Reason', 'Meaning', ...(isUniform ? [] : ['Repaired']), 'What to do'],
-      Object.entries(reasons).map(([name, entry]) => [
+      entries.map(([name, entry]) => [
         code(name),
         meaningOf(entry),
         ...(isUniform ? [] : [repairedText(entry.repaired)]),

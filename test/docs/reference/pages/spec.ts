@@ -11,16 +11,18 @@ export async function specPage(root: string): Promise<string> {
   const below = (parent: string): Field[] =>
     fields.filter(({ path }) => path.startsWith(`${parent}.`) || path.startsWith(`${parent}[].`));
   const top = fields.filter(({ path }) => /^spec\.\w+$/.test(path));
+  const hasSection = (field: Field): boolean => below(field.path).length > 0;
   return page(
     'FailoverGroup',
     'A group is one YAML document with `apiVersion: understudy.dev/v1alpha1`, `kind: FailoverGroup`, a `metadata.name` and a `spec`. Files and Kubernetes use the same schema. `understudy validate FILE` checks one; there are [examples](../../crd/examples).',
     'A file may be UTF-8 or UTF-16, and may use anchors, merge keys, quoted numbers, or a `kind: List` with one item.',
     'A required field is required only if its parent is present. See also [annotations](#annotations), [status](#status), and the [limits](limits.md) on each value.',
     '## spec',
-    specTable(top),
+    specTable(top.filter((field) => !hasSection(field))),
+    'Each of the other fields has a section below.',
     ...top
-      .filter(({ path }) => below(path).length > 0)
-      .flatMap(({ path, schema }) => [`## ${path}`, prose(describe(schema)), specTable(below(path))]),
+      .filter(hasSection)
+      .flatMap((field) => [`## ${field.path}`, introOf(field), specTable(below(field.path))]),
     '## Secret sources',
     'The document never contains a secret. A secret source has exactly one of `secret`, `file` and `env`.',
     specTable(below('*From')),
@@ -39,6 +41,12 @@ export async function specPage(root: string): Promise<string> {
       ]),
     ),
   );
+}
+
+function introOf({ schema, isRequired }: Field): string {
+  return [isRequired && 'Required.', schema.items && 'A list.', prose(describe(schema))]
+    .filter(Boolean)
+    .join(' ');
 }
 
 function specTable(fields: readonly Field[]): string {

@@ -44,7 +44,7 @@ export function repairedText(repaired: z.infer<typeof repairedSchema>): string {
   if (repaired === 'notAFault') return 'Not a fault.';
   if ('fully' in repaired) return `Yes: ${repaired.fully}.`;
   if ('see' in repaired) return `See ${repaired.see}.`;
-  const { label } = grounds[repaired.ground];
-  if ('partly' in repaired) return `Partly: ${repaired.partly}. Left to you (${label}): ${repaired.left}.`;
-  return `No (${label})${repaired.detail === undefined ? '' : `: ${repaired.detail}`}.`;
+  const label = repaired.ground === 'reach' ? '' : ` (${grounds[repaired.ground].label})`;
+  if ('partly' in repaired) return `Partly: ${repaired.partly}. Left to you${label}: ${repaired.left}.`;
+  return `No${label}${repaired.detail === undefined ? '' : `: ${repaired.detail}`}.`;
 }
