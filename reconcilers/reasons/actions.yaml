@@ -94,13 +94,13 @@ reasons:
   NotAllowed:
     literal: true
     meaning: The node's installation does not cover this group, unit or path.
-    remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
+    remedy: Run `understudy setup`.
     repaired:
       see: "`UnitNotSetUp`"
   InvalidArgument:
     literal: true
     meaning: The node script rejected a command, usually because it is older than the controller.
-    remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
+    remedy: Run `understudy setup`.
     repaired:
       ground: reach
       detail: only root may replace the node script
@@ -153,7 +153,6 @@ reasons:
     remedy: Power the node on yourself, and fix the command.
     repaired:
       partly: retries
-      left: the command
       ground: reach
   NoSuchNode:
     literal: true

@@ -33,7 +33,6 @@ reasons:
     remedy: Correct its labels.
     repaired:
       ground: choice
-      detail: the labels say which shard manages it
   FailoverIsManual:
     waitsFor: person
     meaning: "`failover.mode` is `Manual`, so a failover needs your request."
@@ -42,7 +41,7 @@ reasons:
     repaired: { ground: deliberate }
   CoolingDown:
     severity: info
-    meaning: The last failover was less than `failover.cooldownSeconds` ago. An unresponsive primary gets twice the usual wait, and automatic failback and scheduled drills wait. A crashed primary is replaced at once.
+    meaning: The last failover was less than `failover.cooldownSeconds` ago. [Some moves wait](spec.md#specfailover) meanwhile.
     remedy: "None: it ends by itself. `understudy switchover NODE` is not delayed."
     advice: judgement
     repaired: { ground: transient }
@@ -57,7 +56,7 @@ reasons:
     meaning: The primary's Redis turns new connections away, so its watchdog might not wake the write fence. After a partition or a power loss, writes wait for the lease. If the watchdog cannot stop Redis either, they wait for you.
     remedy: Raise `maxclients`, close leaked connections, or fix the login. Update an older node script with `understudy node install`.
     advice: judgement
-    repaired: { ground: choice, detail: "a higher limit, or fewer clients" }
+    repaired: { ground: choice }
   WaitingForLease:
     meaning: An unreachable node may accept writes or run programs until its lease expires.
     remedy: Wait until the time in the message. Or power the node off, then run `understudy confirm-off NODE`.
@@ -87,7 +86,7 @@ reasons:
     remedy: Restore SSH access to the host named in the message.
     repaired: { ground: unproved }
   ReplicaWritable:
-    meaning: "The primary has `replica-read-only no`: once demoted, it would accept writes and lose them. The controller corrects that first."
+    meaning: "The primary has `replica-read-only no`: once demoted, it would accept writes and lose them."
     remedy: If it lasts, run `CONFIG SET replica-read-only yes` there.
     repaired:
       fully: sets `replica-read-only yes`
@@ -139,13 +138,11 @@ reasons:
     remedy: Correct or remove the setting. One that Redis takes only at start belongs in its config file, or in the Redis chart's `startConfig`.
     repaired:
       ground: choice
-      detail: only you know the intended value
   RoleChangeRefused:
     meaning: Redis rejects the command that changes its role.
     remedy: Fix the error in the message on that node; the controller then continues.
     repaired:
       partly: retries
-      left: the cause
       ground: reach
   WaitingForReplica:
     meaning: An unreachable replica may have writes that the others lack. The failover waits up to `failover.waitForReplicaSeconds` for it.

@@ -45,7 +45,7 @@ reasons:
     title: A restore has not finished
     severity: info
     failsDoctor: true
-    meaning: A full restore is running. It takes a standby away, and for a moment keeps the programs stopped and Redis closed to writes. Other requests wait or are refused. It is critical if the restore is stuck, or the primary has crashed while the restore had left it no replica.
+    meaning: A full restore is running. Other requests wait or are refused. It is critical if the restore is stuck, or the primary has crashed while the restore had left it no replica.
     remedy: Wait until it ends. `status.restores.open` shows the step. If it is critical, choose one of the commands in the message.
     advice: judgement
     repaired: notAFault
@@ -153,7 +153,7 @@ reasons:
   DataPreserved:
     title: Diverged data was preserved
     meaning: A node may have had writes that the primary lacks, so a snapshot of it was preserved. Or a backup may have writes that the primary has lost, or a pod has set damaged data files aside.
-    remedy: If keys differ, list them with `understudy diff kept` and recover them with `understudy restore kept --keys PATTERN`. Then delete it with `understudy dismiss ID`. For a backup, use its ID; that report ends after 24 hours.
+    remedy: Compare, restore or dismiss [the snapshot](../backups.md#preserved-snapshots). For a backup, use its ID; that report ends after 24 hours.
     advice: judgement
     repaired:
       partly: deletes a snapshot whose data the primary provably has

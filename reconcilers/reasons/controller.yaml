@@ -6,20 +6,17 @@ reasons:
     remedy: Fix the field in the message; `understudy validate FILE` shows its line.
     repaired:
       ground: choice
-      detail: only you know the intended value
   Unconnected:
     meaning: The controller cannot set up its connections, usually because a secret is missing, empty or unreadable.
     remedy: Provide the secret named in the message, or read the controller's log.
     repaired:
       partly: retries
-      left: the secret
       ground: reach
   StoreUnavailable:
     meaning: Status cannot be saved, so nothing is changed on the nodes and there is no failover.
     remedy: Fix the cause in the message, such as a full disk, permissions or an unreachable database. In Kubernetes, check the API server and RBAC.
     repaired:
       partly: retries, and uses the writable one of several database hosts
-      left: the store
       ground: reach
   NoController:
     severity: critical
@@ -36,7 +33,6 @@ reasons:
     advice: judgement
     repaired:
       partly: a standby controller takes over, if there is one
-      left: the frozen controller
       ground: reach
   ControllerElsewhere:
     meaning: A controller manages these Redis servers from another file, so this command cannot see its record.

@@ -13,7 +13,6 @@ reasons:
     advice: safe
     repaired:
       ground: choice
-      detail: only you know the intended value
   SourceRewritten:
     title: The Git branch was force-pushed
     meaning: The commit in force is no longer on the branch, so the branch is not followed.
@@ -29,7 +28,6 @@ reasons:
     advice: safe
     repaired:
       partly: retries, and replaces a damaged clone
-      left: the server
       ground: reach
   SourceMissing:
     title: The group is not in Git

@@ -1,7 +1,7 @@
 title: Healthy states
 reasons:
   Converged:
-    meaning: The primary works, the replicas are in sync, the programs run, and no change is in progress.
+    meaning: The group is `Ready`.
     repaired: notAFault
   PrimaryAlive:
     meaning: The primary responds and has the primary role.

@@ -2,7 +2,7 @@ title: Limits and manual changes
 reasons:
   OutOfMemory:
     title: The primary is out of memory
-    meaning: The primary has reached `maxmemory` and refuses writes. `Ready` is False. The controller switches over only to a standby with a higher limit.
+    meaning: The primary has reached `maxmemory` and refuses writes. `Ready` is False.
     remedy: Raise `maxmemory` in `spec.redis.config`, or delete data.
     advice: judgement
     repaired:
@@ -16,14 +16,12 @@ reasons:
     advice: judgement
     repaired:
       ground: choice
-      detail: a higher limit, or fewer clients
   ConnectionsRejected:
     title: Redis rejects connections
     meaning: In the last 30 s a Redis rejected a connection, because of `maxclients` or `protected-mode`.
     remedy: Raise the limit, or use a connection pool.
     repaired:
       ground: choice
-      detail: a higher limit, or fewer clients
   AofRewriteFailing:
     title: Redis cannot rewrite its AOF
     meaning: The last AOF rewrite failed, so a standby may have nothing on its disk. It is refused for a switchover, but still takes over in a failover.
@@ -64,7 +62,6 @@ reasons:
     advice: safe
     repaired:
       ground: choice
-      detail: snapshots, an AOF, or neither
   ScriptsBypassFence:
     title: Scripts bypass the write fence
     severity: critical
@@ -102,7 +99,6 @@ reasons:
     advice: judgement
     repaired:
       partly: saves status in its reserve
-      left: the disk
       ground: reach
   ActionIneffective:
     title: An action of the controller has no effect
@@ -111,7 +107,6 @@ reasons:
     advice: judgement
     repaired:
       partly: repeats the action
-      left: whatever undoes it
       ground: reach
   ManualChangeUndone:
     title: A manual change was undone
@@ -132,7 +127,6 @@ reasons:
     remedy: Correct the address in `spec.nodes`, DNS or DHCP.
     repaired:
       partly: looks the name up again at every probe
-      left: an address that stays wrong
       ground: reach
   DnsSilent:
     title: DNS does not answer
@@ -180,7 +174,7 @@ reasons:
       ground: choice
       detail: an earlier `maxmemory` or `appendonly` could cost data
   SplitBrain:
-    meaning: A second node is a primary. It is only a warning once that node refuses writes. The controller preserves its data and demotes it.
+    meaning: A second node is a primary. It is only a warning once that node refuses writes.
     remedy: If it lasts, resume the group or follow the other findings about that node.
     repaired:
       fully: preserves the second primary's data, and demotes it

@@ -1,7 +1,7 @@
 title: The primary
 reasons:
   PrimaryProcessDead:
-    meaning: "Redis has exited: replicas lost their link, and the host reports a crash or the port is closed. Triggers a failover."
+    meaning: "Redis has exited: replicas lost their link, and the host reports a crash or the port is closed."
     remedy: Find the cause in the Redis log.
     repaired:
       fully: fails over, then starts the crashed Redis as a replica (`repair.crashedRedis`)
@@ -13,21 +13,20 @@ reasons:
       left: the stopped Redis
       ground: deliberate
   PrimaryPortClosed:
-    meaning: Redis is running but refuses connections. It is fenced after `failover.unreachableAfterSeconds`, and a standby takes over.
+    meaning: Redis is running but refuses connections. It is fenced after `failover.unreachableAfterSeconds`.
     remedy: Check `bind`, `port` and the firewall.
     repaired:
       fully: fences it, fails over, and starts it again as a replica
   PrimaryHung:
-    meaning: Redis is running but responds to neither the controller nor its replicas. It is fenced after `failover.unreachableAfterSeconds`, and a standby takes over.
+    meaning: Redis is running but responds to neither the controller nor its replicas. It is fenced after `failover.unreachableAfterSeconds`.
     remedy: Check the host for a stalled disk, swapping or a suspended process.
     repaired:
       fully: fences it, fails over, and starts it again as a replica
   PrimaryHostDown:
-    meaning: Redis is unreachable or its port closes each connection, no host reports on it, and replicas lost their link. Triggers a failover once the node is fenced.
+    meaning: Redis is unreachable or its port closes each connection, no host reports on it, and replicas lost their link.
     remedy: Check power and network. If the failover waits, `Ready` gives the reason.
     repaired:
       partly: fails over once the node is fenced
-      left: the host itself
       ground: reach
   PrimaryNotAnswering:
     meaning: "The primary missed a probe, but replicas heard from it a moment ago. In `ReplicaInSync`: there is no working primary to compare with."
@@ -63,7 +62,7 @@ reasons:
     repaired:
       fully: promotes the replica with the newer data
   PrimaryDemoted:
-    meaning: The recorded primary has become a replica, and no node is primary. The controller promotes an eligible node.
+    meaning: The recorded primary has become a replica, and no node is primary.
     remedy: Find what ran `REPLICAOF`, or a stale `replicaof` line in redis.conf.
     repaired:
       fully: promotes an eligible node
@@ -73,7 +72,7 @@ reasons:
     repaired:
       fully: fails over if it lasts
   PrimaryBlocked:
-    meaning: A command or script blocks Redis. The controller kills the script if it can, and otherwise fails over; see `failover.blockedAfterSeconds`.
+    meaning: A command or script blocks Redis. See `failover.blockedAfterSeconds`.
     remedy: Fix the client that sent it.
     repaired:
       fully: kills the script, or fails over
@@ -83,23 +82,20 @@ reasons:
     remedy: Make `spec.redis.auth` and the node's `requirepass` or ACL user agree.
     repaired:
       ground: reach
-      detail: the controller cannot log in
   PrimaryDiskFailing:
     title: The primary cannot save its data
-    meaning: The primary cannot save its data. If it refuses writes for that reason, the controller switches over to a standby that can save.
+    meaning: The primary cannot save its data.
     remedy: Fix the cause in its Redis log, such as a failed fork or a full disk. After a failed snapshot, run `BGSAVE` there.
     advice: safe
     repaired:
       partly: switches over if it refuses all writes and a standby would accept them (`repair.refusedWrites`), and runs `BGSAVE` once the disk has room (`repair.failedSaves`)
-      left: the disk
       ground: reach
   PrimaryRefusesWrites:
     title: The primary refuses writes
     meaning: "As the cause of a switchover: the primary refused all writes, and the standby would accept them. As a finding: `min-replicas-to-write` is not met."
-    remedy: After a switchover, fix the disk or `maxmemory` of the old primary and run `understudy failback`. The controller resets `min-replicas-to-write` itself.
+    remedy: After a switchover, fix the disk or `maxmemory` of the old primary and run `understudy failback`.
     repaired:
       partly: switches over, at most twice an hour (`repair.refusedWrites`), or resets `min-replicas-to-write`
-      left: the old primary's disk or memory
       ground: reach
   WritesPaused:
     title: Writes are paused on the primary

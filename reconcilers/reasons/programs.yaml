@@ -15,14 +15,14 @@ reasons:
       ground: unproved
   UnitsMisplaced:
     title: Programs run on a node that is not the primary
-    meaning: Programs run on a node that is not the primary. The controller stops them.
+    meaning: Programs run on a node that is not the primary.
     remedy: Find what started them there.
     repaired:
       fully: stops them
   ProgramsOverlapped:
     title: A program may have run twice
     meaning: A program ran on another node while it also ran on the primary, for example after a frozen machine resumed. The warning stays for an hour.
-    remedy: Check the logs on both nodes for work that was done twice. Power fencing keeps a frozen machine from resuming.
+    remedy: Check the logs on both nodes for work that was done twice.
     repaired: { ground: over }
   UnitsStarting:
     waitsFor: start
@@ -38,7 +38,7 @@ reasons:
     advice: judgement
     repaired: { ground: transient }
   UnitsNotRunning:
-    meaning: A program is stopped, fails to start, keeps crashing or keeps ending at once, or its host is unreachable. Starts are retried with backoff.
+    meaning: A program is stopped, fails to start, keeps crashing or keeps ending at once, or its host is unreachable.
     remedy: Read `journalctl -u UNIT` on the node in the message.
     advice: judgement
     repaired:
@@ -47,7 +47,7 @@ reasons:
       ground: reach
   UnitNotSetUp:
     meaning: The node's installation does not include a unit that the spec names, or is too old for timers.
-    remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
+    remedy: Run `understudy setup`.
     advice: safe
     repaired:
       ground: reach
@@ -58,12 +58,11 @@ reasons:
     remedy: Use `Type=simple` for a long-running program; otherwise list its [timer](../programs.md#timers) in `spec.units` instead.
     repaired: { ground: choice }
   ProgramHung:
-    meaning: A program's heartbeat is stale, or systemd's watchdog killed it. A stale heartbeat leads to two restarts, then to one switchover if the trouble is tied to the node.
+    meaning: A program's heartbeat is stale, or systemd's watchdog killed it.
     remedy: Read the program's log.
     advice: judgement
     repaired:
-      partly: restarts it twice, then moves the primary once if the trouble is tied to its node
-      left: a program that still hangs
+      partly: for a stale heartbeat, restarts it twice, then moves the primary once if the trouble is tied to its node
       ground: reach
   ProgramFailed:
     meaning: A program is missing on the primary's host, does not start there or keeps exiting. The primary moves once, with this cause, if the trouble is tied to its node.
@@ -76,7 +75,7 @@ reasons:
   HeartbeatUnreadable:
     title: A heartbeat cannot be read
     severity: warning
-    meaning: The heartbeat cannot be read or has never been seen. The controller does not act on it.
+    meaning: The heartbeat cannot be read or has never been seen.
     remedy: Check `units[].heartbeat`, its source, and that the program writes it.
     repaired:
       ground: unproved
@@ -94,13 +93,13 @@ reasons:
     repaired: { ground: command }
   GateMissing:
     meaning: "A `standby: Warm` program has no gate on a node, so it starts cold there."
-    remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
+    remedy: Run `understudy setup`.
     advice: safe
     repaired:
       ground: reach
       detail: only root may widen what the controller can do on a host
   ProgramOutdated:
-    meaning: A warm program waits with older code than its `sameFiles`. The controller restarts it, unless it may be the last copy that works.
+    meaning: A warm program waits with older code than its `sameFiles`.
     remedy: Deploy working code, then run `understudy rollout`.
     advice: judgement
     repaired:
@@ -109,11 +108,10 @@ reasons:
       ground: choice
   IgnoresItsGate:
     meaning: "A `standby: Warm` program did not wait at its gate and was stopped on the standby."
-    remedy: Make it [wait at the gate](../programs.md), then run `understudy setup` (without the service, `understudy node install --node NODE`).
+    remedy: Make it [wait at the gate](../programs.md), then run `understudy setup`.
     advice: judgement
     repaired:
       partly: stops it on the standby, and starts it cold in its turn
-      left: the program
       ground: reach
   CheckFailed:
     title: A check failed on a standby
@@ -122,11 +120,10 @@ reasons:
     advice: safe
     repaired:
       partly: runs it again, up to four times (`repair.failedChecks`)
-      left: a lasting cause
       ground: reach
   CheckNotRun:
     meaning: The check is not installed on a standby or cannot run there.
-    remedy: Install it and run `understudy setup` (without the service, `understudy node install --node NODE`), or remove `units[].check`.
+    remedy: Install it and run `understudy setup`, or remove `units[].check`.
     repaired:
       ground: reach
       detail: only root may widen what the controller can do on a host

@@ -19,7 +19,7 @@ reasons:
     repaired: { ground: reach }
   ConfigFileRewritten:
     severity: info
-    meaning: A note of `doctor` and `adopt` that the controller runs CONFIG REWRITE on a node. That pins the password, copies included values, resets the file's mode and replaces a symlink.
+    meaning: A note of `doctor` and `adopt` that the controller runs CONFIG REWRITE on a node. That has [side effects](config-rewrite.md#side-effects).
     remedy: Give the node host access and the start hook, or take the precautions in the message.
     repaired: { ground: reach }
   UnitEnabledAtBoot:
@@ -39,24 +39,21 @@ reasons:
     advice: safe
     repaired:
       partly: stops a copy that starts on a standby
-      left: restoring the drop-in
       ground: reach
   RedisRestartsItself:
     meaning: systemd restarts Redis after a crash, possibly with an old snapshot and before a standby takes over.
     remedy: Set `Restart=no` on the Redis unit.
     repaired:
       ground: choice
-      detail: change the unit, or enable the resync guard
   RedisOutsideUnit:
     meaning: Redis runs outside `spec.redis.unit`, so its host can neither confirm a crash nor fence it.
     remedy: Correct `spec.redis.unit`, or pause the group and restart Redis through that unit.
     advice: judgement
     repaired:
       ground: choice
-      detail: either the spec or the host is wrong
   HostUnusable:
     meaning: "The host responds but cannot be used: an unknown host key, rejected credentials, no sudo, or an incompatible node script."
-    remedy: Follow the message; usually run `understudy setup` (without the service, `understudy node install --node NODE`).
+    remedy: Follow the message; usually run `understudy setup`.
     advice: safe
     repaired: { ground: reach }
   NewLoginFails:
@@ -86,7 +83,6 @@ reasons:
     advice: judgement
     repaired:
       partly: retries a failed rewrite
-      left: permissions or included files
       ground: reach
   NoRoomForCopy:
     meaning: A node has less free disk than its data uses in memory, so a snapshot might not be preserved.
@@ -120,7 +116,6 @@ reasons:
     advice: judgement
     repaired:
       ground: choice
-      detail: only you know which node's secrets are right
   DatabaseOnNode:
     meaning: The controllers' database runs on a node, so no controller can lead when that node dies.
     remedy: Move the database to a third machine.
@@ -137,7 +132,7 @@ reasons:
     title: The nodes are configured differently
     configFault: true
     meaning: The nodes differ in a way that matters after a failover, such as settings or ACL users.
-    remedy: Align what the message lists. `spec.redis.config` applies a setting to every node.
+    remedy: Align what the message lists.
     advice: judgement
     repaired:
       partly: applies `spec.redis.config` to every node
@@ -149,14 +144,14 @@ reasons:
     repaired:
       see: the reason of `Ready`
   DrillFailed:
-    meaning: The last drill failed. Scheduled drills are suspended until one passes.
+    meaning: The last drill failed.
     remedy: Fix the cause, then run `understudy drill KIND`.
     advice: safe
     repaired:
       ground: choice
       detail: another drill interrupts the programs, and may fail again
   DrillOverdue:
-    meaning: No drill has passed for two scheduled runs. Drills begin only in a healthy group.
+    meaning: No drill has passed for two scheduled runs.
     remedy: Check `FailoverReady`, then run `understudy drill KIND`.
     advice: safe
     repaired:
@@ -169,7 +164,6 @@ reasons:
     advice: safe
     repaired:
       partly: repeats a scheduled backup that stored nothing, up to four times (`repair.failedBackups`)
-      left: a lasting cause
       ground: reach
   BackupOverdue:
     meaning: There has been no verified backup for two scheduled runs.
@@ -177,7 +171,6 @@ reasons:
     advice: safe
     repaired:
       partly: makes up for a missed run
-      left: the cause of failed runs
       ground: reach
   SinkFailing:
     meaning: A sink in `spec.notify` does not accept notifications.
@@ -185,7 +178,6 @@ reasons:
     advice: judgement
     repaired:
       partly: retries with backoff
-      left: the sink
       ground: reach
   ResyncGuardUnavailable:
     title: The resync guard is off
@@ -202,7 +194,6 @@ reasons:
     advice: judgement
     repaired:
       ground: deliberate
-      detail: the group is paused
   ResyncGuardBypassed:
     title: A file bypasses the resync guard
     meaning: A file that Redis reads at start-up enables a user of the resync guard, so its next restart is unguarded.

@@ -10,7 +10,6 @@ reasons:
     remedy: Wait. If it lasts, check that replica's network, load and log.
     repaired:
       partly: reconnects a link that stalled in a partition
-      left: a slow network or host
       ground: reach
   NoEligibleCandidate:
     meaning: The primary is down, and no standby can take over.
@@ -25,12 +24,12 @@ reasons:
     remedy: If it keeps crashing, read its log. Otherwise start it, or fix its address, password or network.
     advice: safe
     repaired:
-      partly: starts a crashed Redis, with backoff (`repair.crashedRedis`). One that a person stopped, or on a drained node, stays stopped
+      partly: starts a crashed Redis, with backoff (`repair.crashedRedis`)
       left: restarting a hung Redis
       ground: notBuilt
   CandidateNotReplica:
     meaning: The standby does not replicate from the primary.
-    remedy: Wait for the controller to repoint it. If it lasts, run `understudy plan`.
+    remedy: If it lasts, run `understudy plan`.
     advice: judgement
     repaired:
       fully: repoints it, after preserving data that only it has
@@ -40,7 +39,6 @@ reasons:
     advice: safe
     repaired:
       partly: corrects `masterauth`, and admits the standby through the resync guard
-      left: the network or the Redis version
       ground: reach
   CandidateSyncing:
     meaning: The standby is in a full resync.
@@ -64,7 +62,6 @@ reasons:
     advice: judgement
     repaired:
       partly: starts it, with backoff (`repair.crashedRedis`)
-      left: the cause of the crashes
       ground: reach
   CandidateNeverInSync:
     meaning: The standby has not yet been in sync with this primary.
@@ -78,33 +75,23 @@ reasons:
     meaning: The standby's replication ID does not show that it has the primary's data.
     remedy: Start the node that has the data. If the message offers `understudy accept-data-of NODE`, that accepts the loss.
     advice: judgement
-    repaired:
-      partly: lets it catch up, and starts a crashed primary where that is safe
-      left: a promotion that gives up writes
-      ground: choice
+    repaired: { see: "`CandidateNeverInSync`" }
   CandidateTooFarBehind:
     meaning: The standby lags by more than `failover.maxLagBytes`, restarted without writes that it had, or lacks writes that the primary saved at a clean stop.
     remedy: Let it catch up; start the primary if it is down. To accept the loss instead, run `understudy accept-data-of NODE`.
     advice: judgement
-    repaired:
-      partly: lets it catch up, and starts a crashed primary where that is safe
-      left: a promotion that gives up writes
-      ground: choice
+    repaired: { see: "`CandidateNeverInSync`" }
   CandidateStalenessUnknown:
     meaning: The standby lost its link long before the primary failed, or before its clean stop, so the possible loss is unknown.
     remedy: Start the old primary. To accept the loss instead, run `understudy accept-data-of NODE`.
     advice: judgement
-    repaired:
-      partly: lets it catch up, and starts a crashed primary where that is safe
-      left: a promotion that gives up writes
-      ground: choice
+    repaired: { see: "`CandidateNeverInSync`" }
   CandidateDiskFailing:
     meaning: The standby's last snapshot or AOF write failed. It is refused for a switchover and loses a tie in a failover.
     remedy: Fix the cause in its Redis log, such as a failed fork or a full disk. After a failed snapshot, run `BGSAVE` there.
     advice: safe
     repaired:
       partly: runs `BGSAVE` once the disk has room (`repair.failedSaves`)
-      left: the disk
       ground: reach
   CandidateTooSmall:
     meaning: "The data exceeds the standby's `maxmemory`: as primary it would evict keys or refuse writes."
@@ -131,20 +118,20 @@ reasons:
     severity: info
     failsDoctor: true
     inDoctor: { subject: drained, urgency: 2 }
-    meaning: "The node is drained: the primary moves off it. It is promoted only to hand back data that would otherwise be lost. A primary that has left `spec.nodes` counts as drained until it has handed over."
+    meaning: "The node is drained: the primary moves off it. A primary that has left `spec.nodes` counts as drained until it has handed over."
     remedy: "After maintenance, run `understudy undrain NODE`, or remove `drain: true` from the spec."
     advice: safe
     repaired: { ground: deliberate }
   NodeStopping:
     severity: info
-    meaning: The host is shutting down or its Redis is about to stop. If it is the primary, a switchover begins.
+    meaning: The host is shutting down or its Redis is about to stop.
     repaired:
       partly: moves the primary away first
       left: the shutdown
       ground: deliberate
   NodeSwitchedOff:
     meaning: The controller powered the node off to fence it.
-    remedy: Power it on. With `fence.powerOn`, the controller does that.
+    remedy: Power it on.
     advice: safe
     repaired:
       partly: runs `fence.powerOn`

@@ -32,8 +32,8 @@ const withCode = (text: string): string =>
   text.replace(/(?<=^| )(\/[^ ,]+|[\w-]+\.(service|timer)|spec\.[\w.]*\w|Restart=no)/g, code);
 
 const places: Readonly<Record<Override['kept'], string>> = {
-  earlierSettings: 'A deletion or teardown restores the value from status',
-  temporarySettings: 'Restored from status afterwards, and by a pause, deletion or teardown',
+  earlierSettings: 'Restored',
+  temporarySettings: 'Restored, also when that ends or by a pause',
   settings: '',
   configFile: '',
   nowhere: '',
@@ -52,7 +52,7 @@ export async function changesPage(): Promise<string> {
     '`understudy setup` lists its changes and asks first. `understudy teardown` [undoes them](../upgrading.md#uninstall).',
     '## In Redis',
     table(['What', 'Value', 'Why', 'How it is undone'], overrides.map(redisRow)),
-    'A node that leaves the group is restored in the same way. These exceptions apply:',
+    '"Restored" means that a deletion or teardown sets the earlier value, which status keeps. A node that leaves the group is restored in the same way. These exceptions apply:',
     [
       '- A value that somebody else has set meanwhile stays.',
       '- Your `min-replicas-to-write` comes back only if the primary has that many replicas. Otherwise it is 0.',

@@ -32,6 +32,8 @@ export const repairedSchema = z.union(
   [
     z.strictObject({ fully: z.string() }),
     z.strictObject({ partly: z.string(), left: z.string(), ground }),
+    // What is out of reach needs no `left` if the remedy names it.
+    z.strictObject({ partly: z.string(), ground: z.literal('reach') }),
     z.strictObject({ ground, detail: z.string().optional() }),
     // For a reason that only sums up or repeats others.
     z.strictObject({ see: z.string() }),
@@ -45,6 +47,7 @@ export function repairedText(repaired: z.infer<typeof repairedSchema>): string {
   if ('fully' in repaired) return `Yes: ${repaired.fully}.`;
   if ('see' in repaired) return `See ${repaired.see}.`;
   const label = repaired.ground === 'reach' ? '' : ` (${grounds[repaired.ground].label})`;
-  if ('partly' in repaired) return `Partly: ${repaired.partly}. Left to you${label}: ${repaired.left}.`;
+  if ('left' in repaired) return `Partly: ${repaired.partly}. Left to you${label}: ${repaired.left}.`;
+  if ('partly' in repaired) return `Partly: ${repaired.partly}.`;
   return `No${label}${repaired.detail === undefined ? '' : `: ${repaired.detail}`}.`;
 }
