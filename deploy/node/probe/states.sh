@@ -5,6 +5,7 @@ shown_properties=Id,LoadState,ActiveState,SubState,Result,Job,NRestarts,UnitFile
 # Sets $blocks and $job_blocks for the reply, $mains and $environments for look_at_gates, $watches and $watch_pid.
 ask_for_states() { # REDISUNIT UNIT...
   local names="$*" count=$# properties shown line word n=0 main=0 timers='' real='' active='' left_lines
+  local job='' has_job=no
   properties=$shown_properties
   ! has_warm_units || properties=$properties,$gate_properties
   case "$names " in *'.timer '*) properties=$properties,Unit ;; esac
@@ -18,6 +19,7 @@ ask_for_states() { # REDISUNIT UNIT...
         add_last_exit "$word"
         look_for_leftovers "$word" "$real" "$active"
         blocks=$blocks$left_lines
+        case $job in [1-9]*) ! is_ended "$active" || has_job=yes ;; esac
       fi
       # A timer has no MainPID.
       mains="$mains $main" main=0
@@ -32,6 +34,7 @@ ask_for_states() { # REDISUNIT UNIT...
       case $line in
         Id=*) real=${line#*=} ;;
         ActiveState=*) active=${line#*=} ;;
+        Job=*) job=${line#*=} ;;
         MainPID=?*) main=${line#*=} ;;
         Unit=*) nth $((n + 1)) $names && is_timer "$word" && timers="$timers $n/$word/${line#*=}" ;;
       esac
@@ -43,7 +46,8 @@ ask_for_states() { # REDISUNIT UNIT...
 $shown
 END
   look_at_jobs $timers
-  case $blocks$job_blocks in *"${newline}Job="[1-9]*) list_queued_stops ;; esac
+  # A job decides only whether a stopped program counts as starting. A crash of Redis must not wait for this call.
+  case $has_job$job_blocks in yes* | *"${newline}Job="[1-9]*) list_queued_stops ;; esac
 }
 
 # Job= has only the number of a job, which may be a start or a stop.

@@ -47,6 +47,17 @@ onShells('a timer', (stage) => {
     assert.equal((await observed())?.state, 'stopping');
   });
 
+  it('is probed without a list of jobs, unless a stopped program has one', async () => {
+    const listsJobs = async () =>
+      (await stage().run(['observe', group, redis, timer, bot])).stdout.includes('queued-stops');
+    await set('active', 'inactive');
+    await stage().unit(redis, 'failed', { Job: '80' });
+    await stage().unit(bot, 'deactivating', { Job: '81' });
+    assert.equal(await listsJobs(), false);
+    await stage().unit(bot, 'inactive', { Job: '81' });
+    assert.equal(await listsJobs(), true);
+  });
+
   it('has stopped only when its job has, with no process left and no start queued', async () => {
     const alone = { state: 'stopping', onlyJobRuns: true };
     for (const [state, files, expected] of [
