@@ -51,4 +51,7 @@ export const nightAllowances = {
   // The controller was away or cut off, and status calls its count inexact. This many changes of primary may then
   // count too little. `losableTimes` still bounds the loss itself.
   'unseen-loss': { row: 'Loss reports rest on probes', times: 2 },
+  // A primary without programs serves its clients while its shutdown waits 30 s for an absent standby. This bounds the
+  // whole shutdown.
+  'shutdown-awaits-standby': { row: 'Failures come close together', boundMs: 45_000 },
 } as const satisfies Record<string, Allowance>;

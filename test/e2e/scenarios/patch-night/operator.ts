@@ -30,7 +30,7 @@ async function all<T>(work: readonly Promise<T>[]): Promise<T[]> {
 
 /** Causes the events of a pair and undoes them. It never answers a question of the controller. */
 export class Operator {
-  readonly slowShutdowns: string[] = [];
+  readonly slowShutdowns: { readonly text: string; readonly ms: number }[] = [];
   readonly #site: NightSite;
   readonly #left: (() => Promise<void>)[] = [];
   /** A command takes a while to start, so the gap counts from its answer. */
@@ -107,7 +107,7 @@ export class Operator {
     const ms = monotonicMs() - from;
     const text = `the shutdown of ${machine} took ${Math.round(ms / 1_000)} s`;
     this.#site.note(text);
-    if (ms > handoverTimeoutMs) this.slowShutdowns.push(text);
+    if (ms > handoverTimeoutMs) this.slowShutdowns.push({ text, ms });
   }
 
   async #booted(machine: Machine): Promise<void> {

@@ -26,7 +26,11 @@ export async function playPair(site: NightSite, pair: Pair): Promise<Ending> {
   const operator = new Operator(site);
   const events = await operator.play(pair);
   const problems = await unattendedProblems(site, events);
-  if (!mayAwaitStandby(pair, events)) problems.push(...operator.slowShutdowns);
+  for (const { text, ms } of operator.slowShutdowns) {
+    if (mayAwaitStandby(pair, events) && ms <= nightAllowances['shutdown-awaits-standby'].boundMs)
+      process.stderr.write(`${pair.name}: allowance shutdown-awaits-standby, ${text}\n`);
+    else problems.push(text);
+  }
   await operator.finish();
   const status = await site.settled().catch(async (error: Error) => {
     throw new Error([...problems, `${error.message}: ${await readiness(site)}`].join('\n'));
