@@ -116,6 +116,8 @@ export class ClientConnection implements Wire {
     const { network, node } = this.#terms;
     const server = network.stage.server(node);
     const end = (): void => void server.connections.delete(this.identity.id);
+    const left = server.connections.get(this.identity.id);
+    if (left !== undefined) left.isHalfOpen = true;
     if (!this.#reaches()) network.time.after(deadPeerMs(server), end);
     else if (server.process === 'hung') network.time.after(hungLookMs, () => this.#forget());
     else end();

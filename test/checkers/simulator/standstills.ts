@@ -27,7 +27,7 @@ interface Way {
 }
 
 const admitsNobody = ({ isFull, keptByWatchdog, connections }: Server): boolean =>
-  isFull && !keptByWatchdog.has('waker') && connections.size === 0;
+  isFull && !keptByWatchdog.has('waker') && [...connections.values()].every(({ isHalfOpen }) => isHalfOpen);
 
 /**
  * Availability: where a node could safely take writes, one does so again within a bound. Nobody takes writes, and for all

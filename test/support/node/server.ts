@@ -8,6 +8,8 @@ import { afterStart, beforeCleanStop, type SimHook } from './start-hook.ts';
 /** A controller's connection as the server knows it. It stays until the server ends it, however dead the other side is. */
 export interface ServerConnection {
   readonly id: number;
+  /** The controller has closed it, and the server has not noticed. */
+  isHalfOpen?: boolean;
   name: string;
   /** Tells the other side, when that is reached, that the connection is over. */
   readonly onEnd: () => void;
