@@ -37,11 +37,12 @@ export function renewals(
   const leaseSeconds = leaseSecondsOf(spec);
   const due = new Map<string, LeaseTerms>();
   const wanted = leaseSeconds > 0;
+  const arms = mayArm(spec, memory);
   for (const { name } of spec.nodes) {
     const isWanted = wanted && !hasNoHeir(spec.nodes, status.drainedNodes ?? [], name);
     const known = status.nodes?.find((node) => node.name === name)?.lease;
     const isArmed = known !== undefined && known.state !== 'absent';
-    const concerns = isWanted ? mayArm(spec, memory) || isArmed : isArmed;
+    const concerns = isArmed || (isWanted && arms);
     const remembered = nodeMemory(memory, name);
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
     if (!concerns || remembered.hostAnswers !== true) continue;
@@ -60,6 +61,9 @@ export function renewals(
 const mayArm = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boolean =>
   !paused && !Object.values(nodes).some(({ previousView }) => previousView?.otherAgent === true);
 
+const isOrBecomesPrimary = ({ currentPrimary, transition }: Status, name: string): boolean =>
+  (currentPrimary ?? name) === name || transition?.to === name;
+
 /**
  * The lease to record for a node. A shutdown stops the watchdog of an older script first. A standby that goes down without
  * programs is as an expired lease would leave it, and only a controller that has probed it again starts one there.
@@ -69,8 +73,8 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
   if (host.state !== 'answers') return undefined;
   if (host.lease?.state !== 'absent' || leaseSecondsOf(spec) === 0 || !mayArm(spec, memory))
     return host.lease;
-  const mayLead = (status.currentPrimary ?? name) === name || status.transition?.to === name;
-  const isIdle = !mayLead && node.primary === undefined && node.activeUnits?.length === 0;
+  const isIdle =
+    !isOrBecomesPrimary(status, name) && node.primary === undefined && node.activeUnits?.length === 0;
   const redis = processEvidence(host);
   const goesDown =
     node.isLeaving || (isWatched(node) && (redis === 'stopping' || redis === 'stoppedCleanly'));
@@ -83,11 +87,12 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
  * watchdog closes that Redis even if the controller cannot. In a paused group, roles are the operator's.
  */
 function mayBeReplacedPrimary(
-  { spec, status: { currentPrimary, transition, history = [], nodes } }: Pick<GroupFacts, 'spec' | 'status'>,
+  { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
   name: string,
   { knownRole, redisProcess, restartsAs }: NodeMemory,
 ): boolean {
-  if (spec.paused || (currentPrimary ?? name) === name || transition?.to === name) return false;
+  const { transition, history = [], nodes } = status;
+  if (spec.paused || isOrBecomesPrimary(status, name)) return false;
   const hasEnded = redisProcess?.says === 'crashed' || redisProcess?.says === 'stoppedCleanly';
   if (hasEnded || restartsAs === 'closed') return false;
   if (knownRole !== undefined) return knownRole === roleName();

@@ -1,4 +1,3 @@
-import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
@@ -7,9 +6,12 @@ import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts'
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { unitsToRun } from '../facts/programs/held-units.ts';
+import { pastOf } from '../facts/last-seen.ts';
+import { wantedPrograms } from '../facts/programs/held-units.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
+import { watchedMs } from '../facts/time/watched-time.ts';
 import { withFields } from '../fields.ts';
+import { canRescue } from '../lineage/ranking.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -99,12 +101,7 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | unde
     ...(current === undefined ? [] : revokeWhileDown(group, nodeOf(group, current))),
   ];
   const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
-  // A standby that is shutting down keeps its data, and the primary then waits for its return.
-  if (
-    isStale &&
-    blocked?.reason === Reason.NoEligibleCandidate &&
-    !nodes.some(({ isLeaving }) => isLeaving)
-  ) {
+  if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {
     const plan = withoutRescue(group, nodeOf(group, current), blocked);
     return { ...plan, actions: [...others, ...plan.actions, ...(remedy === undefined ? [] : [remedy])] };
   }
@@ -142,7 +139,11 @@ function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {
  * is preserved, and then they resync.
  */
 function withoutRescue(group: GroupFacts, primary: NodeFacts, refusal: Finding): Plan {
-  if (!group.nodes.some(isGuarded)) return { actions: [] };
+  // A standby that shuts down with that data keeps it, and the primary then waits for its return.
+  const isAwaited = (node: NodeFacts): boolean =>
+    node.isLeaving && (!node.data || !primary.primary || canRescue(pastOf(group), node, primary.primary));
+  if (!group.nodes.some(isGuarded) || othersThan(group.nodes, primary).some(isAwaited))
+    return { actions: [] };
   const held = group.nodes.flatMap((node) => heldBack(group, node, primary) ?? []);
   const actions = [
     ...admitOnly(primary, admissible(group, primary)),
@@ -191,10 +192,10 @@ function allowStop(
 /** Whether no standby is worth waiting for. A shutdown stops the programs first, and from then on the wait is downtime. */
 function hasNobody(group: GroupFacts, primary: NodeFacts): boolean {
   const { nodes, spec, now } = group;
-  const programs = unitsToRun(group).filter((unit) => !isAddressUnit(unit));
-  const isDown = programs.length > 0 && !programs.some((unit) => primary.activeUnits?.includes(unit));
+  const programs = wantedPrograms(group);
+  const isDown = programs.length > 0 && !programs.some(({ name }) => primary.activeUnits?.includes(name));
   return othersThan(nodes, primary).every((node) => {
-    const awayMs = now - (node.memory.outOfSyncSince ?? now);
+    const awayMs = watchedMs(group, node.memory.outOfSyncSince ?? now);
     const isUnreachable = node.data === undefined && awayMs >= spec.failover.unreachableAfterSeconds * 1000;
     const isAway = node.isLeaving || isUnreachable;
     return isDrained(group, node) || (isAway && isDown) || awayMs >= mayComeBackMs;

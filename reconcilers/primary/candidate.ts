@@ -155,7 +155,7 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   const { name, data } = node;
   // Where programs do not stay up on the new primary, the one before is better than none.
   const isWayBack = name === from.name || group.status.failedAttempt?.back === name;
-  if (isDrained(group, node) && !isWayBack)
+  if (isDrained(group, node) && !isWayBack && succession.despiteDrain !== true)
     return {
       reason: Reason.NodeDrained,
       ...say`${name} is drained: it may be switched off, so it does not take over. ${howToUndrain(group, name)}`,

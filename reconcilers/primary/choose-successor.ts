@@ -52,12 +52,11 @@ export function chooseSuccessor(
 function drainedRescuers(group: GroupFacts, from: NodeFacts, eligible: readonly NodeFacts[]): NodeFacts[] {
   const others = from.replica === undefined ? eligible : [...eligible, from];
   if (others.length === 0 && !isStale(group, from)) return [];
-  const undrained = { ...group, drained: [] };
   return othersThan(group.nodes, from).filter(
     (node) =>
       isDrained(group, node) &&
       others.every((other) => outranks(group, node, other)) &&
-      whyNotTakeOver({ group: undrained, node, from, planned: false }) === undefined,
+      whyNotTakeOver({ group, node, from, planned: false, despiteDrain: true }) === undefined,
   );
 }
 

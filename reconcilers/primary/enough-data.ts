@@ -25,6 +25,7 @@ export interface Succession {
   readonly planned: boolean;
   /** The switchover waits for what the node lacks, so its lag is no obstacle. */
   readonly catchesUp?: boolean;
+  readonly despiteDrain?: boolean;
 }
 
 /** The same, with the facts that several checks need. */

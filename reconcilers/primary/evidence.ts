@@ -3,7 +3,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { longestUnseenMs, type NodeMemory } from '../facts/memory.ts';
 import { addressOf, type RedisView, type ReplicaView, type ServerView } from '../facts/observation.ts';
 import { type ProcessEvidence, processEvidence } from '../facts/process-evidence.ts';
-import { timeoutsCountFrom } from '../facts/time/blackout.ts';
+import { pastBlackoutMs } from '../facts/time/blackout.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { branchedOff, isStale, whyUnverified } from './stale-primary.ts';
 
@@ -61,7 +61,7 @@ function linksDownMs(group: GroupFacts, node: NodeFacts): number {
   if (lost === undefined && isOff(node)) return Number.POSITIVE_INFINITY;
   const downMs = watchedMs(group, lost ?? group.now) - copyWaitMs(group.nodes, node.name);
   const mayBeCutOff = node.redis.state === 'silent' && !isOff(node);
-  return mayBeCutOff ? Math.min(downMs, group.now - timeoutsCountFrom(group)) : downMs;
+  return mayBeCutOff ? Math.min(downMs, pastBlackoutMs(group)) : downMs;
 }
 
 function portEvidence(group: GroupFacts, node: NodeFacts): Evidence['port'] {

@@ -152,8 +152,8 @@ export class Controller {
   }
 
   /**
-   * Finishes the running passes, then closes every connection. Nothing changes on the nodes, except that an exit turns off
-   * the resync guard of paused groups. `termEnded`: the process goes on, and another leader keeps the guard.
+   * Finishes the running passes, runs one more for a promotion that is not on record, and closes every connection. An exit
+   * turns off the resync guard of paused groups. `termEnded`: the process goes on, and another leader keeps the guard.
    */
   async stop(why: 'exit' | 'termEnded' = 'exit'): Promise<void> {
     await this.#queue.close();

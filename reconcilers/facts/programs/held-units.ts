@@ -1,6 +1,8 @@
 import { holdAnnotation } from '../../../crd/annotations.ts';
+import type { UnitSpec } from '../../../crd/spec/unit-spec.ts';
 import { type InForce, inForce } from '../in-force.ts';
 import type { Situation } from '../situation.ts';
+import { programsOf } from './rolling-out.ts';
 
 /** The group's units that an operator keeps stopped now. */
 export const heldUnits = ({
@@ -25,3 +27,7 @@ export const isHeld = ({ held }: Held, unit: string): boolean => held.some(({ na
 /** The group's units that should run beside the primary. */
 export const unitsToRun = (group: Held & Pick<Situation, 'spec'>): string[] =>
   group.spec.units.map(({ name }) => name).filter((name) => !isHeld(group, name));
+
+/** The same without timers and the virtual IP. */
+export const wantedPrograms = (group: Held & Pick<Situation, 'spec'>): UnitSpec[] =>
+  programsOf(group.spec).filter(({ name }) => !isHeld(group, name));

@@ -2,6 +2,7 @@
 
 import type { GroupFacts } from '../group-facts.ts';
 import type { Blackout } from '../memory.ts';
+import { watchedMs } from './watched-time.ts';
 
 /** The ports of a switch come back one after the other, and a connection attempt is repeated only after a second. */
 const longestGraceMs = 3_000;
@@ -15,9 +16,9 @@ export function blackoutNow({ nodes, memory: { blackout }, now }: GroupFacts): B
   return isOpen ? { ...blackout, to: now } : blackout;
 }
 
-/** From when (ms) a timeout counts against a node. The grace is no longer than the blackout, so a lost probe costs little. */
-export function timeoutsCountFrom({ memory: { blackout }, now }: Pick<GroupFacts, 'memory' | 'now'>): number {
-  if (blackout === undefined) return Number.NEGATIVE_INFINITY;
-  const { from, to = now } = blackout;
-  return to + Math.min(to - from, longestGraceMs);
+/** For how long (ms) timeouts have counted against a node. The grace is no longer than the blackout, so a lost probe costs little. */
+export function pastBlackoutMs(group: Pick<GroupFacts, 'memory' | 'now' | 'absences'>): number {
+  if (group.memory.blackout === undefined) return Number.POSITIVE_INFINITY;
+  const { from, to = group.now } = group.memory.blackout;
+  return watchedMs(group, to) - Math.min(to - from, longestGraceMs);
 }

@@ -8,8 +8,7 @@ import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import type { Memory } from '../../facts/memory.ts';
 import { acknowledging, isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts';
 import { processEvidence } from '../../facts/process-evidence.ts';
-import { isHeld } from '../../facts/programs/held-units.ts';
-import { programsOf } from '../../facts/programs/rolling-out.ts';
+import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
@@ -48,6 +47,10 @@ export const isBack = ({ previous, absences = [], now }: Pass): boolean =>
   Object.keys(previous.nodes).length === 0 ||
   absences.some(({ from, to }) => to - from > slackMs && now - to < slackMs);
 
+/** Whether something may have happened unseen between an answer and a later probe (ms). */
+const hasGap = (pass: Pass, heardAt = Number.NEGATIVE_INFINITY, probedAt = pass.now): boolean =>
+  isBack(pass) || probedAt - heardAt > slackMs;
+
 export const isHostBack = (pass: Pass, node: string): boolean =>
   isBack(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
 
@@ -67,19 +70,15 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const restore = activeRestore(pass.status);
   if (restore !== undefined)
     return { cause: Reason.RestoreInProgress, since: instantOf(pass.wall, restore.stepTime) };
-  const { hostHeardAt = Number.NEGATIVE_INFINITY, redisDownSince = pass.now } = primary.memory;
-  const wereProgramsUnseen = hostHeardAt < redisDownSince - slackMs && wantedPrograms(pass).length > 0;
-  const lost = (cause: string): Fault => ({
-    cause,
-    since: lastAliveAt(pass, primary),
-    atLeast: failedUnseen(pass, primary) || wereProgramsUnseen,
-  });
+  const { hostHeardAt, redisHeardAt, redisDownSince } = primary.memory;
+  const answers = wantedPrograms(pass).length > 0 ? [redisHeardAt, hostHeardAt] : [redisHeardAt];
+  const atLeast = answers.some((heardAt) => hasGap(pass, heardAt, redisDownSince));
+  const lost = (cause: string): Fault => ({ cause, since: lastAliveAt(pass, primary), atLeast });
   if (lostCopy(pass) !== undefined) return lost(whyLost(primary));
   if (analysis !== undefined && analysis.verdict !== 'alive' && !unproven.includes(analysis.reason))
     return lost(analysis.reason);
   // The controller lifts a write fence sooner than a trial write can show it.
-  const isFirstAnswer =
-    isBack(pass) || pass.now - (pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now) > slackMs;
+  const isFirstAnswer = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
   if (isFenced(primary) && (isFirstAnswer || lacksWrites(pass.before.outage)))
     return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
   const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefSeconds);
@@ -97,16 +96,12 @@ function whyLost({ data, host }: NodeFacts): string {
   return says === 'stopping' || says === 'stoppedCleanly' ? Reason.PrimaryStopped : Reason.PrimaryProcessDead;
 }
 
-const failedUnseen = (pass: Pass, { memory }: NodeFacts): boolean =>
-  isBack(pass) ||
-  (memory.redisHeardAt ?? Number.NEGATIVE_INFINITY) < (memory.redisDownSince ?? pass.now) - slackMs;
-
 /** Replicas know better than a controller that was cut off from the primary, or was not probing when it failed. */
 export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
   const { nodes, before, now, wall } = pass;
   const { name, memory } = primary;
   const unansweredSince = memory.redisDownSince ?? now;
-  const wasAbsent = failedUnseen(pass, primary);
+  const wasAbsent = hasGap(pass, memory.redisHeardAt, unansweredSince);
   const contacts = nodes.flatMap(({ follows, replica, memory: { heard } }) => {
     const silentSeconds = replica?.linkDownSeconds ?? replica?.lastIoSeconds;
     if (follows !== name || silentSeconds === undefined) return [];
@@ -120,8 +115,6 @@ export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
   const wasMissed = wasAbsent && contact < unansweredSince - slackMs;
   return wasMissed || contact > unansweredSince + slackMs ? contact : unansweredSince;
 }
-
-export const wantedPrograms = (pass: Pass) => programsOf(pass.spec).filter(({ name }) => !isHeld(pass, name));
 
 export const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
   status.heartbeats?.some(({ name }) => name === unit) === true;

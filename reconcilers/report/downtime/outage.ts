@@ -5,6 +5,7 @@ import { hasTooFewReplicas } from '../../facts/closed-to-writes.ts';
 import { isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
 import { withInternal } from '../../facts/internal.ts';
+import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { recoveryMs } from '../../facts/programs/unit-run.ts';
 import { instantOf, pastInstantOf, restamp, stamp, type Wall } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
@@ -22,7 +23,6 @@ import {
   type Pass,
   programFault,
   slackMs,
-  wantedPrograms,
   writeFault,
 } from './faults.ts';
 import { recovering } from './recovery.ts';
@@ -36,7 +36,7 @@ export function withOutage(pass: Pass): Status {
   const { before, wall } = pass;
   const amended = { ...pass, before: { ...before, outage: amendedOutage(pass) } };
   const outage = before.currentPrimary === undefined ? undefined : outageAfter(amended);
-  const run = primaryRun(nodeOf(pass, pass.status.currentPrimary ?? ''), before, pass);
+  const run = primaryRun(pass, nodeOf(pass, pass.status.currentPrimary ?? ''));
   const status = withInternal(withFields(pass.status, { outage }), { primaryRun: run });
   const { lastTransition: last, history = [] } = status;
   if (outage === undefined || last === undefined) return status;
@@ -71,7 +71,7 @@ function amendedOutage(pass: Pass): Outage | undefined {
     const own = outage?.node === node.name || at(outage?.startTime) > fault.since ? outage : undefined;
     outage = withFields(including(pass, own, fault), { endTime: undefined });
   }
-  const stop = isHostBack(pass, node.name) ? unseenStop(node, before, pass) : undefined;
+  const stop = isHostBack(pass, node.name) ? unseenStop(pass, node) : undefined;
   if (stop === undefined) return outage;
   const isRestart = stop.cause !== Reason.PrimaryRefusesWrites;
   if (!isRestart && stop.until < at(outage?.startTime) - slackMs) return outage;

@@ -2,11 +2,12 @@ import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 import { unitsOn } from '../../facts/observation.ts';
 import { isUnreadable, lastBeatAt } from '../../facts/programs/heartbeat.ts';
+import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { recoveryMs } from '../../facts/programs/unit-run.ts';
 import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
 import { Reason } from '../../reasons.ts';
-import { hasHeartbeat, isHostBack, type Pass, slackMs, wantedPrograms } from './faults.ts';
+import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 
 /** Writes work and the programs run. The outage ends with the last heartbeat that is due, or else with their start. */
 export function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outage {

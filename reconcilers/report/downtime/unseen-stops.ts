@@ -1,24 +1,21 @@
 /** What the primary's host knows of stops that no probe saw (docs/design/status.md#outages). */
 import type { Internal } from '../../../crd/status/internal-status.ts';
-import type { Status } from '../../../crd/status.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
-import { type Clocks, instantOf, stamp } from '../../facts/time/wall-clock.ts';
+import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { Reason } from '../../reasons.ts';
+import type { Fault, Pass } from './faults.ts';
 
 /** Writes were stopped at least between these times (ms). */
-export interface UnseenStop {
-  readonly cause: string;
-  readonly since: number;
+interface UnseenStop extends Fault {
   readonly until: number;
 }
 
 /** The record by which each stop counts once. */
 export function primaryRun(
+  { before, now, wall }: Pass,
   { name, host, data }: NodeFacts,
-  { internal }: Status,
-  { now, wall }: Clocks,
 ): Internal['primaryRun'] {
-  const known = internal?.primaryRun?.node === name ? internal.primaryRun : undefined;
+  const known = before.internal?.primaryRun?.node === name ? before.internal.primaryRun : undefined;
   if (host.state !== 'answers' || host.uptimeSeconds === undefined) return known;
   const runId = data?.runId ?? known?.runId ?? '';
   const since = known?.bootId === host.bootId ? known.since : stamp(wall, now);
@@ -27,11 +24,10 @@ export function primaryRun(
 
 /** The boot, refusal by the watchdog or start of Redis that status has no record of. */
 export function unseenStop(
+  { before, now, wall }: Pass,
   { name, host, data }: NodeFacts,
-  { internal }: Status,
-  { now, wall }: Clocks,
 ): UnseenStop | undefined {
-  const known = internal?.primaryRun;
+  const known = before.internal?.primaryRun;
   if (known?.node !== name || host.state !== 'answers' || host.uptimeSeconds === undefined) return undefined;
   const { refusal, redisUnit, uptimeSeconds } = host;
   const at = (uptime: number): number => now - (uptimeSeconds - uptime) * 1000;

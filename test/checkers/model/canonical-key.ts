@@ -3,7 +3,7 @@ import { ledgerOf } from '../../../reconcilers/facts/group-facts.ts';
 import { endedHistories, heldByReplicas } from '../../../reconcilers/facts/last-seen.ts';
 import type { FenceMemory, NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { isDependable } from '../../../reconcilers/facts/power-fence.ts';
-import { timeoutsCountFrom } from '../../../reconcilers/facts/time/blackout.ts';
+import { pastBlackoutMs } from '../../../reconcilers/facts/time/blackout.ts';
 import { restartsBehind } from '../../../reconcilers/lineage/estimate.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { isAsking } from './model-event.ts';
@@ -356,8 +356,7 @@ class KeyWriter {
     }
     const { progress, blackout } = memory;
     if (blackout !== undefined) {
-      const since = timeoutsCountFrom({ memory, now: this.#state.world.now });
-      const leftMs = since + longest.witness - this.#state.world.now;
+      const leftMs = longest.witness - pastBlackoutMs({ memory, now: this.#state.world.now });
       if (leftMs > 0) this.#put(blackout.to === undefined ? 'b' : 'g', Math.ceil(leftMs / tickMs));
     }
     if (progress === undefined) return;
