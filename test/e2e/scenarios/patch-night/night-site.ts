@@ -113,7 +113,10 @@ export class NightSite extends Site {
     const isAtRest = (status: Status) =>
       leadsWith(primary ?? status.currentPrimary ?? '', 'Ready', 'FailoverReady')(status) &&
       (status.outage === undefined || status.outage.endTime !== undefined);
-    // The stored status may be from before the controller's reboot, so the clients and Redis come first.
+    // The stored status may be from before the controller's reboot, so its first pass, the clients and Redis come first.
+    const hasReconciled = () =>
+      this.atConsole(controller, 'journalctl -b -u understudy | grep -q "primary analysis changed"');
+    await until('the controller has probed the group since its boot', hasReconciled, { everyMs: 500 });
     await this.written();
     await until('a standby is in sync', () => this.isInSync(), { everyMs: 500 });
     const status = await this.until('the group is healthy without a person', isAtRest, 60_000);
