@@ -6,12 +6,10 @@ import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts'
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { pastOf } from '../facts/last-seen.ts';
 import { wantedPrograms } from '../facts/programs/held-units.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { withFields } from '../fields.ts';
-import { canRescue } from '../lineage/ranking.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -139,11 +137,8 @@ function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {
  * is preserved, and then they resync.
  */
 function withoutRescue(group: GroupFacts, primary: NodeFacts, refusal: Finding): Plan {
-  // A standby that shuts down with that data keeps it, and the primary then waits for its return.
-  const isAwaited = (node: NodeFacts): boolean =>
-    node.isLeaving && (!node.data || !primary.primary || canRescue(pastOf(group), node, primary.primary));
-  if (!group.nodes.some(isGuarded) || othersThan(group.nodes, primary).some(isAwaited))
-    return { actions: [] };
+  // A standby that is shutting down keeps its data, and the primary then waits for its return.
+  if (!group.nodes.some(isGuarded) || group.nodes.some(({ isLeaving }) => isLeaving)) return { actions: [] };
   const held = group.nodes.flatMap((node) => heldBack(group, node, primary) ?? []);
   const actions = [
     ...admitOnly(primary, admissible(group, primary)),
