@@ -4,7 +4,15 @@ import { watchdogAccessNow } from './facts/clients/turned-away.ts';
 import { hasTooFewReplicas } from './facts/closed-to-writes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts.ts';
 import { sightsNow } from './facts/last-seen.ts';
-import { longestUnseenMs, type Memory, type NodeMemory, roleName, withRole } from './facts/memory.ts';
+import {
+  type ConfigMemory,
+  longestUnseenMs,
+  type Memory,
+  type NodeMemory,
+  type ProgramMemory,
+  roleName,
+  withRole,
+} from './facts/memory.ts';
 import { addressOf, type UnitView } from './facts/observation.ts';
 import { podAbsenceNow } from './facts/pods.ts';
 import { cpuNow, hasUnitEnded, processEvidence, processNow } from './facts/process-evidence.ts';
@@ -189,10 +197,7 @@ function hadKeys({ overrides }: GroupFacts, { name, data, memory: { hadKeys: bef
 const oldRolePutOffMs = 600_000;
 
 /** Whoever changed its role by hand may not have written its config file, or an older file was put back. */
-function roleNow(
-  { data, follows, memory, startsInOldRole }: NodeFacts,
-  at: number,
-): Pick<NodeMemory, 'knownRole' | 'isRoleWritten' | 'saved' | 'oldRoleFoundAt'> {
+function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: number): ConfigMemory {
   const { knownRole, isRoleWritten, saved, oldRoleFoundAt } = memory;
   if (data === undefined) return { knownRole, isRoleWritten, saved, oldRoleFoundAt };
   const role = roleName(data.role === 'primary' ? undefined : (follows ?? addressOf(data)));
@@ -245,13 +250,7 @@ function silentAt({ memory, redis, data }: NodeFacts, begunAt: number): number |
 const isRestarting = ({ status }: GroupFacts, node: string): boolean =>
   rolloutAt(status, 'Stop', node) !== undefined;
 
-function programsNow(
-  group: GroupFacts,
-  node: NodeFacts,
-): Pick<
-  NodeMemory,
-  'unitRuns' | 'unitFailures' | 'failedLoads' | 'untriedUnits' | 'rehearsal' | 'loadedCode'
-> {
+function programsNow(group: GroupFacts, node: NodeFacts): ProgramMemory {
   const unitRuns = unitRunsNow(group, node);
   const rehearsal = rehearsalAfter(node.memory.rehearsal, group.rehearsals[node.name], group.now);
   return {

@@ -1,7 +1,14 @@
 import type { Action, Effect, EffectOf, Outcome } from './action.ts';
 import type { Attempts } from './backoff.ts';
-import type { Memory, NodeMemory } from './facts/memory.ts';
-import { nodeMemory, roleName, withNodeMemory, withRole } from './facts/memory.ts';
+import {
+  type Memory,
+  type NodeMemory,
+  nodeMemory,
+  type OutcomeMemory,
+  roleName,
+  withNodeMemory,
+  withRole,
+} from './facts/memory.ts';
 import { retriedWithinMs } from './facts/programs/unit-failures.ts';
 import { isResting, runAsked, runBegun, runRetried } from './facts/programs/unit-run.ts';
 import { failed, holdMs, type Preserving } from './facts/replication/preserving.ts';
@@ -66,7 +73,8 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     return isDone ? noteRole(noteRole(memory, action.to), action.from, action.to) : memory;
   const { node } = action;
   const known = nodeMemory(memory, node);
-  const note = (change: Partial<NodeMemory>): Memory => withNodeMemory(memory, node, change);
+  const note = (change: OutcomeMemory & Pick<NodeMemory, 'unitRuns' | 'integrity'>): Memory =>
+    withNodeMemory(memory, node, change);
   const refused = outcome.kind === 'refused' ? outcome : undefined;
   const lasting = refused !== undefined && isLasting(refused.reason) ? refused.message : undefined;
   switch (action.kind) {

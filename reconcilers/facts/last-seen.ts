@@ -7,7 +7,7 @@ import { idleFrom, type Run } from '../lineage/run.ts';
 import { closingOf, isFenceInDoubt, type WatchdogAccess } from './clients/turned-away.ts';
 import { hasWriteFence, isDormant } from './closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
-import type { Memory, NodeMemory, Pace } from './memory.ts';
+import type { Memory, Pace, SightMemory } from './memory.ts';
 import type { PrimaryView, ServerView } from './observation.ts';
 import { type Clocks, instantOf, stamp } from './time/wall-clock.ts';
 
@@ -83,7 +83,7 @@ export function sightsNow(
   node: NodeFacts,
   run: Run | undefined,
   access: WatchdogAccess = node.memory,
-): Pick<NodeMemory, 'lastSeen' | 'pace' | 'needsWaker'> {
+): SightMemory {
   const { memory: before, primary, replica, hasOutsideReplica } = node;
   if (before.lastSeen?.refusesAlone === true && isFenceInDoubt(node))
     return { lastSeen: { ...before.lastSeen, refusesAlone: false } };

@@ -176,12 +176,11 @@ export interface PodAbsence {
   readonly held: Pick<History, 'replicationId' | 'offset'> | undefined;
 }
 
-export interface NodeMemory extends WitnessMemory {
-  /** Its Redis at the previous probe. This and the next four are for findings only: no decision reads them. */
+/** Written by `note-look.ts` at each probe. A resync also amends `integrity`. */
+interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory, ProgramMemory {
+  /** Its Redis at the previous probe. This and the next two are for findings only: no decision reads them. */
   readonly previousView?: ServerView | undefined;
   readonly manualChanges?: readonly ManualChange[] | undefined;
-  readonly keyCounts?: KeyCounts | undefined;
-  readonly keyCollapse?: KeyCollapse | undefined;
   /** When (ms) it last refused writes for lack of memory. */
   readonly outOfMemoryAt?: number | undefined;
   /** When (ms) it last delayed an fsync, and when it last rejected a connection. */
@@ -193,10 +192,6 @@ export interface NodeMemory extends WitnessMemory {
   readonly podAbsence?: PodAbsence | undefined;
   /** Since when its Redis has not answered (ms). */
   readonly redisDownSince?: number | undefined;
-  /** The first and the latest probe (ms) at which its port closed each connection at once. */
-  readonly drops?: { readonly since: number; readonly until: number } | undefined;
-  /** Whether a replica acknowledged its writes when it last answered. undefined: it was no primary then. */
-  readonly hadReplica?: boolean | undefined;
   /** Since when it has loaded its data set: whatever ran there before has ended (ms). */
   readonly loadingSince?: number | undefined;
   /** Since when a script has run there that keeps it from answering (ms). */
@@ -214,29 +209,14 @@ export interface NodeMemory extends WitnessMemory {
   readonly hostAnswers?: boolean | undefined;
   /** The boot of its host that answered last. */
   readonly bootId?: string | undefined;
-  /** The run of its Redis that answered the last look that its host answered, too. */
-  readonly runBesideHost?: string | undefined;
-  /** Whether its Redis has started since its host was last heard. The whole machine may have, and then no watch runs there. */
-  readonly mayLackWatch?: boolean | undefined;
   /** Whether its Redis turned new connections away when it last replied. */
   readonly turnsAway?: boolean | undefined;
   /** Whether its watchdog stops a Redis that it cannot close, as its host last reported. */
   readonly stopsRedis?: boolean | undefined;
-  /** Its write fence was dormant at the last probe of its Redis, or was about to be. */
-  readonly needsWaker?: boolean | undefined;
   /** It is not the primary, and its Redis has exited since it last answered: how a later process starts. */
   readonly restartsAs?: 'closed' | 'open' | undefined;
-  /** The length (s) of the lease that a look last sent to its watch. */
-  readonly leaseTold?: number | undefined;
   /** Since when every other node has answered and none was its replica: nothing acknowledges to it (ms). */
   readonly aloneSince?: number | undefined;
-  /** For a primary that refuses writes alone: when (ms) it last had no acknowledgement. Cleared after a while. */
-  readonly quietAt?: number | undefined;
-  readonly replicaContact?: ReplicaContact | undefined;
-  readonly reception?: Reception | undefined;
-  readonly lastRenewal?: LastRenewal | undefined;
-  /** How fast its replication stream grows, and from where that is measured. */
-  readonly pace?: Pace | undefined;
   /** The primary that it was last seen to hear as a replica, and when it last did (ms). */
   readonly heard?: { readonly of: string; readonly at: number } | undefined;
   readonly integrity?: KnownIntegrity | undefined;
@@ -251,74 +231,60 @@ export interface NodeMemory extends WitnessMemory {
   /** The address at which it does not find its primary, and since when (ms). */
   readonly failingPin?: { readonly ip: string | undefined; readonly since: number } | undefined;
   readonly run?: Run | undefined;
-  /** The node as it was last seen as a primary. */
-  readonly lastSeen?: LastSeen | undefined;
   /** Whether its Redis saved its data when it last answered. */
   readonly isPersistent?: boolean | undefined;
   /** It has keys, or had some when an operator accepted its data. */
   readonly hadKeys?: boolean | undefined;
-  /** The highest epoch in whose name its Redis refused an order of ours. */
-  readonly newerEpoch?: number | undefined;
-  /** Settings that we applied: Redis may show one otherwise than asked, though it took it. */
-  readonly acceptedConfig?: Readonly<Record<string, AcceptedSetting>> | undefined;
-  /** The server's answer when it refused to change its role. Cleared when it accepts such an order. */
-  readonly roleRefusal?: string | undefined;
-  /** The last `setPasswordHash` that it carried out or refused. */
-  readonly newPassword?:
-    | { readonly hash: string; readonly isAccepted: boolean; readonly refusal?: string }
-    | undefined;
-  /** Start time of the rotation at whose end its clients were disconnected. */
-  readonly disconnectedFor?: string | undefined;
-  /** Settings that its server refused together, and its message about the first wrong one. */
-  readonly refusedConfig?: RefusedConfig | undefined;
-  /** Whether its host could run the group's programs, as their checks have it. */
-  readonly rehearsal?: RehearsalMemory | undefined;
-  /** Starts of units there behind their gates, in a short time, and when the last one was (ms). */
-  readonly warmUps?: Attempts | undefined;
-  /** How often in a row each warm program has exited there before its gate. */
-  readonly failedLoads?: Readonly<Record<string, number>> | undefined;
-  /** When checks were last begun there (ms). */
-  readonly rehearsedAt?: number | undefined;
+  /** When its Redis refused connections while its host did not answer (ms): a machine that shuts down or boots. Cleared when it is up. */
+  readonly restartingAt?: number | undefined;
+  /** While it is a primary that takes no writes. */
+  readonly closed?: ClosedData | undefined;
+  /** Its users when it last listed them, so that a failover can name those that its successor lacks. */
+  readonly lastUsers?: UsersOfServer | undefined;
+}
+
+/** Written by `last-seen.ts`. A lift of the write fence also amends `lastSeen`. */
+export interface SightMemory {
+  /** The node as it was last seen as a primary. */
+  readonly lastSeen?: LastSeen | undefined;
+  /** How fast its replication stream grows, and from where that is measured. */
+  readonly pace?: Pace | undefined;
+  /** Its write fence was dormant at the last probe of its Redis, or was about to be. */
+  readonly needsWaker?: boolean | undefined;
+}
+
+/** Written by `clients/open-port.ts`. */
+export interface PortMemory {
+  /** The first and the latest probe (ms) at which its port closed each connection at once. */
+  readonly drops?: { readonly since: number; readonly until: number } | undefined;
+  /** Whether a replica acknowledged its writes when it last answered. undefined: it was no primary then. */
+  readonly hadReplica?: boolean | undefined;
+}
+
+/** Written by `findings/key-collapse.ts`. */
+export interface KeyMemory {
+  readonly keyCounts?: KeyCounts | undefined;
+  readonly keyCollapse?: KeyCollapse | undefined;
+}
+
+/** Written by `programsNow` in `note-look.ts`. A start or a stop also amends `unitRuns`. */
+export interface ProgramMemory {
   /** How its units have fared. */
   readonly unitRuns?: Readonly<Record<string, UnitRun>> | undefined;
   /** The programs that were lately unable to run there. */
   readonly unitFailures?: Readonly<Record<string, UnitFailure>> | undefined;
+  /** How often in a row each warm program has exited there before its gate. */
+  readonly failedLoads?: Readonly<Record<string, number>> | undefined;
   /** The programs that were added to the spec, and have not stayed up there yet. */
   readonly untriedUnits?: readonly string[] | undefined;
+  /** Whether its host could run the group's programs, as their checks have it. */
+  readonly rehearsal?: RehearsalMemory | undefined;
   /** Which version of their files its warm programs have loaded. */
   readonly loadedCode?: Readonly<Record<string, LoadedCode>> | undefined;
-  /** Starts of units by us that did not last. */
-  readonly unitStarts?: (Attempts & { readonly refusal?: string }) | undefined;
-  /** When its host last found that its Redis answers there, though nobody else reaches it (ms). */
-  readonly aliveThereAt?: number | undefined;
-  /**
-   * Starts of its Redis by us, and when the last one was (ms). They pace the starts that end an outage. Those are not in
-   * status.repairs, because they should not wait for a write of their own.
-   */
-  readonly redisStarts?: Attempts | undefined;
-  /** When its fence was last asked to switch it on again (ms). */
-  readonly switchedOnAt?: number | undefined;
-  /** When (ms) its fence was last asked whether the node is off. */
-  readonly askedIfOffAt?: number | undefined;
-  readonly fence?: FenceMemory | undefined;
-  /** When its Redis refused connections while its host did not answer (ms): a machine that shuts down or boots. Cleared when it is up. */
-  readonly restartingAt?: number | undefined;
-  /** A script there cannot be ended, since it has written something. Cleared when its Redis answers again. */
-  readonly scriptStays?: boolean | undefined;
-  /** Where its diverged data was copied, and for which data (replication id) that was. */
-  readonly preserved?: KeptCopy | undefined;
-  /** How far the next copy of its diverged data has come. */
-  readonly preserving?: Preserving | undefined;
-  /** While it is a primary that takes no writes. */
-  readonly closed?: ClosedData | undefined;
-  /** The new primary for which this former primary was completely demoted: clients disconnected, role saved. */
-  readonly demotedFor?: string | undefined;
-  /** Its users when it last listed them, so that a failover can name those that its successor lacks. */
-  readonly lastUsers?: UsersOfServer | undefined;
-  /** When (ms) a setting was last changed that may soon change again. Its config file is written once the setting has lasted. */
-  readonly passingSetAt?: number | undefined;
-  /** When (ms) the controller last let it accept writes without a replica. */
-  readonly openedAt?: number | undefined;
+}
+
+/** Written by `withRole` and `plan/settings`. A probe or a verdict may find it outdated. */
+export interface ConfigMemory {
   /** Its role after the last look or action (`roleName`). */
   readonly knownRole?: string | undefined;
   /** false: its role has changed, and its config file may have another one. */
@@ -332,7 +298,72 @@ export interface NodeMemory extends WitnessMemory {
   readonly saved?: boolean | undefined;
   /** Its config files would give it an old role at the next start. */
   readonly unwritable?: Unwritable | undefined;
+  /** Settings that we applied: Redis may show one otherwise than asked, though it took it. */
+  readonly acceptedConfig?: Readonly<Record<string, AcceptedSetting>> | undefined;
+  /** Settings that its server refused together, and its message about the first wrong one. */
+  readonly refusedConfig?: RefusedConfig | undefined;
 }
+
+/** Written by `note-outcome.ts`. A probe only advances or clears the first five. */
+export interface OutcomeMemory {
+  /** A script there cannot be ended, since it has written something. Cleared when its Redis answers again. */
+  readonly scriptStays?: boolean | undefined;
+  /** The new primary for which this former primary was completely demoted: clients disconnected, role saved. */
+  readonly demotedFor?: string | undefined;
+  /** How far the next copy of its diverged data has come. */
+  readonly preserving?: Preserving | undefined;
+  /** Starts of units by us that did not last. */
+  readonly unitStarts?: (Attempts & { readonly refusal?: string }) | undefined;
+  /** Starts of units there behind their gates, in a short time, and when the last one was (ms). */
+  readonly warmUps?: Attempts | undefined;
+  /** Where its diverged data was copied, and for which data (replication id) that was. */
+  readonly preserved?: KeptCopy | undefined;
+  /** The highest epoch in whose name its Redis refused an order of ours. */
+  readonly newerEpoch?: number | undefined;
+  /** The server's answer when it refused to change its role. Cleared when it accepts such an order. */
+  readonly roleRefusal?: string | undefined;
+  /** The last `setPasswordHash` that it carried out or refused. */
+  readonly newPassword?:
+    | { readonly hash: string; readonly isAccepted: boolean; readonly refusal?: string }
+    | undefined;
+  /** Start time of the rotation at whose end its clients were disconnected. */
+  readonly disconnectedFor?: string | undefined;
+  /** When checks were last begun there (ms). */
+  readonly rehearsedAt?: number | undefined;
+  /** When its host last found that its Redis answers there, though nobody else reaches it (ms). */
+  readonly aliveThereAt?: number | undefined;
+  /**
+   * Starts of its Redis by us, and when the last one was (ms). They pace the starts that end an outage. Those are not in
+   * status.repairs, because they should not wait for a write of their own.
+   */
+  readonly redisStarts?: Attempts | undefined;
+  /** When its fence was last asked to switch it on again (ms). */
+  readonly switchedOnAt?: number | undefined;
+  /** When (ms) its fence was last asked whether the node is off. */
+  readonly askedIfOffAt?: number | undefined;
+  /** When (ms) a setting was last changed that may soon change again. Its config file is written once the setting has lasted. */
+  readonly passingSetAt?: number | undefined;
+  /** When (ms) the controller last let it accept writes without a replica. */
+  readonly openedAt?: number | undefined;
+}
+
+/** Written by the modules in `fencing`. */
+interface FencingMemory {
+  /** The run of its Redis that answered the last look that its host answered, too. */
+  readonly runBesideHost?: string | undefined;
+  /** Whether its Redis has started since its host was last heard. The whole machine may have, and then no watch runs there. */
+  readonly mayLackWatch?: boolean | undefined;
+  /** The length (s) of the lease that a look last sent to its watch. */
+  readonly leaseTold?: number | undefined;
+  readonly lastRenewal?: LastRenewal | undefined;
+  /** For a primary that refuses writes alone: when (ms) it last had no acknowledgement. Cleared after a while. */
+  readonly quietAt?: number | undefined;
+  readonly replicaContact?: ReplicaContact | undefined;
+  readonly reception?: Reception | undefined;
+  readonly fence?: FenceMemory | undefined;
+}
+
+export interface NodeMemory extends ProbeMemory, ConfigMemory, OutcomeMemory, FencingMemory {}
 
 /** An action that succeeded a short while ago, and how often in a row. */
 export interface Repetition {
@@ -389,10 +420,7 @@ export const longestUnseenMs = 1_500;
 export const roleName = (of?: string): string => (of === undefined ? 'primary' : `replica of ${of}`);
 
 /** The role that a look found or an action gave. If it is a new one, the config file counts as outdated until it is written. */
-export function withRole(
-  { knownRole, isRoleWritten, saved }: NodeMemory,
-  role: string,
-): Pick<NodeMemory, 'knownRole' | 'isRoleWritten' | 'saved'> {
+export function withRole({ knownRole, isRoleWritten, saved }: NodeMemory, role: string): ConfigMemory {
   return (knownRole ?? role) === role
     ? { knownRole: role, isRoleWritten, saved }
     : { knownRole: role, isRoleWritten: false, saved: false };

@@ -4,7 +4,7 @@ import { plural } from '../../crd/text/plural.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
-import type { NodeMemory } from '../facts/memory.ts';
+import type { KeyMemory } from '../facts/memory.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
@@ -18,10 +18,7 @@ const longestMs = 86_400_000;
 const shortestMs = 120_000;
 
 /** Memory keeps a collapse until status has it, since only one probe shows it and that pass may write nothing. */
-export function keysNow(
-  { status, now, wall }: GroupFacts,
-  node: NodeFacts,
-): Pick<NodeMemory, 'keyCounts' | 'keyCollapse'> {
+export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): KeyMemory {
   const { name, primary, memory } = node;
   const pending = status.keyCollapse === undefined ? memory.keyCollapse : undefined;
   if (primary === undefined || name !== status.currentPrimary)

@@ -3,7 +3,7 @@
  * with TLS at maxclients. Only the host or a replica can tell the two apart (docs/design/failover.md).
  */
 import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
-import { longestUnseenMs, type NodeMemory } from '../memory.ts';
+import { longestUnseenMs, type PortMemory } from '../memory.ts';
 import { acknowledging, type RedisView } from '../observation.ts';
 import { hasUnitEnded } from '../process-evidence.ts';
 
@@ -22,10 +22,7 @@ export function withPortOfUnit(node: NodeFacts): NodeFacts {
 const acknowledgedSeconds = 2;
 
 /** Silence changes nothing: a tunnel may close some connections only after the probe has timed out. */
-export function dropsNow(
-  { redis, data, primary, memory }: NodeFacts,
-  begunAt: number,
-): Pick<NodeMemory, 'drops' | 'hadReplica'> {
+export function dropsNow({ redis, data, primary, memory }: NodeFacts, begunAt: number): PortMemory {
   const hadReplica =
     data === undefined ? memory.hadReplica : primary && acknowledging(primary, acknowledgedSeconds) > 0;
   if (dropsConnections(redis))

@@ -2,8 +2,8 @@ import type { Action, Effect, Outcome } from '../../action.ts';
 import { backoffMs } from '../../backoff.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import {
+  type ConfigMemory,
   type Memory,
-  type NodeMemory,
   nodeMemory,
   type Unwritable,
   withNodeMemory,
@@ -106,7 +106,7 @@ export const errnoDetail = 'errno';
 /** Notes in memory whether the node's config file is up to date after this action. */
 export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: number): Memory {
   if (!(writes(action) || isPassing(action)) || !('node' in action)) return memory;
-  const note = (change: Partial<NodeMemory>): Memory => withNodeMemory(memory, action.node, change);
+  const note = (change: ConfigMemory): Memory => withNodeMemory(memory, action.node, change);
   if (outcome.kind !== 'done' || isPassing(action)) return sets(action) ? note({ saved: false }) : memory;
   const detail = (key: string): string | undefined => outcome.detail?.[key]?.toString();
   const message = detail(unsavedDetail);
