@@ -15,10 +15,8 @@ import type { Endpoint, RedisNodePort, Reply, UserAccessPort } from './redis-nod
 export interface NewLogin<Fault> {
   /** Resolves with what a probe would find without its connection, or undefined if the login works. Never rejects. */
   attempt(): Promise<Fault | undefined>;
-  /** Equal for logins of the same user with the same keys, in any group. One attempt answers for them all. */
+  /** Equal for SSH logins of the same user with the same keys, in any group. One attempt answers for them all. */
   readonly id?: string;
-  /** The server, if it bans an address for failed logins. */
-  readonly server?: string;
 }
 
 export type NewLogins = {

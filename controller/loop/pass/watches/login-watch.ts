@@ -12,8 +12,6 @@ export const loginPauses = {
   failing: 20,
   /** Each attempt leaves lines in the host's log. */
   failingSsh: 60,
-  /** By default, fail2ban bans an address for five refusals in ten minutes, which also cuts its open connections. */
-  refusedKey: 200,
 } as const;
 
 export const loginPauseMs = (probes: number, probeMs: number): number => probes * Math.min(probeMs, 1_000);
@@ -21,16 +19,13 @@ export const loginPauseMs = (probes: number, probeMs: number): number => probes 
 /** A login is reported once it has failed this often in a row. */
 export const confirmingFailures = 2;
 
-/** OpenSSH 9.8 and later add up 5 s of penalty for each refused login. It has run out after this time (ms). */
-const penaltyMs = 10_000;
-
 type Part = keyof FailedLogins;
 type Fault = NonNullable<FailedLogins[Part]>;
 
 /** The attempts of one login. The groups that use it share them. */
 interface Attempts {
   readonly id: string | undefined;
-  readonly server: { readonly name: string | undefined; freeAt: number };
+  isUnderway?: boolean;
   /** When (ms) the last finished attempt began. */
   triedAt: number;
   failures: number;
@@ -105,7 +100,7 @@ export class LoginWatch {
   #isDue(attempts: Attempts, certificate: Validity | undefined, isExpired: boolean): boolean {
     const { clock, probeMs, phase } = this.#terms;
     const now = clock.now();
-    if (now < attempts.server.freeAt) return false;
+    if (attempts.isUnderway === true) return false;
     if (isExpired && attempts.wasExpired !== true) return true;
     const pause =
       attempts.fault === undefined
@@ -115,12 +110,11 @@ export class LoginWatch {
   }
 
   #join(login: NewLogin<Fault>): Attempts {
-    const { id, server: name } = login;
+    const { id } = login;
     const known =
-      name === undefined ? [] : [...this.#terms.all()].flatMap((watch) => [...watch.#attempts.values()]);
-    const attempts = known.find((one) => id !== undefined && one.id === id) ?? {
+      id === undefined ? [] : [...this.#terms.all()].flatMap((watch) => [...watch.#attempts.values()]);
+    const attempts = known.find((one) => one.id === id) ?? {
       id,
-      server: known.find(({ server }) => server.name === name)?.server ?? { name, freeAt: never },
       triedAt: this.#createdAt,
       failures: 0,
     };
@@ -128,15 +122,12 @@ export class LoginWatch {
     return attempts;
   }
 
-  /** A server gets one attempt at a time. */
   async #attempt(login: NewLogin<Fault>, attempts: Attempts, wasExpired: boolean): Promise<void> {
-    const { clock } = this.#terms;
-    const { server } = attempts;
-    const triedAt = clock.now();
-    server.freeAt = Number.POSITIVE_INFINITY;
+    const triedAt = this.#terms.clock.now();
+    attempts.isUnderway = true;
     const fault = await login.attempt();
-    server.freeAt = fault === undefined || server.name === undefined ? never : clock.now() + penaltyMs;
     Object.assign(attempts, {
+      isUnderway: false,
       triedAt,
       fault,
       wasExpired,
@@ -153,7 +144,6 @@ function pauseWhileWell(certificate: Validity | undefined, now: number, phase: n
   return loginPauses.healthy * (1 - phase / 10);
 }
 
-function pauseAfterFailure({ failures, server, fault }: Attempts): number {
-  if (failures < confirmingFailures || server.name === undefined) return loginPauses.failing;
-  return fault !== undefined && 'refusesKey' in fault ? loginPauses.refusedKey : loginPauses.failingSsh;
+function pauseAfterFailure({ failures, id }: Attempts): number {
+  return failures < confirmingFailures || id === undefined ? loginPauses.failing : loginPauses.failingSsh;
 }

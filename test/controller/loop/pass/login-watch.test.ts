@@ -25,7 +25,7 @@ class Groups {
     const terms = { clock: { now: () => this.now }, probeMs: 1_000, phase: 0 };
     this.#all = keys.map((id) => ({
       watch: new LoginWatch({ ...terms, all: () => this.#all.map(({ watch }) => watch) }),
-      node: { name: 'a', newLogins: { host: { id, server: 'a:22', attempt } } } as GroupNode,
+      node: { name: 'a', newLogins: { host: { id, attempt } } } as GroupNode,
     }));
   }
 
@@ -67,22 +67,13 @@ test('one failed login is tried again, and is no finding', async () => {
   assert.deepEqual(groups.attempts, [300, 320]);
 });
 
-test('a refused key is a finding of every group until the repair, with under five refusals in ten minutes', async () => {
+test('a refused key is a finding of every group until the repair', async () => {
   const groups = new Groups('key', 'key');
   groups.fault = refusal;
   await groups.run(320);
   assert.deepEqual(new Set(await groups.run(3_600)), new Set([2]));
-  for (const from of groups.attempts)
-    assert.ok(groups.attempts.filter((at) => at >= from && at <= from + 600).length < 5);
   groups.fault = undefined;
-  assert.equal((await groups.run(201)).at(-1), 0);
-});
-
-test("refusals of different keys are so far apart that OpenSSH's penalties do not add up", async () => {
-  const groups = new Groups(...'abcdefgh');
-  groups.fault = refusal;
-  assert.equal((await groups.run(900)).at(-1), 8);
-  assert.ok(groups.attempts.slice(1).every((at, index) => at - (groups.attempts[index] ?? 0) > 5));
+  assert.equal((await groups.run(61)).at(-1), 0);
 });
 
 test('a new connection that works ends the finding at once', async () => {

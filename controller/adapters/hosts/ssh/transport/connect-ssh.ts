@@ -101,7 +101,6 @@ export async function reachBySsh(
       ssh && {
         attempt: () => tryLogin(login(ssh), script),
         id: loginId(ssh),
-        server: `${ssh.host}:${ssh.port}`,
       },
     fence: ({ fence }) =>
       fence?.ssh &&
