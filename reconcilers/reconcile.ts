@@ -131,7 +131,7 @@ function decision(
   const needsStore = situation.isElected === true && due.actions.some((action) => isRiskyLift(group, action));
   const mayPrecede = !needsStore && hasStablePrimary(situation, status);
   const first = due.actions.filter((action) => action === plan.lift && mayPrecede);
-  const rest = due.actions.slice(first.length);
+  const rest = due.actions.filter((action) => !first.includes(action));
   // safeguard: record-first
   const recorded =
     (isNews && !isPutOff) || needsStore ? [recording(situation.status, status), ...rest] : rest;

@@ -76,13 +76,16 @@ const withoutReplicas = (group: GroupFacts): GroupFacts => ({
 function withClosedRestart({ status }: GroupFacts, plan: Plan): Plan {
   const holder = status.internal?.onlyCopy?.node;
   if (holder === undefined) return plan;
-  const actions = plan.actions.flatMap((action): Effect[] => {
-    if (action.kind === 'persistRole' && action.node === holder) return [];
-    return action.kind === 'applyConfig' && action.node === holder && action.isTransient !== true
-      ? [{ ...action, mayPass: true }]
-      : [action];
-  });
-  return { ...withFields(plan, { lift: plan.lift && actions[0] }), actions };
+  const inMemoryOnly = (action: Effect): Effect =>
+    action.kind === 'applyConfig' && action.node === holder && action.isTransient !== true
+      ? { ...action, mayPass: true }
+      : action;
+  // `reconcile` finds the lift among the actions by identity.
+  const lift = plan.lift && inMemoryOnly(plan.lift);
+  const actions = plan.actions
+    .filter((action) => action.kind !== 'persistRole' || action.node !== holder)
+    .map((action) => (lift !== undefined && action === plan.lift ? lift : inMemoryOnly(action)));
+  return { ...withFields(plan, { lift }), actions };
 }
 
 /** Programs that a restore has stopped are no fault in the pass that starts them. */
