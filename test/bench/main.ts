@@ -120,7 +120,7 @@ function program(): Command {
     .description('a crash, a restore and a backup by the size of the data, each beside Redis alone')
     .option('--megabytes <number...>', 'how much data', ['10', '100', '1000'])
     .addOption(
-      new Option('--shape <name...>', 'values of 1 kB, or small keys')
+      new Option('--shape <name...>', 'mixed values of about 1 kB, or small keys')
         .choices(Object.keys(shapes))
         .default(Object.keys(shapes)),
     )

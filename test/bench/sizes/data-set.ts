@@ -1,10 +1,51 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomInt, randomUUID } from 'node:crypto';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
+
+/** The command that writes one key. */
+type Write = (name: string) => string[];
+
+const oneOf = (...words: string[]): string => words[randomInt(words.length)] ?? '';
+const someTime = (): string => new Date(Date.now() - randomInt(2 ** 34)).toISOString();
+const token = (bytes: number): string => randomBytes(bytes).toString('base64url');
+
+const order: Write = (name) => {
+  const items = Array.from({ length: randomInt(5, 40) }, () => ({
+    sku: `SKU-${randomInt(100_000)}`,
+    title: `${oneOf('Blue', 'Large', 'Organic', 'Wireless')} ${oneOf('shirt', 'desk lamp', 'coffee', 'keyboard')}`,
+    quantity: randomInt(1, 5),
+    price: randomInt(20_000) / 100,
+    updatedAt: someTime(),
+  }));
+  return ['set', `order:${name}`, JSON.stringify({ id: randomUUID(), state: oneOf('open', 'paid'), items })];
+};
+
+const user: Write = (name) => {
+  const fields = {
+    id: randomUUID(),
+    email: `${token(6)}@example.com`,
+    plan: oneOf('free', 'team'),
+    seenAt: someTime(),
+  };
+  return ['hset', `user:${name}`, ...Object.entries(fields).flat()];
+};
+
+const session =
+  (bytes: number): Write =>
+  (name) => ['set', `session:${name}`, token(bytes), 'ex', '86400'];
+const counter: Write = (name) => ['set', `views:${name}`, String(randomInt(1_000_000))];
+const stock: Write = (name) => [
+  'hset',
+  `stock:${name}`,
+  'left',
+  String(randomInt(500)),
+  'site',
+  oneOf('east', 'west'),
+];
 
 /** Either shape takes about a megabyte of Redis's memory for so many keys. */
 export const shapes = {
-  values: { keysPerMegabyte: 1_000, valueBytes: 1_000 },
-  keys: { keysPerMegabyte: 10_000, valueBytes: 24 },
+  values: { keysPerMegabyte: 1_000, writes: [order, user, session(450), counter] },
+  keys: { keysPerMegabyte: 10_000, writes: [session(18), stock, counter, counter] },
 } as const;
 
 export interface DataSet {
@@ -12,18 +53,17 @@ export interface DataSet {
   readonly megabytes: number;
 }
 
-const writeMegabyte = `local size = tonumber(ARGV[2])
-for at = 1, #ARGV[3], size do
-  redis.call('set', 'key:' .. ARGV[1] .. ':' .. at, string.sub(ARGV[3], at, at + size - 1))
-end`;
+const runAll = 'for _, command in ipairs(cjson.decode(ARGV[1])) do redis.call(unpack(command)) end';
 
-/** The values are random hex digits, which gzip halves and Redis's own compression does not shorten. */
+/** The values are mixed as an application's are, since the time of a backup depends on how they compress. */
 export async function writeDataSet(server: RedisServer, { shape, megabytes }: DataSet): Promise<void> {
-  const { keysPerMegabyte, valueBytes } = shapes[shape];
+  const { keysPerMegabyte, writes } = shapes[shape];
   await server.withClient(async (client) => {
     for (let done = 0; done < megabytes; done += 1) {
-      const digits = randomBytes((keysPerMegabyte * valueBytes) / 2).toString('hex');
-      await client.eval(writeMegabyte, 0, done, valueBytes, digits);
+      const commands = Array.from({ length: keysPerMegabyte }, (_, at) =>
+        writes[at % writes.length]?.(`${done}:${at}`),
+      );
+      await client.eval(runAll, 0, JSON.stringify(commands));
     }
   });
 }
