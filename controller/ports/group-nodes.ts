@@ -66,7 +66,7 @@ export interface GroupNode {
   /** Connects a pipeline for reading or writing many keys. */
   readonly bulk?: (login?: OtherLogin) => Promise<BulkClient>;
   /** A copy of all of its data, as a new replica gets it. With `range`: those commands of its backlog instead. */
-  readonly snapshot?: (range?: StreamRange) => Promise<RdbStream>;
+  readonly snapshot?: (range?: StreamRange, signal?: AbortSignal) => Promise<RdbStream>;
   /** Compares the keys of this replica with those of a primary, if the processes are still these. May reject. */
   readonly compareWith?: (primary: GroupNode, order: ComparisonOrder) => Promise<ContentResult>;
   /** Whether their AOFs prove that a restarted primary has every write of this replica. Absent: its files are out of reach. */

@@ -1,3 +1,8 @@
+import { pipeline, Readable } from 'node:stream';
+import { constants, createGzip } from 'node:zlib';
+
+const gzipBlockBytes = 262_144;
+
 /** A stream of one text. */
 export async function* oneChunk(text: string): AsyncGenerator<Buffer> {
   yield Buffer.from(text);
@@ -18,9 +23,8 @@ export async function* watched(
 export async function* inBlocks(
   content: AsyncIterable<Buffer> | Iterable<Buffer>,
   size: number,
-  allocate = (): Buffer => Buffer.allocUnsafe(size),
 ): AsyncGenerator<Buffer> {
-  let block = allocate();
+  let block = Buffer.allocUnsafe(size);
   let filled = 0;
   for await (const chunk of content)
     for (let at = 0; at < chunk.length; ) {
@@ -29,10 +33,16 @@ export async function* inBlocks(
       filled += copied;
       if (filled < size) continue;
       yield block;
-      block = allocate();
+      block = Buffer.allocUnsafe(size);
       filled = 0;
     }
   if (filled > 0) yield block.subarray(0, filled);
+}
+
+/** zlib compresses in Node's thread pool, while this thread reads the next block. */
+export async function* gzipped(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const gzip = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: gzipBlockBytes });
+  yield* pipeline(Readable.from(inBlocks(content, gzipBlockBytes)), gzip, () => undefined);
 }
 
 /** Reads the stream to its end. */

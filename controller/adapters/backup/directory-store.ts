@@ -6,8 +6,6 @@ import { codeOf, succeeds } from '../../ports/error-code.ts';
 import type { BackupStore } from './backup-store.ts';
 import { failureAt } from './failures.ts';
 
-const flushBytes = 33_554_432;
-
 /** A folder on this machine, such as a mounted share. */
 export class DirectoryStore implements BackupStore {
   readonly place: string;
@@ -35,7 +33,7 @@ export class DirectoryStore implements BackupStore {
       await this.#makeFolder(this.place);
       const file = await open(part, 'wx', 0o600);
       try {
-        await writeAll(file, content);
+        for await (const chunk of content) await file.writeFile(chunk);
         await this.#setAccess(file, this.place, 0o440);
         await file.sync();
       } finally {
@@ -75,23 +73,6 @@ export class DirectoryStore implements BackupStore {
       this.#isShared && process.getuid?.() === 0 && (await succeeds(created.chown(uid, gid)));
     await created.chmod(isHandedOver && mode & constants.S_IWGRP ? widest : widest & constants.S_IRWXU);
   }
-}
-
-/** Flushes beside the writes, so that the last fsync has little to wait for. */
-async function writeAll(file: FileHandle, content: AsyncIterable<Buffer>): Promise<void> {
-  let flushed = Promise.resolve();
-  let unflushed = 0;
-  for await (const chunk of content) {
-    await file.writeFile(chunk);
-    unflushed += chunk.length;
-    if (unflushed < flushBytes) continue;
-    await flushed;
-    unflushed = 0;
-    flushed = file.datasync();
-    // The kernel reports a failed write only once, so the next `await` must throw it.
-    flushed.catch(() => undefined);
-  }
-  await flushed;
 }
 
 /** Unlike a rename, a link replaces nothing. Some network shares have none. */

@@ -1,9 +1,9 @@
+import { addAbortListener } from 'node:events';
 import { join, resolve } from 'node:path';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { BackupSpec } from '../../../crd/spec/backup-spec.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { whileOpen } from '../../ports/while-open.ts';
 import type { BackupStore } from './backup-store.ts';
 import { DirectoryStore } from './directory-store.ts';
 
@@ -16,11 +16,27 @@ export interface StoreTerms {
   readonly subfolder?: string;
   /** Give up within seconds, not minutes. */
   readonly isProbe?: boolean;
+  readonly signal?: AbortSignal | undefined;
 }
+
+/** Aborted work has this long (ms) to delete its partial file. Then the store is closed, which fails a request that hangs. */
+const cleanupMs = 1_000;
 
 /** Opens the place of the group's backups for as long as `work` needs it. Throws UnderstudyError. */
 export async function inStore<T>(terms: StoreTerms, work: (store: BackupStore) => Promise<T>): Promise<T> {
-  return whileOpen(await storeOf(terms), work);
+  const store = await storeOf(terms);
+  let timer: NodeJS.Timeout | undefined;
+  const closeSoon = (): void => {
+    timer = setTimeout(() => store.close(), cleanupMs);
+  };
+  const listener = terms.signal && addAbortListener(terms.signal, closeSoon);
+  try {
+    return await work(store);
+  } finally {
+    listener?.[Symbol.dispose]();
+    clearTimeout(timer);
+    store.close();
+  }
 }
 
 /** Each group has a folder of its own. */

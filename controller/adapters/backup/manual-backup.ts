@@ -28,7 +28,7 @@ export async function manualBackup(
 ): Promise<BackupResult> {
   const { group, secrets, signal } = context;
   const warnings: string[] = [];
-  return inStore({ group, secrets, to }, async (store) => {
+  return inStore({ group, secrets, to, signal }, async (store) => {
     const backup = await takeBackup({
       group: group.metadata.name,
       nodes: await context.connect(),
@@ -52,7 +52,11 @@ export async function joinBackups(
   to: string | undefined,
 ): Promise<Pick<BackupResult, 'warnings'>> {
   const { group, secrets } = context;
-  return { warnings: await inStore({ group, secrets, to }, (store) => joinAll(context, store)) };
+  return {
+    warnings: await inStore({ group, secrets, to, signal: context.signal }, (store) =>
+      joinAll(context, store),
+    ),
+  };
 }
 
 /** A backup that stays in two parts can still be restored, so a failure is only a warning. */

@@ -32,11 +32,12 @@ export class S3Store implements BackupStore {
   readonly #bucket: S3mini;
   readonly #prefix: string;
   readonly #firstRetryMs: number;
+  readonly #closed = new AbortController();
 
   constructor({ prefix, ...terms }: S3Terms, { silenceMs = 60_000, firstRetryMs = 1_000 } = {}) {
     this.#bucket = new S3mini({
       ...terms,
-      fetch: s3Fetch(silenceMs, [terms.accessKeyId, terms.secretAccessKey]),
+      fetch: s3Fetch(silenceMs, [terms.accessKeyId, terms.secretAccessKey], this.#closed.signal),
     });
     this.#firstRetryMs = firstRetryMs;
     this.#prefix = prefix;
@@ -100,7 +101,9 @@ export class S3Store implements BackupStore {
     );
   }
 
-  close(): void {}
+  close(): void {
+    this.#closed.abort();
+  }
 
   /** Resumes where a broken download stopped. */
   async *#download(name: string): AsyncGenerator<Buffer> {
@@ -143,7 +146,9 @@ export class S3Store implements BackupStore {
   async #backOff(cause: unknown, failures: number, name = ''): Promise<void> {
     if (failures > retries || (cause instanceof S3Refusal && !cause.isTransient))
       throw failureAt(this.place + name, cause instanceof TypeError ? rootCause(cause) : cause);
-    await delay(backoffMs(failures, this.#firstRetryMs, Number.POSITIVE_INFINITY));
+    await delay(backoffMs(failures, this.#firstRetryMs, Number.POSITIVE_INFINITY), undefined, {
+      signal: this.#closed.signal,
+    });
   }
 }
 
@@ -192,9 +197,12 @@ const uploadBlockBytes = 65_536;
 
 /** A fetch for the S3 library that throws on every error reply, and times out only when no byte moves for `silenceMs`. */
 const s3Fetch =
-  (silenceMs: number, keys: readonly string[]): typeof fetch =>
+  (silenceMs: number, keys: readonly string[], closed: AbortSignal): typeof fetch =>
   async (url, init = {}) => {
-    const response = await fetchUntilSilent(url, init, silenceMs);
+    // The parts of an unfinished upload are billed, so even a closed store tries briefly to delete them.
+    const isCleanup = closed.aborted && init.method === 'DELETE' && String(url).includes('uploadId=');
+    const signal = isCleanup ? AbortSignal.timeout(1_000) : closed;
+    const response = await fetchUntilSilent(url, { ...init, signal }, silenceMs);
     const isDownload = init.method === 'GET' && !String(url).includes('?');
     if (response.ok && isDownload) return response;
     const body = await response.text();
@@ -205,10 +213,11 @@ const s3Fetch =
 
 async function fetchUntilSilent(
   url: Parameters<typeof fetch>[0],
-  init: RequestInit,
+  init: RequestInit & { readonly signal: AbortSignal },
   silenceMs: number,
 ): Promise<Response> {
   const abort = new AbortController();
+  const signal = AbortSignal.any([init.signal, abort.signal]);
   let timer: NodeJS.Timeout | undefined;
   // The timer runs only while we wait for the store, not while the reader is busy.
   const timed = <T>(waiting: Promise<T>): Promise<T> => {
@@ -232,7 +241,7 @@ async function fetchUntilSilent(
     init.body instanceof Uint8Array && init.body.length > uploadBlockBytes
       ? { body: sending(init.body), duplex: 'half', redirect: 'error' }
       : {};
-  const response = await timed(fetch(url, { ...init, ...upload, signal: abort.signal }));
+  const response = await timed(fetch(url, { ...init, ...upload, signal }));
   const reader = response.body?.getReader();
   if (reader === undefined) return response;
   const body = new ReadableStream({

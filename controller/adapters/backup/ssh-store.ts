@@ -22,6 +22,7 @@ export class SshStore implements BackupStore {
   readonly #directory: string;
   #session: SshSession | undefined;
   #files: SFTPWrapper | undefined;
+  #isClosed = false;
 
   constructor(login: SshLogin, directory: string) {
     this.#login = login;
@@ -66,10 +67,13 @@ export class SshStore implements BackupStore {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#session?.close();
   }
 
   async #open(): Promise<SFTPWrapper> {
+    if (this.#isClosed)
+      throw new UnderstudyError('BackupFailed', `The connection to ${this.place} was closed.`);
     if (this.#files !== undefined && this.#session?.isOpen === true) return this.#files;
     const session = await openSession(this.#login, connectMs);
     if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);

@@ -9,10 +9,8 @@ import type { RdbStream } from '../../ports/rdb-stream.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
 import { backupsIn, readBackup, removeOld } from './backups.ts';
-import { oneChunk, watched } from './chunks.ts';
-import { type EarlyLoad, loadEarly } from './early-load.ts';
+import { gzipped, oneChunk, watched } from './chunks.ts';
 import { failureAt } from './failures.ts';
-import { gzipped } from './gzip/gzip.ts';
 import {
   type Backup,
   filesOf,
@@ -24,8 +22,7 @@ import {
 } from './manifest.ts';
 import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
 import { hasShrunk } from './retention.ts';
-import { collecting } from './spent-chunks.ts';
-import { type Stored, verify } from './verify-backup.ts';
+import { verify } from './verify-backup.ts';
 
 export interface BackupTerms {
   readonly group: string;
@@ -62,24 +59,14 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
   const format = isFirstPart ? 2 : 1;
   const files = filesOf({ id, format });
   say?.(`copying the data of ${node.name} to ${store.place}`);
-  const stream = await node.snapshot();
+  const stream = await node.snapshot(undefined, signal);
   const { replicationId, offset } = stream;
   const memoryBytes = view.usedMemoryBytes;
   const isUrgent = before !== undefined && !isFirstPart;
-  const early = isUrgent ? undefined : loadEarly(memoryBytes, signal);
-  const { summary, bytes, sha256 } = await upload(terms, files.data, stream, early).catch(async (cause) => {
-    await early?.cancel();
-    throw cause;
-  });
+  const { summary, bytes, sha256 } = await upload(terms, files.data, stream);
   say?.('reading it back to verify it');
-  const stoppable = (content: AsyncIterable<Buffer>) =>
-    watched(collecting(content), () => signal?.throwIfAborted());
-  const stored: Stored = {
-    memoryBytes,
-    open: () => stoppable(readBackup(store, { id, format, sha256 })),
-    file: `${store.place.replace(/\/$/, '')}/${files.data}`,
-    openPacked: async () => stoppable(await store.read(files.data)),
-  };
+  const open = (): AsyncIterable<Buffer> =>
+    watched(readBackup(store, { id, format, sha256 }), () => signal?.throwIfAborted());
   const manifest: Manifest = {
     format,
     group,
@@ -93,11 +80,12 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
     bytes,
     sha256,
     ...(before === undefined ? {} : { before }),
-    ...(await verify(stored, summary, { isUrgent, early, signal })),
+    ...(await verify({ memoryBytes, open }, summary, { isUrgent, signal })),
   };
   await store.write(files.manifest, oneChunk(manifestText(manifest)));
   const backup = { ...manifest, id };
   terms.onStored?.(id);
+  signal?.throwIfAborted();
   await applyRetention(terms, backup);
   return backup;
 }
@@ -123,12 +111,11 @@ async function upload(
   { store, signal }: Pick<BackupTerms, 'store' | 'signal'>,
   name: string,
   { content, close }: Pick<RdbStream, 'content' | 'close'>,
-  early: EarlyLoad | undefined,
 ): Promise<Pick<Manifest, 'bytes' | 'sha256'> & { readonly summary: RdbSummary }> {
   const reader = new RdbReader();
   const hash = createHash('sha256');
   let bytes = 0;
-  const parsed = watched(collecting(content), (chunk) => {
+  const parsed = watched(content, (chunk) => {
     signal?.throwIfAborted();
     reader.feed(chunk);
   });
@@ -136,7 +123,7 @@ async function upload(
     hash.update(chunk);
     bytes += chunk.length;
   });
-  await store.write(name, early?.passing(hashed) ?? hashed).finally(close);
+  await store.write(name, hashed).finally(close);
   try {
     return { summary: reader.end(), bytes, sha256: hash.digest('hex') };
   } catch (cause) {

@@ -20,7 +20,7 @@ export interface Dataset {
   laterWrites?(): AsyncIterable<Buffer>;
 }
 
-interface LoadOptions {
+export interface LoadOptions {
   readonly databases?: number;
   readonly signal?: AbortSignal | undefined;
 }

@@ -1,24 +1,15 @@
 import { byteCount } from './chunks.ts';
-import type { EarlyLoad } from './early-load.ts';
 import { Damaged, failureAt } from './failures.ts';
+import { testLoad } from './load-queue.ts';
 import type { Manifest } from './manifest.ts';
 import type { RdbSummary } from './rdb/read-rdb.ts';
-import { keyspaceOf } from './server-facts.ts';
-import { type Dataset, withTemporaryServer } from './temporary-server.ts';
+import type { Dataset } from './temporary-server.ts';
 
 type Verdict = Pick<Manifest, 'keys' | 'problem' | 'damaged' | 'notLoaded'>;
-
-export interface Stored extends Dataset {
-  /** For messages. */
-  readonly file: string;
-  /** Streams the file as it is stored. */
-  openPacked(): Promise<AsyncIterable<Buffer>>;
-}
 
 interface Options {
   /** The programs are stopped for this backup, so loading it would add to their downtime. */
   readonly isUrgent: boolean;
-  readonly early: EarlyLoad | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -27,33 +18,25 @@ interface Options {
  * RDB reader or that server got through every key. Live data is no reference, since it changes and expires meanwhile.
  */
 export async function verify(
-  stored: Stored,
+  stored: Dataset,
   { keys, databases }: RdbSummary,
-  { isUrgent, early, signal }: Options,
+  { isUrgent, signal }: Options,
 ): Promise<Verdict> {
   let isReadBack = false;
   async function* open(): AsyncGenerator<Buffer> {
     yield* stored.open();
     isReadBack = true;
   }
-  const loadedAs = (keyspace: ReadonlyMap<number, number>): Verdict => ({
-    keys: keys ?? [...keyspace.values()].reduce((sum, count) => sum + count, 0),
-  });
   try {
-    const keyspace = await early?.keyspace;
-    if (early !== undefined && keyspace !== undefined) {
-      if (await early.isSame(await stored.openPacked())) return loadedAs(keyspace);
-      throw new Damaged(`${stored.file} is damaged: its checksum differs from that of what was written.`);
-    }
     const loaded = isUrgent
       ? 'It was made during a restore.'
-      : await withTemporaryServer({ ...stored, open }, keyspaceOf, { databases, signal }).catch(
-          (cause: unknown) => {
-            if (cause instanceof Damaged) throw cause;
-            return failureAt('It cannot be loaded', cause).message;
-          },
-        );
-    if (typeof loaded !== 'string') return loadedAs(loaded);
+      : await testLoad({ ...stored, open }, { databases, signal }).catch((cause: unknown) => {
+          if (cause instanceof Damaged) throw cause;
+          return failureAt('It cannot be loaded', cause).message;
+        });
+    if (typeof loaded !== 'string')
+      return { keys: keys ?? [...loaded.values()].reduce((sum, count) => sum + count, 0) };
+    signal?.throwIfAborted();
     if (!isReadBack) await byteCount(open());
     if (keys !== undefined) return { keys, notLoaded: loaded };
     return {

@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import type { RdbStream, StreamRange } from '../../ports/rdb-stream.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -16,11 +17,16 @@ const command = (...words: readonly string[]): string =>
  * Asks a Redis for its whole data set, as a new replica does (redis-cli --rdb does the same). It forks to write it, and nothing
  * is stored on its disk if it replicates without one. With `range`, it asks as a replica that returns does.
  */
-export async function openRdbStream(options: RedisNodeOptions, range?: StreamRange): Promise<RdbStream> {
+export async function openRdbStream(
+  options: RedisNodeOptions,
+  range?: StreamRange,
+  signal?: AbortSignal,
+): Promise<RdbStream> {
   const { host, port, username, password } = options;
   const secure = tlsTerms(options);
   const socket: Socket =
     secure === undefined ? connect({ host, port }) : connectTls({ host, port, ...secure });
+  if (signal !== undefined) addAbortSignal(signal, socket);
   const fail = (why: string) => {
     socket.destroy();
     return new UnderstudyError('BackupFailed', `${host}:${port} gives no copy of its data: ${why}.`);

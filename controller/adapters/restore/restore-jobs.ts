@@ -40,11 +40,12 @@ export async function runRestoreJob(context: Job): Promise<void> {
   if (step === 'Replicate') await markUndo(job);
 }
 
-const storeOf = ({ group, secrets, nodes, restore }: Job) => ({
+const storeOf = ({ group, secrets, nodes, restore, signal }: Job) => ({
   group,
   secrets,
   nodes,
   to: restore.directory,
+  signal,
 });
 
 function nodeOf({ nodes }: Job, wanted: string): GroupNode {
@@ -79,7 +80,10 @@ async function backUpAhead(job: Job, before: string): Promise<string> {
   const first = await inStore(storeOf(job), (store) => saveAhead({ ...terms, store, before }));
   if (takesTail(first)) {
     const tail = new Tail(patientNode(terms.primary, lifetime), first, lifetime);
-    const stored = inStore(storeOf(job), (store) => tail.storeIn(store)).catch(() => false);
+    // The tail outlives this step, and is stored even if the restore is cancelled.
+    const stored = inStore({ ...storeOf(job), signal: undefined }, (store) => tail.storeIn(store)).catch(
+      () => false,
+    );
     tails.set(lifetime, { tail, stored });
   }
   return first.id;

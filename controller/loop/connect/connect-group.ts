@@ -190,9 +190,9 @@ async function connectNode(
       const { compareSnapshot } = await import('../../adapters/backup/keys/compare-snapshot.ts');
       return compareSnapshot({ name, ...keys }, order);
     },
-    snapshot: (range) =>
+    snapshot: (range, signal) =>
       redis.checkedOptions().then(
-        (checked) => openRdbStream(checked, range),
+        (checked) => openRdbStream(checked, range, signal),
         (cause) => Promise.reject(failureAt(`${name} gives no copy of its data`, cause)),
       ),
     ...(machine === undefined ? {} : { host: machine }),

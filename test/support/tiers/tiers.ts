@@ -104,7 +104,7 @@ const slow: readonly string[] = [
   'controller/adapters/hosts/local/{append-only-proof,left-behind,local-host,redis-unit}',
   'controller/adapters/hosts/ssh/{distant-host,login-backoff,slow-login,ssh-fence,ssh-session}',
   'controller/{conformance/local-host,adapters/redis/{distant-redis,late-orders}}',
-  'controller/adapters/{backup/{schedule,verification},notify/{alertmanager,table-sink,transport}}',
+  'controller/adapters/{backup/{load-queue,schedule,verification},notify/{alertmanager,table-sink,transport}}',
   'controller/adapters/heartbeats/{postgres-idle-pools,postgres-pools,stalled-database}',
   'controller/adapters/stores/{file/state-dir,kubernetes/replica,postgres/{database-pair,slow-database}}',
   'controller/adapters/restore/{crash-matrix,follow-restore,killed,private-store,restore-command,tls}',

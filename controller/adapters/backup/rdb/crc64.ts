@@ -1,6 +1,6 @@
 /** Redis's CRC-64 (Jones, reflected), in 32-bit halves because BigInt is too slow for whole files. */
-const table = Array.from({ length: 8 * 256 }, (_, index) => {
-  // Row N is for a byte that N more follow, so that eight bytes take one step.
+const table = Array.from({ length: 4 * 256 }, (_, index) => {
+  // Row N is for a byte that N more follow, so that four bytes take one step.
   let value = BigInt(index & 0xff);
   for (let bit = 0; bit < 8 * (1 + (index >> 8)); bit += 1)
     value = (value >> 1n) ^ ((value & 1n) * 0x95ac9329ac4bc9b5n);
@@ -17,22 +17,13 @@ export class Crc64 {
     let low = this.#low;
     let high = this.#high;
     let at = 0;
-    const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    for (; at + 8 <= end; at += 8) {
-      const first = low ^ words.getInt32(at, true);
-      const second = high ^ words.getInt32(at + 4, true);
-      const a = 1792 + (first & 0xff);
-      const b = 1536 + ((first >>> 8) & 0xff);
-      const c = 1280 + ((first >>> 16) & 0xff);
-      const d = 1024 + (first >>> 24);
-      const e = 768 + (second & 0xff);
-      const f = 512 + ((second >>> 8) & 0xff);
-      const g = 256 + ((second >>> 16) & 0xff);
-      const h = second >>> 24;
-      low = (lows[a] as number) ^ (lows[b] as number) ^ (lows[c] as number) ^ (lows[d] as number);
-      low ^= (lows[e] as number) ^ (lows[f] as number) ^ (lows[g] as number) ^ (lows[h] as number);
+    for (; at + 4 <= end; at += 4) {
+      const a = 768 + ((low ^ (bytes[at] as number)) & 0xff);
+      const b = 512 + (((low >>> 8) ^ (bytes[at + 1] as number)) & 0xff);
+      const c = 256 + (((low >>> 16) ^ (bytes[at + 2] as number)) & 0xff);
+      const d = (low >>> 24) ^ (bytes[at + 3] as number);
+      low = high ^ (lows[a] as number) ^ (lows[b] as number) ^ (lows[c] as number) ^ (lows[d] as number);
       high = (highs[a] as number) ^ (highs[b] as number) ^ (highs[c] as number) ^ (highs[d] as number);
-      high ^= (highs[e] as number) ^ (highs[f] as number) ^ (highs[g] as number) ^ (highs[h] as number);
     }
     for (; at < end; at += 1) {
       const index = (low ^ (bytes[at] as number)) & 0xff;

@@ -172,8 +172,6 @@ export class RdbReader {
           });
         expiresAt = undefined;
         metadata = undefined;
-        // Resuming this generator costs more than skipping a small key.
-        if (this.#wants === undefined) this.#keys += input.skipStringPairs(ValueType.string);
       }
     }
     yield checksumBytes;

@@ -64,21 +64,6 @@ export class Scanner {
     return Number.isSafeInteger(length) ? BigInt(length) : this.#buffer.readBigUInt64BE(this.#at - 8);
   }
 
-  /** Skips each next record of this byte and two strings that is wholly in the buffer. Returns their number. */
-  skipStringPairs(tag: number): number {
-    for (let count = 0; ; count += 1) {
-      const start = this.#at;
-      const isWhole =
-        this.#buffer[this.#at++] === tag &&
-        this.#string(true) !== incomplete &&
-        this.#string(true) !== incomplete &&
-        this.#at <= this.#buffer.length;
-      if (isWhole) continue;
-      this.#at = start;
-      return count;
-    }
-  }
-
   record(): void {
     this.#recorded = [];
     this.#recordFrom = this.#at;

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import fc from 'fast-check';
 import { inBlocks, oneChunk } from '../../../../controller/adapters/backup/chunks.ts';
 import { Damaged } from '../../../../controller/adapters/backup/failures.ts';
@@ -16,7 +15,7 @@ import { inspectRdb, type RdbSummary } from '../../../../controller/adapters/bac
 import { takeBackup } from '../../../../controller/adapters/backup/take-backup.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import { propertyRuns } from '../../../properties/property-runs.ts';
-import { putRedisOnPath, redisBinary } from '../../../support/redis/redis-binary.ts';
+import { putRedisOnPath } from '../../../support/redis/redis-binary.ts';
 import { until } from '../../../support/redis/until.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { BackupStage, setEnv } from './backup-stage.ts';
@@ -49,26 +48,12 @@ test('"latest" finds a backup that could not be read back, but not a damaged one
   assert.equal((await stage.latest()).id, unverified.id);
 });
 
-/** Runs `atFirstStart` before the first temporary server. Returns a function that counts their starts. */
-async function countedServers(t: TestContext, atFirstStart = ':'): Promise<() => Promise<number>> {
-  const folder = temporaryFolder(t);
-  const starts = join(folder, 'starts');
-  const script = `#!/bin/sh
-[ -e ${starts} ] || { echo >${starts}; ${atFirstStart}; exec ${redisBinary()} "$@"; }
-echo >>${starts}; exec ${redisBinary()} "$@"`;
-  await writeFile(join(folder, 'redis-server'), script, { mode: 0o755 });
-  setEnv(t, 'PATH', folder + delimiter + process.env.PATH);
-  return async () => (await readFile(starts).catch(() => '')).length;
-}
-
-test('a backup is loaded once, on its way to the store, and is damaged if the store changes a byte', async (t) => {
+test('a backup is damaged if the store changes a byte', async (t) => {
   const stage = await BackupStage.start(t);
-  const starts = await countedServers(t);
   const backup = await inStore(stage, (store) => {
     const write = store.write.bind(store);
     const spoiling = async (name: string, content: AsyncIterable<Buffer>): Promise<void> => {
       const bytes = await buffer(content);
-      await until('the server to start', async () => (await starts()) === 1);
       // gzip's own checksum does not cover the time in its header.
       await write(name, inBlocks([name.endsWith('.gz') ? bytes.fill(1, 4, 5) : bytes], 256));
     };
@@ -78,37 +63,8 @@ test('a backup is loaded once, on its way to the store, and is damaged if the st
       store: Object.assign(store, { write: spoiling }),
     });
   });
-  assert.deepEqual([backup.damaged, await starts()], [true, 1]);
-  assert.match(backup.problem ?? '', /checksum differs from that of what was written/);
-});
-
-for (const [fault, command] of Object.entries({ exits: 'exit 1', hangs: 'exec sleep 600' }))
-  test(`a backup is loaded from the store if the server beside its copy ${fault}`, async (t) => {
-    const stage = await BackupStage.start(t);
-    await stage.servers.a.call('SET', 'more than the pipes hold', randomBytes(3_000_000).toString('hex'));
-    const starts = await countedServers(t, command);
-    const { backup } = await stage.backUp();
-    assert.deepEqual(
-      [isGood(backup), backup.keys, backup.notLoaded, await starts()],
-      [true, 1, undefined, 2],
-    );
-  });
-
-test('a copy that cannot be stored leaves no temporary server', async (t) => {
-  const stage = await BackupStage.start(t);
-  const folder = temporaryFolder(t);
-  setEnv(t, 'TMPDIR', folder);
-  const write = async (): Promise<void> => {
-    await until('the server to start', async () => (await readdir(folder)).length > 0);
-    throw new Error('no space left');
-  };
-  await inStore(stage, (store) =>
-    assert.rejects(
-      takeBackup({ group: 'real', nodes: stage.nodes, store: Object.assign(store, { write }) }),
-      /no space left/,
-    ),
-  );
-  assert.deepEqual(await readdir(folder), []);
+  assert.equal(backup.damaged, true);
+  assert.match(backup.problem ?? '', /checksum differs/);
 });
 
 test('an RDB file with any changed or missing byte is damaged', async (t) => {

@@ -1,0 +1,45 @@
+/** The test loads of one process run one at a time, since each takes as much memory as its data. */
+import { addAbortListener } from 'node:events';
+import { keyspaceOf } from './server-facts.ts';
+import { type Dataset, type LoadOptions, withTemporaryServer } from './temporary-server.ts';
+
+/** A load that gets no data for so long (ms) is given up, so that a hung store does not hold the queue. */
+const stallMs = 10_000;
+
+let queue: Promise<unknown> = Promise.resolve();
+
+/** Returns the number of keys by database. An aborted load leaves the queue immediately. */
+export async function testLoad(data: Dataset, options: LoadOptions): Promise<ReadonlyMap<number, number>> {
+  const earlier = queue;
+  const load = unlessAborted(earlier, options.signal).then(() =>
+    withTemporaryServer({ ...data, open: () => untilStalled(data.open()) }, keyspaceOf, options),
+  );
+  queue = load.catch(() => earlier);
+  return load;
+}
+
+async function* untilStalled(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const chunks = content[Symbol.asyncIterator]();
+  const stall = new AbortController();
+  const giveUp = (): void => stall.abort(new Error(`the store sent no data for ${stallMs / 1000} s`));
+  try {
+    for (;;) {
+      const timer = setTimeout(giveUp, stallMs);
+      const { done, value } = await unlessAborted(chunks.next(), stall.signal).finally(() =>
+        clearTimeout(timer),
+      );
+      if (done === true) return;
+      yield value;
+    }
+  } finally {
+    // This would wait for a read that hangs.
+    chunks.return?.().catch(() => undefined);
+  }
+}
+
+function unlessAborted<T>(waiting: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const listener = signal && addAbortListener(signal, () => reject(signal.reason));
+    void waiting.then(resolve, reject).finally(() => listener?.[Symbol.dispose]());
+  });
+}
