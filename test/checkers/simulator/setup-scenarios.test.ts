@@ -24,10 +24,11 @@ test('a pod that was cut off as the primary has its last writes preserved', asyn
 });
 
 test('a promoted pod that restarts keeps its writes when the old primary returns', async () => {
-  await play('pods', [
+  const { tally } = await play('pods', [
     { at: 60, fault: 'unplug', node: 'a', lasts: 40 },
     { at: 85, fault: 'stop', node: 'b', lasts: 5 },
   ]);
+  assert.equal(tally.failovers, 1);
 });
 
 test('a controller that is slow to exit is started again', async () => {
