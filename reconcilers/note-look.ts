@@ -32,7 +32,7 @@ import { blackoutNow } from './facts/time/blackout.ts';
 import { absentMs } from './facts/time/watched-time.ts';
 import { fenceNow } from './fencing/fence-answers.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
-import { lastRenewalNow, leaseToldNow, watchDoubtNow } from './fencing/lease.ts';
+import { lastRenewalNow, leaseToldNow, mayLackWatchNow } from './fencing/lease.ts';
 import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
 import { filledFrom } from './fields.ts';
 import { keysNow } from './findings/key-collapse.ts';
@@ -108,7 +108,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const bootId = host.state === 'answers' ? host.bootId : before.bootId;
   const run = processAfter(before.run, data, now);
   const rejectedAt = lastGrowth(node, 'rejectedConnections', now) ?? before.rejectedAt;
-  const access = watchdogAccessNow(node, isRecent(rejectedAt, now));
+  const access = watchdogAccessNow(node, nodes, isRecent(rejectedAt, now));
   // The spreads come last: V8 adds each field after a spread one by one, and this runs for every probe.
   const noted: NodeMemory = {
     run,
@@ -132,6 +132,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     lastRenewal: isHostHeard ? undefined : lastRenewalNow(group, node),
     hostAnswers: host.state === 'answers',
     leaseTold: leaseToldNow(group, node),
+    mayLackWatch: mayLackWatchNow(node),
     hostHeardAt: says === undefined ? before.hostHeardAt : begunAt,
     redisProcess: processNow(before.redisProcess, says, begunAt),
     runBesideEndedUnit: node.runsOutsideUnit || hasUnitEnded(host) ? data?.runId : undefined,
@@ -169,7 +170,6 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     ...podAbsenceNow(group, node),
     ...roleNow(node, begunAt),
     ...(hasUnsavedSetting(group, node) && { saved: false }),
-    ...watchDoubtNow(node),
     ...programsNow(group, node),
     ...keysNow(group, node),
   };

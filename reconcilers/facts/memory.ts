@@ -178,7 +178,7 @@ export interface PodAbsence {
 
 /** Written by `note-look.ts` at each probe. A resync also amends `integrity`. */
 interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory, ProgramMemory {
-  /** Its Redis at the previous probe. This and the next two are for findings only: no decision reads them. */
+  /** Its Redis at the previous probe. Decisions read it too, such as the renewal of leases before the next probe. */
   readonly previousView?: ServerView | undefined;
   readonly manualChanges?: readonly ManualChange[] | undefined;
   /** When (ms) it last refused writes for lack of memory. */
@@ -349,8 +349,6 @@ export interface OutcomeMemory {
 
 /** Written by the modules in `fencing`. */
 interface FencingMemory {
-  /** The run of its Redis that answered the last look that its host answered, too. */
-  readonly runBesideHost?: string | undefined;
   /** Whether its Redis has started since its host was last heard. The whole machine may have, and then no watch runs there. */
   readonly mayLackWatch?: boolean | undefined;
   /** The length (s) of the lease that a look last sent to its watch. */

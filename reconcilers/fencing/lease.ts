@@ -1,6 +1,6 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
-import type { Status } from '../../crd/status.ts';
+import type { NodeStatus, Status } from '../../crd/status.ts';
 import { closingOf } from '../facts/clients/turned-away.ts';
 import { hasNoHeir } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -82,6 +82,10 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
   return { state: 'expired', killAfterSeconds: killAfterSecondsOf(spec.failover) };
 }
 
+/** Whether a former primary has been seen as a replica since: by this controller, or else by the one that wrote status. */
+export const hasRejoined = ({ knownRole }: NodeMemory, recorded: NodeStatus | undefined): boolean =>
+  knownRole === undefined ? recorded?.inSync !== undefined : knownRole !== roleName();
+
 /**
  * Another node is the primary, and this former primary has not been seen as a replica since. Its lease must run out, so that its
  * watchdog closes that Redis even if the controller cannot. In a paused group, roles are the operator's.
@@ -89,15 +93,15 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
 function mayBeReplacedPrimary(
   { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
   name: string,
-  { knownRole, redisProcess, restartsAs }: NodeMemory,
+  memory: NodeMemory,
 ): boolean {
+  const { knownRole, redisProcess, restartsAs } = memory;
   const { transition, history = [], nodes } = status;
   if (spec.paused || isOrBecomesPrimary(status, name)) return false;
   const hasEnded = redisProcess?.says === 'crashed' || redisProcess?.says === 'stoppedCleanly';
-  if (hasEnded || restartsAs === 'closed') return false;
-  if (knownRole !== undefined) return knownRole === roleName();
-  const hasRejoined = nodes?.find((node) => node.name === name)?.inSync !== undefined;
-  return !hasRejoined && [transition, ...history].some((change) => change?.from === name);
+  const recorded = nodes?.find((node) => node.name === name);
+  if (hasEnded || restartsAs === 'closed' || hasRejoined(memory, recorded)) return false;
+  return knownRole !== undefined || [transition, ...history].some((change) => change?.from === name);
 }
 
 /** The length (s) of the lease that runs from the last probe that the host answered. undefined: that probe renewed none. */
@@ -114,18 +118,12 @@ export function isWatched({ recorded }: NodeFacts): boolean {
 /**
  * A watch ends with its machine, and only a renewal starts it again. So a Redis that started while its host was silent may
  * have no watch beside it, and nothing makes it refuse writes. The units have ended with the machine. Once the host answers,
- * it reports its watch itself. A new controller reaches Redis before the host, and goes by the run on record.
+ * it reports its watch itself. Status has the run beside which the watch was last seen.
  */
-export function watchDoubtNow({
-  host,
-  data,
-  recorded,
-  memory: { runBesideHost, mayLackWatch },
-}: NodeFacts): Pick<NodeMemory, 'runBesideHost' | 'mayLackWatch'> {
-  if (host.state === 'answers' || host.state === 'none')
-    return { runBesideHost: data?.runId ?? runBesideHost, mayLackWatch: undefined };
-  const isAnotherRun = data !== undefined && data.runId !== (runBesideHost ?? recorded?.lease?.runId);
-  return { runBesideHost, mayLackWatch: isAnotherRun || mayLackWatch };
+export function mayLackWatchNow({ host, data, recorded, memory }: NodeFacts): boolean | undefined {
+  if (host.state === 'answers' || host.state === 'none') return undefined;
+  const isAnotherRun = data !== undefined && data.runId !== recorded?.lease?.runId;
+  return isAnotherRun || memory.mayLackWatch;
 }
 
 /**

@@ -3,8 +3,9 @@ import type { Effect } from '../action.ts';
 import { mayBeAboutToListen } from '../facts/clients/open-port.ts';
 import { turnsControllerAway } from '../facts/clients/turned-away.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { type NodeMemory, roleName } from '../facts/memory.ts';
+import type { NodeMemory } from '../facts/memory.ts';
 import { hasUnitEnded, processEvidence } from '../facts/process-evidence.ts';
+import { hasRejoined } from '../fencing/lease.ts';
 import { isPlanned } from '../transition/change.ts';
 
 export function restartsAsNow(
@@ -34,36 +35,25 @@ function isReplaced({ status }: GroupFacts, node: NodeFacts, primary: NodeFacts)
     (change) => change?.from !== undefined && [change.from, change.to].includes(name),
   );
   if (last?.from !== name || last.to === name || isPlanned(last)) return false;
-  const hasRejoined =
-    memory.knownRole === undefined ? recorded?.inSync !== undefined : memory.knownRole !== roleName();
   const isAttached = primary.primary?.replicas.some(
     ({ host, port }) =>
       port === spec?.redis.port && [spec.redis.host, ...(recorded?.addresses?.ips ?? [])].includes(host),
   );
-  return !hasRejoined && isAttached === false;
+  return !hasRejoined(memory, recorded) && isAttached === false;
 }
+
+/** Its host decides whether that stop has failed (deploy/node/watchdog/last-resort.sh). An older script would begin it anew. */
+const repliesWhileStopping = ({ redis, host }: NodeFacts): boolean =>
+  turnsControllerAway(redis) &&
+  host.state === 'answers' &&
+  host.isOutdated !== true &&
+  processEvidence(host) === 'stopping';
 
 /** One that has started closed accepts no write, so it is left running. */
 export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Effect[] {
   // safeguard: stop-replaced
   return othersThan(group.nodes, primary)
-    .filter((node) => runsAndTurnsAway(node) && node.memory.restartsAs !== 'closed')
-    .filter((node) => isReplaced(group, node, primary))
+    .filter((node) => runsAndTurnsAway(node) || repliesWhileStopping(node))
+    .filter((node) => node.memory.restartsAs !== 'closed' && isReplaced(group, node, primary))
     .map(({ name }) => ({ kind: 'stopReplaced', node: name }));
-}
-
-/** Longer (ms) than a stop waits for replicas (redis.conf: shutdown-timeout). */
-const stopWaitsMs = 15_000;
-
-/** A Redis that saves is silent. One that still replies has given up its stop because the save failed, and is killed. */
-export function failedStops(group: GroupFacts, primary: NodeFacts): Effect[] {
-  const hasGivenUp = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
-    turnsControllerAway(redis) &&
-    processEvidence(host) === 'stopping' &&
-    group.now - (redisProcess?.since ?? group.now) >= stopWaitsMs;
-  return othersThan(group.nodes, primary)
-    .filter(
-      (node) => hasGivenUp(node) && node.memory.restartsAs !== 'closed' && isReplaced(group, node, primary),
-    )
-    .map(({ name }) => ({ kind: 'fence', node: name, method: 'stopRedis' }));
 }

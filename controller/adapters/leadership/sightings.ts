@@ -10,8 +10,6 @@ export class Sightings {
   readonly #now: () => number;
   /** When each replica last heard its primary: a closed link does not show how stale it is. */
   readonly #heard = new Map<string, { readonly of: string; readonly at: number }>();
-  /** The Redis process that each node's watchdog was last seen beside: another one may follow a reboot, and have none. */
-  readonly #watchedRuns = new Map<string, string>();
 
   /** `now` is monotonic. Probes and terms each have a clock of their own, so only ages are carried over. */
   constructor(now: () => number = () => performance.now()) {
@@ -19,11 +17,7 @@ export class Sightings {
   }
 
   note({ observation: { nodes, begunAt }, now }: Pick<Situation, 'observation' | 'now'>): void {
-    for (const { name, redis, host } of nodes) {
-      if (host.state === 'answers') {
-        if ((host.lease?.state ?? 'absent') === 'absent') this.#watchedRuns.delete(name);
-        else if (redis.state === 'answers') this.#watchedRuns.set(name, redis.runId);
-      }
+    for (const { name, redis } of nodes) {
       if (redis.state !== 'answers' || redis.role !== 'replica') continue;
       if (redis.link === 'down' || redis.lastIoSeconds === undefined) continue;
       const ageMs = now - (begunAt ?? now) + redis.lastIoSeconds * 1000;
@@ -36,8 +30,6 @@ export class Sightings {
     let memory = emptyMemory;
     for (const [name, { of, at }] of this.#heard)
       memory = withNodeMemory(memory, name, { heard: { of, at: now - (this.#now() - at) } });
-    for (const [name, runBesideHost] of this.#watchedRuns)
-      memory = withNodeMemory(memory, name, { runBesideHost });
     return memory;
   }
 }

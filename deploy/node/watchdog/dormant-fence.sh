@@ -91,12 +91,15 @@ await_waker() { # COMMAND...
 
 # A primary at maxclients that refuses writes lets neither the controller nor a replica in, and only they can end the refusal.
 make_room() {
-  local redis_client=ask_by_waker
+  local redis_client=ask_by_waker type types='normal pubsub' silence="the watchdog's connection to Redis does not answer"
   case $(ask_redis info replication) in
-    *role:master*min_slaves_good_slaves:0*) is_number "$(ask_redis client kill type normal)" && return ;;
+    # Ten or more replicas have leaked too. Fewer are spared, since one of them may be in a full resync.
+    *role:master*connected_slaves:[1-9][0-9]*min_slaves_good_slaves:0*) types="$types replica" ;;
+    *role:master*min_slaves_good_slaves:0*) ;;
     *role:*) return ;;
+    *) unknown "$silence" ;;
   esac
-  unknown "the watchdog's connection to Redis does not answer"
+  for type in $types; do is_number "$(ask_redis client kill type "$type")" || unknown "$silence"; done
 }
 
 # Sends commands to descriptor 4, and reads replies from 3 and requests from 5. Exits with 3 once the connection has failed.

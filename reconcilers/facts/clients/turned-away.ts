@@ -26,12 +26,18 @@ export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
 export type WatchdogAccess = Pick<NodeMemory, 'turnsAway' | 'stopsRedis'>;
 
 /** `hasRejected`: Redis has lately counted a rejected connection. Silence changes nothing. */
-export function watchdogAccessNow(node: NodeFacts, hasRejected: boolean): WatchdogAccess {
+export function watchdogAccessNow(
+  node: NodeFacts,
+  nodes: readonly NodeFacts[],
+  hasRejected: boolean,
+): WatchdogAccess {
   const { redis, data, host, memory } = node;
-  const stopsRedis =
+  const canStop =
     host.state === 'answers'
       ? host.lease?.stopsRedis === true && host.redisUnit !== undefined
       : memory.stopsRedis;
+  // The watchdog has our credentials, and stops nothing for a peer that rejects them.
+  const stopsRedis = nodes.every((one) => one.redis.state !== 'unauthorised') && canStop;
   if (data !== undefined) return { turnsAway: hasRejected || isFull(data), stopsRedis };
   if (redis.state === 'refused') return { turnsAway: false, stopsRedis };
   return { turnsAway: isFenceInDoubt(node) || memory.turnsAway, stopsRedis };

@@ -159,7 +159,8 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
     const wereRunning = wanted.every(
       (unit) => memory.unitRuns?.[unit.name]?.seen === 'running' && !memory.unitRuns[unit.name]?.isGated,
     );
-    return open === undefined || (wereRunning && !memory.mayLackWatch) ? undefined : notRunning;
+    const isSameRun = before.internal?.primaryRun?.runId === primary.data?.runId;
+    return open === undefined || (wereRunning && isSameRun) ? undefined : notRunning;
   }
   const isDown = (unit: UnitView): boolean =>
     (unit.state !== 'running' && !isResting(memory, unit.name)) ||

@@ -408,11 +408,6 @@ class KeyWriter {
       if (trial !== undefined && this.#left(trial.at + 1000 * 2 ** trial.count) > 0) this.#put('R');
   }
 
-  /** Whether the same Redis runs there as when the host last answered. Each look that the host answers notes it again. */
-  #isRunKnown(name: string, { hostAnswers, runBesideHost }: NodeMemory): boolean {
-    return hostAnswers === true || runBesideHost === this.#runOf(name);
-  }
-
   #runOf(name: string): string {
     return `${name}#${this.#state.world.get(name).incarnation}`;
   }
@@ -463,7 +458,7 @@ class KeyWriter {
     }
     this.#put(node.restartingAt === undefined ? 0 : 1);
     this.#powerFence(node.fence ?? this.#state.status.powerFences?.find((one) => one.node === name));
-    this.#put(node.mayLackWatch === true ? 1 : 0, this.#isRunKnown(name, node) ? 1 : 0);
+    this.#put(node.mayLackWatch === true ? 1 : 0);
     if (node.askedIfOffAt !== undefined) this.#put('q', Math.max(0, this.#left(node.askedIfOffAt + 10_000)));
     if (node.preserved !== undefined)
       this.#put('K', this.#id(node.preserved.replicationId), node.preserved.offset);

@@ -10,7 +10,7 @@ import { leakClients } from '../../support/redis/leaked-clients.ts';
 import { until } from '../../support/redis/until.ts';
 import { type DormantNode, dormantNode, redisUnit } from './dormant-node.ts';
 import { group, shells, verdict } from './node-stage.ts';
-import { patiently, run, unit } from './resting-node.ts';
+import { patiently, run, unit, uptime } from './resting-node.ts';
 
 const fence = 'min-replicas-to-write';
 
@@ -95,6 +95,19 @@ describe('a Redis that turns the watchdog away, while the waker is connected', {
     assert.equal(await (await primary.admin()).ping(), 'PONG');
   });
 
+  for (const command of ['SUBSCRIBE news', 'MONITOR', 'SYNC'])
+    it(`loses leaked clients that have sent ${command}`, async (t) => {
+      const { stage, primary, client, replica, refuses } = await dormantNode(t);
+      await client.call('CONFIG', 'SET', 'repl-diskless-sync', 'no');
+      await replica.kill();
+      await leakClients(primary, command);
+      await client.call('CONFIG', 'SET', 'min-replicas-max-lag', '3');
+      await refuses();
+      assert.equal(verdict(await stage.run(['make-room', group, '4', redisUnit])), 'done');
+      const clients = String(await (await primary.admin()).call('CLIENT', 'LIST'));
+      assert.doesNotMatch(clients, /cmd=(subscribe|monitor|sync)/);
+    });
+
   it('is left to a controller that is connected to it', async (t) => {
     const node = await dormantNode(t);
     const { client, replica, renew, fill, write } = node;
@@ -177,6 +190,35 @@ describe('a Redis that turns the watchdog and its waker away', { concurrency: 4 
     await until('it has outlived the renewal', async () => (await extendedTo()) > first + 900, patiently);
     assert.equal(await stage.stateOf(unit), 'active');
     assert.equal(await write(), 'OK');
+  });
+
+  it('is not stopped while its replica rejects the credentials too, but once that is gone', async (t) => {
+    const node = await dormantNode(t);
+    for (const admin of [await node.replica.admin(), node.client])
+      await admin.call('CONFIG', 'SET', 'requirepass', 'changed-by-hand');
+    await node.client.call('CLIENT', 'KILL', 'TYPE', 'normal');
+    await node.promise();
+    await node.renew(1);
+    await assertSpared(node);
+    await node.replica.kill();
+    await node.exited();
+  });
+
+  it("is killed by the controller's repeated stop only once the first has had its time", async (t) => {
+    const { stage, primary, client, setting, exited } = await dormantNode(t);
+    const file = join((await setting('dir')) ?? '', (await setting('dbfilename')) ?? '');
+    const stop = async () => verdict(await stage.run(['stop-replaced', group, '4', redisUnit]));
+    await client.call('CONFIG', 'SET', 'save', '3600 1000000');
+    await rm(file, { force: true });
+    await mkdir(file);
+    assert.equal(await stop(), 'done');
+    await until('its save has failed', async () => /can't exit/.test(primary.log), patiently);
+    await stage.unit(redisUnit, 'deactivating', { MainPID: String(primary.pid) });
+    await stage.put(`${run}/stopped-at`, `${Math.round((await uptime()) + 600) * 100}\n`);
+    assert.deepEqual([await stop(), await client.ping()], ['done', 'PONG']);
+    await stage.put(`${run}/stopped-at`, '0\n');
+    assert.equal(await stop(), 'done');
+    await exited();
   });
 
   it('is not stopped on a node that runs no program and has no start record', async (t) => {

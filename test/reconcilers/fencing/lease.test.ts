@@ -5,10 +5,10 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import {
   leaseToldNow,
+  mayLackWatchNow,
   refusesWritesInMs,
   renewals,
   unitsEndedInMs,
-  watchDoubtNow,
 } from '../../../reconcilers/fencing/lease.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { groupOf, now, primaryView, silentFor } from '../group-of.ts';
@@ -153,43 +153,31 @@ test('of a host that answers, no lease is counted: it can be asked itself', () =
 });
 
 /** Which run of ct100's Redis answered while its host did not, and whether its watch is relied on to end its writes. */
-const runs: readonly (readonly [string, NodeMemory, string | undefined, boolean])[] = [
-  ['the same Redis answers as when the host last did', { runBesideHost: 'run-1' }, 'run-1', true],
-  [
-    'its Redis started since the host last answered (seed 340063)',
-    { runBesideHost: 'run-1' },
-    'run-2',
-    false,
-  ],
-  ['it did, and is out of reach by now', { runBesideHost: 'run-1', mayLackWatch: true }, undefined, false],
-  ['its Redis fell silent together with the host', { runBesideHost: 'run-1' }, undefined, true],
-  ['a new controller has heard its Redis, and never its host', {}, 'run-1', false],
-  ['a new controller has heard neither', {}, undefined, true],
+const runs: readonly (readonly [
+  string,
+  { beside?: string; mayLackWatch?: true },
+  string | undefined,
+  boolean,
+])[] = [
+  ['the same Redis answers as when the host last did', { beside: 'run-1' }, 'run-1', true],
+  ['its Redis started since the host last answered (seed 340063)', { beside: 'run-1' }, 'run-2', false],
+  ['it did, and is out of reach by now', { beside: 'run-1', mayLackWatch: true }, undefined, false],
+  ['its Redis fell silent together with the host', { beside: 'run-1' }, undefined, true],
+  ['no run is on record, and only its Redis answers', {}, 'run-1', false],
+  ['no run is on record, and neither answers', {}, undefined, true],
 ];
 
-for (const [what, known, runId, isRelied] of runs)
+for (const [what, { beside, ...known }, runId, isRelied] of runs)
   test(`a watch ${isRelied ? 'ends' : 'may not end'} the writes of a node when ${what}`, () => {
     const redis = runId === undefined ? ({ state: 'silent' } as const) : primaryView({ runId });
     const memory = { ...known, hostSilentSince: before(60), aloneSince: before(60) };
-    const look = { redis, host: { state: 'silent' }, memory } as const;
+    const recorded = { lease: { state: 'armed', seconds: 15, runId: beside } } as const;
+    const look = { redis, host: { state: 'silent' }, memory, recorded } as const;
     const node = nodeOf(groupOf({ nodes: { ct100: look } }), 'ct100');
-    const after = { ...node, memory: { ...memory, ...watchDoubtNow(node) } };
+    const after = { ...node, memory: { ...memory, mayLackWatch: mayLackWatchNow(node) } };
     assert.equal(refusesWritesInMs(after, now) !== undefined, isRelied);
     // Its programs have ended with the machine, if that was restarted.
     assert.equal(unitsEndedInMs(after, now), 0);
-  });
-
-for (const [runId, isRelied] of [
-  ['run-1', true],
-  ['run-2', false],
-] as const)
-  test(`a new controller that has heard only Redis ${isRelied ? 'relies on the watch beside the recorded run' : 'doubts the watch beside another run'}`, () => {
-    const recorded = { lease: { state: 'armed', seconds: 5, runId: 'run-1' } } as const;
-    const memory = { hostSilentSince: before(60), aloneSince: before(60) };
-    const look = { redis: primaryView({ runId }), host: { state: 'silent' }, memory, recorded } as const;
-    const node = nodeOf(groupOf({ nodes: { ct100: look } }), 'ct100');
-    const after = { ...node, memory: { ...memory, ...watchDoubtNow(node) } };
-    assert.equal(refusesWritesInMs(after, now) !== undefined, isRelied);
   });
 
 const heard: NodeMemory = { hostAnswers: true };

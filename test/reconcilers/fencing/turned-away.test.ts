@@ -4,15 +4,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
+import { cannotBeClosed } from '../../../reconcilers/fencing/lease.ts';
 import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
-import { failedStops, replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
+import { noteLook } from '../../../reconcilers/note-look.ts';
+import { replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
 import { ofAnotherNode } from '../../../reconcilers/transition/progress.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { endProcess, isShut, takesWrites } from '../../support/node/server.ts';
 import { killWatchdogUnit, restartWatchdog } from '../../support/node/watchdog.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
-import { ago, groupOf, machine, type NodeTerms, now, primaryView } from '../group-of.ts';
+import { ago, groupOf, machine, type NodeTerms, primaryView } from '../group-of.ts';
 
 async function watchedGroup({ stopsRedis = true, hasHook = true } = {}): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b'], 15);
@@ -293,13 +296,29 @@ for (const [what, isStopped, nodes, history = [failover]] of stops)
     assert.deepEqual(replacedPrimaryStops(group, nodeOf(group, 'ct100')), expected);
   });
 
-test('a replaced primary that still replies long after its stop is killed, and one that saves is not', () => {
-  const kills = (redis: NodeTerms['redis'] = { state: 'silent' }, seconds = 20): number => {
-    const host = machine('stopped', { redisUnit: plainUnit('redis-server.service', 'stopping') });
-    const memory = { redisProcess: { says: 'stopping', since: now - seconds * 1000 } } as const;
-    const nodes = { ct101: { ...wrongPassword, redis, host, memory } };
-    const group = groupOf({ nodes, status: { history: [failover] } });
-    return failedStops(group, nodeOf(group, 'ct100')).length;
+test('the stop of a replaced primary is repeated while it replies, but not while it saves or with an older script', () => {
+  const stops = (redis: NodeTerms['redis'] = { state: 'silent' }, script = {}): number => {
+    const host = machine('stopped', { redisUnit: plainUnit('redis-server.service', 'stopping'), ...script });
+    const group = groupOf({
+      nodes: { ct101: { ...wrongPassword, redis, host } },
+      status: { history: [failover] },
+    });
+    return replacedPrimaryStops(group, nodeOf(group, 'ct100')).length;
   };
-  assert.deepEqual([kills(wrongPassword.redis), kills(wrongPassword.redis, 5), kills()], [1, 0, 0]);
+  const { redis } = wrongPassword;
+  assert.deepEqual([stops(redis), stops(), stops(redis, { isOutdated: true })], [1, 0, 0]);
+});
+
+test("after any node has rejected the credentials, no promotion counts on the watchdog's stop of Redis", () => {
+  const host = machine('running', { lease: { state: 'armed', stopsRedis: true } });
+  const full: NodeTerms = { redis: { state: 'unusable', detail: 'maxclients' }, host };
+  const afterProbe = (nodes: Record<string, NodeTerms>) => nodeMemory(noteLook(groupOf({ nodes })), 'ct100');
+  const waitsInPartition = (nodes: Record<string, NodeTerms>): boolean => {
+    const cutOff = { redis: { state: 'silent' }, host: { state: 'silent' } } as const;
+    const memory = afterProbe({ ct100: { ...cutOff, memory: afterProbe(nodes) } });
+    return cannotBeClosed(nodeOf(groupOf({ nodes: { ct100: { ...cutOff, memory } } }), 'ct100'));
+  };
+  assert.equal(waitsInPartition({ ct100: full }), false);
+  assert.equal(waitsInPartition({ ct100: { ...wrongPassword, host } }), true);
+  assert.equal(waitsInPartition({ ct100: full, ct101: wrongPassword }), true);
 });

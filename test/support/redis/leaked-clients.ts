@@ -6,7 +6,7 @@ import { until } from './until.ts';
 const maxclients = 32;
 
 /** Opens connections until the server turns one away. They end with the server at the latest. */
-export async function leakClients(server: RedisServer) {
+export async function leakClients(server: RedisServer, command = 'PING') {
   const admin = await server.admin();
   await admin.config('SET', 'maxclients', String(maxclients));
   const sockets: Socket[] = [];
@@ -14,7 +14,7 @@ export async function leakClients(server: RedisServer) {
     const socket = connect(server.port, server.host).on('error', () => undefined);
     sockets.push(socket);
     // A server that turns a client away says so unasked. Any other reply shows that it has let this one in.
-    socket.write('PING\r\n');
+    socket.write(`${command}\r\n`);
     reply = String((await once(socket, 'data'))[0]);
   }
   const rejected = async () => Number(/rejected_connections:(\d+)/.exec(await admin.info('stats'))?.[1]);

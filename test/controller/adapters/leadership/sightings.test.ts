@@ -24,15 +24,3 @@ test("a term knows when the replica last heard its primary, by the term's own cl
   sightings.note({ observation: seen('down', 5_900), now: 6_000 });
   assert.equal(nodeMemory(sightings.memory(700_000), 'b').heard?.at, 700_000 - 5_000 - 100 - 1_000);
 });
-
-test('a term knows a Redis as watched only if it was seen beside a running watchdog', () => {
-  const sightings = new Sightings(() => 0);
-  const after = (runId: string, host: object) => {
-    const nodes = [{ name: 'a', host, redis: { state: 'answers', role: 'primary', runId } }];
-    sightings.note({ observation: { nodes } as unknown as Observation, now: 0 });
-    return nodeMemory(sightings.memory(0), 'a').runBesideHost;
-  };
-  assert.equal(after('first', { state: 'answers', lease: { state: 'armed' } }), 'first');
-  assert.equal(after('second', { state: 'silent' }), 'first');
-  assert.equal(after('second', { state: 'answers', lease: { state: 'absent' } }), undefined);
-});
