@@ -24,14 +24,18 @@ export const isSameMachine = (one: NodeSpec, other: NodeSpec): boolean =>
 /**
  * The spec in force, and status in its terms. A node that status lists as needed outlives its entry in `spec.nodes`: it
  * stays, and counts as drained. If a new entry has its address, the node is renamed instead, and status follows.
+ * `previous` is the last spec in force, which has the fence over SSH that status lacks.
  */
-export function withMembers({ spec, status }: Recorded): Recorded {
+export function withMembers({ spec, status }: Recorded, previous?: FailoverGroupSpec): Recorded {
   const removed: Member[] = [];
   let current = status;
   for (const { name, node: text } of status.internal?.members ?? []) {
     // An earlier release carries the list along without updating it.
     if (hasName(spec.nodes, name) || !hasName(status.nodes, name)) continue;
-    const node = readNode(name, text);
+    const fence = spec.ssh && previous?.nodes.find((one) => one.name === name)?.fence;
+    const node = attempt(
+      () => nodeSpec.safeParse({ ...(fence && { fence }), ...JSON.parse(text), name }).data,
+    );
     if (node === undefined) continue;
     const heir = spec.nodes.find((other) => isSameMachine(node, other));
     if (heir === undefined) removed.push({ ...reachableWith(spec, node), isRemoved: true });
@@ -47,9 +51,10 @@ export function withMembers({ spec, status }: Recorded): Recorded {
 /** The same for a whole document. Unchanged parts keep their identity. */
 export function groupInForce<T extends { readonly group: FailoverGroup; readonly status: Status }>(
   stored: T,
+  previous?: FailoverGroupSpec,
 ): T {
   const { group } = stored;
-  const { spec, status } = withMembers({ spec: group.spec, status: stored.status });
+  const { spec, status } = withMembers({ spec: group.spec, status: stored.status }, previous);
   return { ...stored, group: spec === group.spec ? group : { ...group, spec }, status };
 }
 
@@ -67,10 +72,6 @@ export const memberOnRecord = ({ name, redis, ssh, local, fence }: NodeSpec) => 
 
 const hasName = (nodes: readonly { readonly name: string }[] | undefined, name: string): boolean =>
   nodes?.some((node) => node.name === name) === true;
-
-function readNode(name: string, text: string): NodeSpec | undefined {
-  return attempt(() => nodeSpec.safeParse({ ...JSON.parse(text), name }).data);
-}
 
 /** The SSH credentials may have left the spec together with the last host. */
 function reachableWith(spec: FailoverGroupSpec, node: NodeSpec): NodeSpec {

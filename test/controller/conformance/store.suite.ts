@@ -90,6 +90,37 @@ export function storeSuite(name: string, raise: () => Promise<StoreStage>): void
     }
   });
 
+  scene(
+    'keeps the SSH fence of a removed primary, outside status',
+    async ({ one, stage, store, changes }) => {
+      const fence = {
+        ssh: { host: '127.0.0.1', port: 22, user: 'root' },
+        command: ['power', 'off', '-P', 'made-up'],
+        confirm: { command: ['power', 'status'], stdout: 'off' },
+      };
+      const removed = { name: 'c', redis: { host: '127.0.0.1', port: 7002 }, fence };
+      const { spec, ...document } = group('one');
+      const isInCluster = one.includes('/');
+    const source = isInCluster ? { secretKeyRef: { name: 'ssh', key: 'key' } } : { env: 'SSH_KEY' };
+      const ssh = { privateKeyFrom: source, knownHostsFrom: source };
+      const inForce = () => store.get(one)?.group.spec;
+      await stage.put({ ...document, spec: { ...spec, ssh, nodes: [...spec.nodes, removed] } });
+      await changes.until(() => inForce()?.nodes.length === 3);
+      const nodes = [{ name: 'c', role: 'primary' as const, reachable: true }];
+      const needing = {
+        ...status,
+        currentPrimary: 'c',
+        nodes,
+        internal: { members: [memberOnRecord(removed)] },
+      };
+      await store.writeStatus(one, needing, store.get(one)?.version ?? '');
+      await stage.put({ ...document, spec: { ...spec, ssh, primary: 'b' } });
+      await changes.until(() => inForce()?.primary === 'b');
+      assert.deepEqual(inForce()?.nodes[0]?.fence, fence);
+      assert.doesNotMatch(JSON.stringify(store.get(one)?.status), /made-up/);
+    },
+  );
+
   scene('keeps status over a restart, and the generation with it', async ({ one, stage, store }) => {
     const generation = store.get(one)?.group.metadata.generation;
     assert.deepEqual(await store.writeStatus(one, status, store.get(one)?.version ?? ''), {

@@ -47,6 +47,7 @@ export class FileStore implements StorePort {
   readonly #files = new Map<string, GroupFile>();
   /** The file in use for each group, by the group's name. */
   readonly #owners = new Map<string, ManagedGroup>();
+  readonly #lastRead = new WeakMap<ManagedGroup, StoredGroup>();
   readonly #options: FileStoreOptions;
   #folder = '';
   #skipped: readonly FileProblem[] = [];
@@ -99,7 +100,7 @@ export class FileStore implements StorePort {
     // The reader's directory and environment are unknown, so only the service's own folder goes without saying.
     const inFolder =
       this.#path === serviceFolder ? optionsAmong(this.#files.size + this.#shadowed.length, key) : undefined;
-    return groupInForce({
+    const written = {
       key,
       group,
       status: record.value.status,
@@ -107,7 +108,10 @@ export class FileStore implements StorePort {
       commandOptions: optionsForFile(source.file, serviceFolder, inFolder),
       ...(problem === undefined ? {} : { problem }),
       ...(this.#skipped.length === 0 ? {} : { skippedFiles: this.#skipped }),
-    });
+    };
+    const stored = groupInForce(written, this.#lastRead.get(owner)?.group.spec);
+    this.#lastRead.set(owner, stored);
+    return stored;
   }
 
   /** A file without a valid group has no status. The other groups report it as `skippedFiles`. */

@@ -43,6 +43,8 @@ interface Known {
   readonly spec: string | undefined;
   /** What `get` gave last. Each pass asks several times. */
   stored?: StoredGroup;
+  /** What it gave for an earlier version. */
+  readonly previous: StoredGroup | undefined;
 }
 
 /** The versions of an object that the watch reported while a write of ours was in progress. */
@@ -143,7 +145,7 @@ export class KubernetesStore implements StorePort {
     if (known.stored?.status === status && known.stored.unknownToCrd === unknownToCrd) return known.stored;
     const problem = problemOf(object);
     const [namespace, name] = key.split('/');
-    known.stored = groupInForce({
+    const written: StoredGroup = {
       key,
       commandOptions: optionsOf({ namespace, group: name }),
       group: { ...good, metadata: { ...good.metadata, generation: object.generation } },
@@ -152,7 +154,8 @@ export class KubernetesStore implements StorePort {
       ...(problem === undefined ? {} : { problem }),
       ...(unknownToCrd === undefined ? {} : { unknownToCrd }),
       ...(object.deleting ? { retiring: true } : {}),
-    });
+    };
+    known.stored = groupInForce(written, known.previous?.group.spec);
     return known.stored;
   }
 
@@ -353,7 +356,8 @@ export class KubernetesStore implements StorePort {
     const kept = (before?.object.uid === read.uid ? before.spec : undefined) ?? read.lastValidSpec;
     const spec = read.document.ok ? JSON.stringify(object.spec) : kept;
     const good = read.document.ok ? read.document.group : withSpec(object, spec);
-    this.#known.set(key, { raw: object, object: read, version: read.version, good, spec });
+    const previous = before?.stored ?? before?.previous;
+    this.#known.set(key, { raw: object, object: read, version: read.version, good, spec, previous });
     return 'changed';
   }
 }

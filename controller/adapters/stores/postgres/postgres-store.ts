@@ -27,6 +27,8 @@ interface Read {
   readonly rows: GroupRows | undefined;
   /** By text, so that a spec stays the same object while only status changes. */
   readonly documents: ReadonlyMap<string, ParsedGroup>;
+  /** What `get` gave last. */
+  stored: StoredGroup | undefined;
 }
 
 /** The groups of a PostgreSQL database, as its mirror has them. The mirror outlives the store. */
@@ -59,14 +61,17 @@ export class PostgresStore implements StorePort {
   }
 
   get(key: string): StoredGroup | undefined {
-    const { rows, status } = this.#rowsOf(key);
+    const read = this.#rowsOf(key);
+    const { rows, status } = read;
     if (rows?.inForce === undefined) return undefined;
     const commandOptions = optionsForDatabase(this.#mirror.table.database.file, key, this.#allNames());
-    return groupInForce({
+    const written = {
       ...{ key, group: rows.inForce.group, status: rows.status, version: String(status?.revision ?? 0) },
       ...(rows.parsed.ok ? {} : { problem: problemOf(rows) }),
       commandOptions,
-    });
+    };
+    read.stored = groupInForce(written, read.stored?.group.spec);
+    return read.stored;
   }
 
   rejected(key: string): RejectedGroup | undefined {
@@ -136,7 +141,7 @@ export class PostgresStore implements StorePort {
       documents.set(text, parsed);
       return parsed;
     });
-    const read = { spec, status, rows, documents };
+    const read = { spec, status, rows, documents, stored: known?.stored };
     // A client may ask for any name.
     if (spec !== undefined) this.#read.set(group, read);
     return read;
