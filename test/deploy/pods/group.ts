@@ -19,6 +19,16 @@ export interface Terms {
 export const accepts = (pod: Pod, key: string): Promise<unknown> =>
   until(`a write on ${pod.host}`, async () => (await pod.cli('set', key, '1')) === 'OK', slowly);
 
+/**
+ * A ready standby may lag. After a diskless resync, Redis even holds back later writes until the standby's next
+ * acknowledgement, for up to a second.
+ */
+async function haveSameOffset(pods: readonly Pod[]): Promise<boolean> {
+  const replies = await Promise.all(pods.map((pod) => pod.cli('info', 'replication')));
+  const offsets = replies.map((info) => /^master_repl_offset:(\d+)/m.exec(info)?.[1]);
+  return offsets.every((offset) => offset !== undefined && offset === offsets[0]);
+}
+
 /** A new group of these pods: it has no record, and knows no other password than `secret`. */
 export function manage(
   network: PodNetwork,
@@ -63,7 +73,8 @@ export function manage(
   };
   const isSettled = async (): Promise<boolean> =>
     status().conditions?.some((one) => one.type === 'FailoverReady' && one.status === 'True') === true &&
-    (await Promise.all(pods.map((pod) => pod.hook('ready')))).every(Boolean);
+    (await Promise.all(pods.map((pod) => pod.hook('ready')))).every(Boolean) &&
+    (await haveSameOffset(pods));
   const settled = () =>
     until('a group that could fail over', isSettled, slowly).catch((cause) =>
       assert.fail(`${cause}\n${log}`),
