@@ -63,7 +63,7 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
   const { replicationId, offset } = stream;
   const memoryBytes = view.usedMemoryBytes;
   const isUrgent = before !== undefined && !isFirstPart;
-  const { summary, bytes, sha256 } = await upload(terms, files.data, stream);
+  const { summary, bytes, sha256 } = await upload(store, files.data, stream);
   say?.('reading it back to verify it');
   const open = (): AsyncIterable<Buffer> =>
     watched(readBackup(store, { id, format, sha256 }), () => signal?.throwIfAborted());
@@ -108,17 +108,14 @@ async function unusedSecond(store: BackupStore): Promise<number> {
 
 /** Checks the RDB while it packs and stores it. */
 async function upload(
-  { store, signal }: Pick<BackupTerms, 'store' | 'signal'>,
+  store: BackupStore,
   name: string,
   { content, close }: Pick<RdbStream, 'content' | 'close'>,
 ): Promise<Pick<Manifest, 'bytes' | 'sha256'> & { readonly summary: RdbSummary }> {
   const reader = new RdbReader();
   const hash = createHash('sha256');
   let bytes = 0;
-  const parsed = watched(content, (chunk) => {
-    signal?.throwIfAborted();
-    reader.feed(chunk);
-  });
+  const parsed = watched(content, (chunk) => reader.feed(chunk));
   const hashed = watched(gzipped(parsed), (chunk) => {
     hash.update(chunk);
     bytes += chunk.length;
