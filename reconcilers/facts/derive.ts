@@ -43,10 +43,11 @@ function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeOb
 export function derive(situation: Situation): GroupFacts {
   const { spec, generation, overrides, status, observation, memory, now } = situation;
   const looks = spec.nodes.map((node) => withOrigin(probeOf(node, observation), memory.nodes[node.name]));
+  const drained = drainedNodes(situation);
   const seen = looks.map((look, at) =>
     withPortOfUnit(
       withoutIdleUnit(
-        looked(look, spec.nodes[at], { looks, spec, comparisons: observation.comparisons }),
+        looked(look, spec.nodes[at], { looks, spec, drained, comparisons: observation.comparisons }),
         situation,
       ),
     ),
@@ -63,7 +64,7 @@ export function derive(situation: Situation): GroupFacts {
     askedAt: observation.askedAt ?? now,
     absences: observation.absences,
     held: heldUnits(situation),
-    drained: drainedNodes(situation),
+    drained,
     heartbeats: observation.heartbeats ?? [],
     rehearsals: observation.rehearsals ?? {},
     pods: observation.pods,
@@ -103,13 +104,12 @@ export function withMemory(group: GroupFacts, memory: Memory): GroupFacts {
 export function nodeOf(group: GroupFacts, name: string): NodeFacts {
   return (
     group.nodes.find((node) => node.name === name) ??
-    remembered(looked(unseen(name), undefined, { looks: [], spec: group.spec }), group)
+    remembered(looked(unseen(name), undefined, { looks: [], spec: group.spec, drained: [] }), group)
   );
 }
 
-interface Surroundings {
+interface Surroundings extends Pick<GroupFacts, 'spec' | 'drained'> {
   readonly looks: readonly NodeObservation[];
-  readonly spec: FailoverGroupSpec;
   readonly comparisons?: Observation['comparisons'];
 }
 
@@ -128,7 +128,7 @@ function looked(
     isDnsSilent,
   }: NodeObservation,
   spec: NodeSpec | undefined,
-  { looks, spec: group, comparisons }: Surroundings,
+  { looks, spec: group, drained, comparisons }: Surroundings,
 ): NodeFacts {
   const data = redis.state === 'answers' ? redis : undefined;
   const replica = data?.role === 'replica' ? data : undefined;
@@ -154,6 +154,8 @@ function looked(
       host.state === 'none'
         ? redis.state === 'answers' && redis.isStopping === true
         : host.state === 'answers' && host.leaving !== undefined,
+    isDrained: drained.some((one) => one.name === name),
+    isNeverPromoted: data?.priority === 0,
     hasController: spec?.local !== undefined || hasController === true,
     data,
     primary: data?.role === 'primary' ? data : undefined,

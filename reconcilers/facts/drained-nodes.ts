@@ -1,7 +1,7 @@
 import { drainAnnotation } from '../../crd/annotations.ts';
 import type { Advice } from '../reasons.ts';
 import { say } from './advice.ts';
-import type { GroupFacts } from './group-facts.ts';
+import type { GroupFacts, NodeFacts } from './group-facts.ts';
 import { type InForce, inForce } from './in-force.ts';
 import { isRemoved } from './members.ts';
 import { understudy } from './operator-command.ts';
@@ -28,20 +28,12 @@ export const drainedNodes = ({
     return inForce(subject, commands, { status, now, wall });
   });
 
-export const isDrained = (
-  { drained }: { readonly drained: readonly InForce[] },
-  node: { readonly name: string },
-): boolean => drained.some(({ name }) => name === node.name);
-
 /**
  * Whether the node has been a standby during its drain. Its programs may then be half installed, so none starts there, even if
  * it is promoted for its data. Until a drained primary has handed over, its programs are kept running.
  */
-export function isVacated(
-  group: Pick<GroupFacts, 'drained' | 'status'>,
-  { name }: { readonly name: string },
-): boolean {
-  if (!isDrained(group, { name })) return false;
+export function isVacated(group: Pick<GroupFacts, 'status'>, { name, isDrained }: NodeFacts): boolean {
+  if (!isDrained) return false;
   const { currentPrimary = name, transition, failedAttempt, internal } = group.status;
   const target = transition?.kind === 'Failover' ? undefined : transition?.to;
   const isInUse = [currentPrimary, transition?.from, target, failedAttempt?.back].includes(name);

@@ -36,6 +36,10 @@ export interface NodeFacts {
   readonly runsOutsideUnit: boolean;
   /** Redis is about to stop there, and may wait for that until another node is primary. */
   readonly isLeaving: boolean;
+  /** It is among the group's `drained`. */
+  readonly isDrained: boolean;
+  /** Its Redis answers with replica-priority 0. */
+  readonly isNeverPromoted: boolean;
   /** The controller runs on this node's machine. */
   readonly hasController: boolean;
   /** The answers of its Redis, and the same by its role; undefined where it does not answer. */

@@ -1,7 +1,7 @@
 import type { Due } from '../../crd/spec/schedule-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { withFields } from '../fields.ts';
-import { type Clocks, instantOf, onWall, stamp } from './time/wall-clock.ts';
+import { type Clocks, instantOf, isDatedAhead, onWall, stamp } from './time/wall-clock.ts';
 
 interface Recorded {
   readonly schedule?: string | undefined;
@@ -45,8 +45,7 @@ export function recordedRun(
   time: string,
   { at, before }: LastDue,
 ): number | undefined {
-  const written = Date.parse(time);
-  return written < onWall(wall, now) + Math.min(aheadMs, at - before) ? written : undefined;
+  return isDatedAhead(time, onWall(wall, now), Math.min(aheadMs, at - before)) ? undefined : Date.parse(time);
 }
 
 /** The same if a step of the clock gives two readings: the later one, so that no step makes a run look missed. */

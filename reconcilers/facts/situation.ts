@@ -41,7 +41,7 @@ export interface Situation {
   readonly observation: Observation;
   readonly memory: Memory;
   readonly now: number;
-  readonly wall?: Wall;
+  readonly wall: Wall;
   /** Why a newer document is not used and this older one still is. */
   readonly problem?: Finding;
   /** How a command names this group: `--file /etc/group.yaml`. Absent: it finds the group by itself. */

@@ -1,12 +1,12 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, NodeStatus, Status } from '../../crd/status.ts';
 import { isSame } from '../facts/is-same.ts';
-import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
+import { agreedWall, instantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { inOrder, isSameFinding } from './reported.ts';
 
 /** The expiry of a past event is not worth a status write, so readers of the record filter. */
-export const recordedFindings = ({ findings = [] }: Status, now: number, wall?: Wall): ReportedFinding[] =>
+export const recordedFindings = ({ findings = [] }: Status, now: number, wall: Wall): ReportedFinding[] =>
   findings.filter(({ until }) => until === undefined || instantOf(wall, until) > now);
 
 /**
@@ -15,7 +15,7 @@ export const recordedFindings = ({ findings = [] }: Status, now: number, wall?: 
  */
 export function currentStatus(recorded: Status, probed: Status, now: number): Status {
   if (recorded.conditions === undefined) return probed;
-  const findings = recordedFindings(recorded, now);
+  const findings = recordedFindings(recorded, now, agreedWall);
   if (!isBehind(recorded, probed)) return { ...recorded, findings };
   const isWorse = (seen: Condition): boolean =>
     !isWell(seen) && (recorded.conditions ?? []).every((known) => known.type !== seen.type || isWell(known));

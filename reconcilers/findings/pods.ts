@@ -2,7 +2,6 @@
 import type { Remedy } from '../../crd/finding-status.ts';
 import type { Fault } from '../../crd/status/internal-status.ts';
 import { joined, runOn, say, theController } from '../facts/advice.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
 import { chartPodOf, domainIn, isDataCarriedOn, podNamedBy } from '../facts/pods.ts';
@@ -69,7 +68,7 @@ function doubtfulDomain({ nodes, pods, now }: GroupFacts, isOnRecord: boolean): 
 /** undefined: the node's pod is not lost. Without a machine, it has no address. */
 export function podLoss(group: GroupFacts, node: NodeFacts): Pick<Fault, 'machine'> | undefined {
   const since = node.memory.podAbsence?.silentSince;
-  if (since === undefined || isDrained(group, node)) return undefined;
+  if (since === undefined || node.isDrained) return undefined;
   const recorded = faultOn(group.status, node.name, Reason.PodLost);
   if (group.pods === undefined) return recorded;
   const place = group.pods[node.name];

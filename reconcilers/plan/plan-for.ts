@@ -4,7 +4,6 @@ import { blockedBy } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { wantedPrograms } from '../facts/programs/held-units.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
@@ -193,7 +192,7 @@ function hasNobody(group: GroupFacts, primary: NodeFacts): boolean {
     const awayMs = watchedMs(group, node.memory.outOfSyncSince ?? now);
     const isUnreachable = node.data === undefined && awayMs >= spec.failover.unreachableAfterSeconds * 1000;
     const isAway = node.isLeaving || isUnreachable;
-    return isDrained(group, node) || (isAway && isDown) || awayMs >= mayComeBackMs;
+    return node.isDrained || (isAway && isDown) || awayMs >= mayComeBackMs;
   });
 }
 

@@ -14,7 +14,7 @@ const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
  * Assigns each former primary whose Redis is down or has started closed, so that its host never opens it. Without `primary`,
  * no node may accept writes.
  */
-export function assignments({ nodes }: Pick<GroupFacts, 'nodes'>, primary?: string): Effect[] {
+export function assignments(nodes: readonly NodeFacts[], primary?: string): Effect[] {
   return nodes
     .filter(({ name, data }) => name !== primary && (data === undefined || isClosedSinceStart(data)))
     .filter(({ host }) => host.state === 'answers' && host.assignment?.role === 'primary')

@@ -1,6 +1,5 @@
 import type { Status } from '../../crd/status.ts';
 import type { Repairing } from '../action.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
 import { mayRunCommands } from '../facts/replication/server-abilities.ts';
@@ -45,7 +44,7 @@ const switchoverFirstMs = 30_000;
 /** Redis reports a failed snapshot until another one succeeds, and tries again only when a save point is due. */
 export function saveRetries(group: GroupFacts, primary: NodeFacts): Repairing {
   const repairs = group.nodes
-    .filter((node) => couldSaveNow(node) && !isDrained(group, node) && isSafeToSave(group, node, primary))
+    .filter((node) => couldSaveNow(node) && !node.isDrained && isSafeToSave(group, node, primary))
     .map(({ name }): Repair => ({ kind: 'failedSaves', node: name }))
     .filter((repair) => mayRepair(group, repair));
   return { actions: repairs.map(({ node }) => ({ kind: 'saveSnapshot', node })), repairs };

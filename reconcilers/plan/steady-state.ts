@@ -57,7 +57,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
     ...stops,
     ...start.actions,
     ...endUnits(primary, toEnd(group, primary), group.now),
-    ...assignments(group, primary.name),
+    ...assignments(group.nodes, primary.name),
     ...replacedPrimaryStops(group, primary),
     ...guardActions(group, primary),
     ...replicas.actions /* safeguard: repoint-replicas */,

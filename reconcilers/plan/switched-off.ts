@@ -1,7 +1,6 @@
 import { canPowerOn, type FenceSpec, wantsPowerOn } from '../../crd/spec/fence-spec.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say, theController } from '../facts/advice.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { shellWord } from '../facts/shell-word.ts';
@@ -61,11 +60,11 @@ function foundOff({ name }: NodeFacts, fence: FenceSpec): Finding {
 }
 
 /** A node whose machine is off does not come back by itself. */
-export function switchedOff(group: Pick<GroupFacts, 'drained'>, node: NodeFacts): Finding | undefined {
+export function switchedOff(node: NodeFacts): Finding | undefined {
   const fence = node.spec?.fence;
   if (fence === undefined || !isSilent(node)) return undefined;
   if (node.fence?.proof === 'PoweredOff' && node.powerFence?.offByOrder === false)
-    return isDrained(group, node) ? undefined : foundOff(node, fence);
+    return node.isDrained ? undefined : foundOff(node, fence);
   if (!isSwitchedOff(node) && !isBooting(node)) return undefined;
   const state =
     node.memory.switchedOnAt === undefined || hasFailedOn(node) ? 'is off' : 'does not answer yet';

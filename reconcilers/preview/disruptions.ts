@@ -1,5 +1,4 @@
-import { derive } from '../facts/derive.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
+import { derive, nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import type { Situation } from '../facts/situation.ts';
@@ -74,7 +73,7 @@ const isStopPlanned = (decision: Decision | undefined, node: string, unit: strin
 
 function moveOf(group: GroupFacts, decision: Decision | undefined): Disruption | undefined {
   const { change, blocked, current: from = primaryIn(group) } = decision?.verdict ?? {};
-  const away = isDrained(group, { name: from }) ? 'a node that is not drained' : undefined;
+  const away = nodeOf(group, from).isDrained ? 'a node that is not drained' : undefined;
   const to = change?.to ?? requestOf(group, from)?.to ?? away;
   if (to === undefined || to === from) return undefined;
   if (decision === undefined || change !== undefined)
@@ -87,7 +86,7 @@ function moveOf(group: GroupFacts, decision: Decision | undefined): Disruption |
 function automaticFailback(group: GroupFacts): Disruption | undefined {
   const { primary, failback } = group.spec;
   if (failback.policy !== 'Automatic' || primary === primaryIn(group)) return undefined;
-  if (isFailbackUpToPerson(group, primary) || isDrained(group, { name: primary })) return undefined;
+  if (isFailbackUpToPerson(group, primary) || nodeOf(group, primary).isDrained) return undefined;
   const message = `The primary would fail back to ${primary} as soon as spec.failback allows it.`;
   return { kind: 'move', when: 'later', message };
 }

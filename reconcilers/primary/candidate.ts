@@ -3,7 +3,7 @@ import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';
 import { whyNoResync } from '../facts/causes/resync-wait.ts';
-import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
+import { howToUndrain } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
 import { lastSightOf, pastOf } from '../facts/last-seen.ts';
@@ -27,8 +27,8 @@ import { appliedEveryWrite, heardEnough, isCloseBehind, orGiveUp, wasNotEmptied 
 import { howToStart, howToWake, standbyWayBack } from './remedy.ts';
 import { branchedOff, followsOlderData, isStale } from './stale-primary.ts';
 
-const mayBePromoted: Check<Candidacy> = ({ group, node, data }) =>
-  data.priority === 0
+const mayBePromoted: Check<Candidacy> = ({ group, node }) =>
+  node.isNeverPromoted
     ? {
         reason: Reason.CandidatePriorityZero,
         ...say`${node.name} has replica-priority 0, so it never becomes primary. To allow it, run on ${node.name}: ${lastingRedisCommand(group.spec, node, ['CONFIG', 'SET', 'replica-priority', '100'])}`,
@@ -155,7 +155,7 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   const { name, data } = node;
   // Where programs do not stay up on the new primary, the one before is better than none.
   const isWayBack = name === from.name || group.status.failedAttempt?.back === name;
-  if (isDrained(group, node) && !isWayBack && succession.despiteDrain !== true)
+  if (node.isDrained && !isWayBack && succession.despiteDrain !== true)
     return {
       reason: Reason.NodeDrained,
       ...say`${name} is drained: it may be switched off, so it does not take over. ${howToUndrain(group, name)}`,

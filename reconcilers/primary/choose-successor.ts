@@ -1,4 +1,3 @@
-import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { pastOf } from '../facts/last-seen.ts';
 import { isDataAccepted } from '../facts/situation.ts';
@@ -54,7 +53,7 @@ function drainedRescuers(group: GroupFacts, from: NodeFacts, eligible: readonly 
   if (others.length === 0 && !isStale(group, from)) return [];
   return othersThan(group.nodes, from).filter(
     (node) =>
-      isDrained(group, node) &&
+      node.isDrained &&
       others.every((other) => outranks(group, node, other)) &&
       whyNotTakeOver({ group, node, from, planned: false, despiteDrain: true }) === undefined,
   );

@@ -3,7 +3,6 @@ import { failedSave } from '../facts/causes/failed-save.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isRemoved } from '../facts/members.ts';
 import type { HostView } from '../facts/observation.ts';
@@ -186,7 +185,7 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
  * spec may stop at any moment, so it waits for no target at all while another node can take over.
  */
 function wouldKeep(group: GroupFacts, from: NodeFacts, asked: Request): boolean {
-  if (isDrained(group, from) && isDrained(group, { name: asked.to })) return true;
+  if (from.isDrained && nodeOf(group, asked.to).isDrained) return true;
   if (!isRemoved(from.spec) || group.status.transition !== undefined) return false;
   const isReady = (to: NodeFacts): boolean => whyNotSwitchOver({ group, from, to }) === undefined;
   return !isReady(nodeOf(group, asked.to)) && successorsOf(group, from).some(isReady);
@@ -255,7 +254,7 @@ export function extraPrimaries(nodes: readonly NodeFacts[], current: string): No
 }
 
 function whyItGoes(group: GroupFacts, node: NodeFacts): Request['cause'] | undefined {
-  if (isDrained(group, node)) return Reason.NodeDrained;
+  if (node.isDrained) return Reason.NodeDrained;
   if (node.isLeaving) return Reason.NodeStopping;
   return awaitsPowerOff(group, node) ? Reason.PowerOffPending : undefined;
 }

@@ -36,9 +36,8 @@ export function expectedPrimary(group: GroupFacts): Expected {
     return { kind: 'node', node: transition.to };
   const recorded = group.nodes.find(({ name }) => name === currentPrimary);
   if (recorded === undefined) return firstPrimary(group);
-  const present =
-    laterPrimary(group, recorded) ?? (recorded.data === undefined ? presentPrimary(group) : undefined);
-  if (present !== undefined) return { kind: 'node', node: present.name, adopted: 'first' };
+  const later = laterPrimary(group, recorded);
+  if (later !== undefined) return { kind: 'node', node: later.name, adopted: 'first' };
   return recorded.replica === undefined
     ? (takenOver(group, recorded) ?? { kind: 'node', node: recorded.name })
     : followed(group, recorded, recorded.replica);
@@ -73,20 +72,16 @@ function takenOver(group: GroupFacts, recorded: NodeFacts): Expected | undefined
 function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undefined {
   if (recorded.replica !== undefined || highestEpoch(group) <= epochOf(group.status)) return undefined;
   const assigned = assignedPrimary(group);
-  if (assigned === undefined || assigned === recorded || assignedEpoch(assigned) <= epochOf(group.status))
-    return undefined;
-  // A node that was away when status was lost keeps its epoch, which the new status may not have reached.
-  const isOpen = recorded.primary !== undefined && !refusesAll(recorded.primary);
-  if (isOpen && (isInUse(group, recorded) || !isInUse(group, assigned))) return undefined;
-  return rememberedPrimary(group, assigned);
-}
-
-/**
- * The same where the start records do not tell. The hosts have seen a newer epoch, so the primary has changed
- * since. If the recorded one is silent, it is the only node that answers as a primary, with a replica or the group's units.
- */
-function presentPrimary(group: GroupFacts): NodeFacts | undefined {
-  if (highestEpoch(group) <= epochOf(group.status)) return undefined;
+  if (assigned !== undefined && assigned !== recorded && assignedEpoch(assigned) > epochOf(group.status)) {
+    // A node that was away when status was lost keeps its epoch, which the new status may not have reached.
+    const isOpen = recorded.primary !== undefined && !refusesAll(recorded.primary);
+    if (isOpen && (isInUse(group, recorded) || !isInUse(group, assigned))) return undefined;
+    const remembered = rememberedPrimary(group, assigned);
+    if (remembered !== undefined) return remembered;
+  }
+  // The start records do not tell, but the hosts have seen a newer epoch, so the primary has changed since. If the
+  // recorded one is silent, it is the only node that answers as a primary, with a replica or the group's units.
+  if (recorded.data !== undefined) return undefined;
   const [only, ...others] = group.nodes.filter(({ primary }) => primary !== undefined);
   if (only?.primary === undefined || others.length > 0 || isClosedToWrites(only.primary)) return undefined;
   return runsPrograms(only) || group.nodes.some(({ follows }) => follows === only.name) ? only : undefined;

@@ -3,7 +3,6 @@ import { backoffLeftMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { redisLog } from '../facts/causes/redis-log.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { endedUnit } from '../facts/process-evidence.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
@@ -33,13 +32,13 @@ export function roomToMake({ name, redis, host }: NodeFacts): Remedy | undefined
 
 /**
  * When no node can take over from a dead primary: starts a Redis that crashed or that a fence of ours stopped, the last
- * primary first. A Redis that a person stopped is left alone.
+ * primary first. A Redis that a person stopped is left alone. `others`: the nodes whose data counts too.
  */
 export function redisToStart(
   { nodes, status, now }: Pick<GroupFacts, 'nodes' | 'status' | 'now'>,
   primary: NodeFacts,
+  others: readonly NodeFacts[] = othersThan(nodes, primary),
 ): Remedy | undefined {
-  const others = othersThan(nodes, primary);
   const down = [primary, ...others].filter((node) => hasFailed(node) || isOursToStart({ status }, node));
   const node = down.find(({ name }) =>
     name === primary.name ? !mayWipe(status, primary, others) : !wouldBeCopied(name, primary),
@@ -66,7 +65,7 @@ function hasCrashed(group: Pick<GroupFacts, 'status' | 'now' | 'wall'>, node: No
 
 /** Whether the controller starts the Redis of this standby, now or after a backoff. */
 export const isRestarted = (group: GroupFacts, node: NodeFacts): boolean =>
-  isRepairOn(group.spec, 'crashedRedis') && !isDrained(group, node) && hasCrashed(group, node);
+  isRepairOn(group.spec, 'crashedRedis') && !node.isDrained && hasCrashed(group, node);
 
 /** The next step for a standby whose Redis has ended, by the controller or by a person. */
 export function standbyWayBack(group: GroupFacts, node: NodeFacts): Advice | undefined {
@@ -130,9 +129,10 @@ export function wayBack(
   { whyIdle, spec, status, nodes }: GroupFacts,
   primary: NodeFacts,
   remedy: Remedy | undefined,
+  others: readonly NodeFacts[] = othersThan(nodes, primary),
 ): Advice | undefined {
   const isOurs = whyIdle === undefined;
-  const isRisky = mayWipe(status, primary, othersThan(nodes, primary));
+  const isRisky = mayWipe(status, primary, others);
   const { redisStarts, redisHeardAt = 0 } = primary.memory;
   if (isOurs && !isRisky && hasFailed(primary) && (redisStarts?.at ?? 0) > redisHeardAt)
     return say`\nRedis on ${primary.name} does not stay up, and the controller keeps starting it. ${redisLog(spec, primary)}`;

@@ -1,7 +1,6 @@
 import { nextOpenTime } from '../../crd/spec/window-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isLeftByRollout, isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
 import { epochOf } from '../facts/situation.ts';
@@ -47,7 +46,7 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
     return { kind: 'Failback', to, cause: Reason.FailbackRequested };
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
   if (isFailbackUpToPerson(group, to) || !mayStart(group, 'automaticFailback')) return undefined;
-  if (isDrained(group, { name: to })) return undefined;
+  if (nodeOf(group, to).isDrained) return undefined;
   const since = memory.nodes[to]?.inSyncSince;
   const stable = since !== undefined && now - since >= spec.failback.stableSeconds * 1000;
   return spec.failback.policy === 'Automatic' && stable && failbackWait(group) === undefined

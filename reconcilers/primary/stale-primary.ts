@@ -57,7 +57,7 @@ export function dataOffer(group: GroupFacts, node: NodeFacts, primary: string | 
   const { name, replica, follows } = node;
   const source = group.nodes.find((one) => one.name === primary)?.primary;
   if (replica === undefined || source === undefined || follows !== primary) return undefined;
-  const isBetter = hasMoreKeys(replica, source) && replica.priority > 0;
+  const isBetter = hasMoreKeys(replica, source) && !node.isNeverPromoted;
   const offered = faultOn(group.status, name, Reason.PreserveImpossible)?.offer;
   return offered ?? (isBetter ? { keys: replica.keys, primaryKeys: source.keys } : undefined);
 }

@@ -3,7 +3,6 @@ import type { Internal } from '../../crd/status/internal-status.ts';
 import type { Condition } from '../../crd/status.ts';
 import { joined } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
 import { pausedFinding } from '../findings/group-state.ts';
@@ -57,7 +56,7 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
   },
   ReplicaInSync: {
     summary: (own, group) => {
-      const areDrained = own.every(({ subject: name = '' }) => isDrained(group, { name }));
+      const areDrained = own.every(({ subject: name = '' }) => nodeOf(group, name).isDrained);
       const reason = own.length < group.nodes.length - 1 ? Reason.ReplicaLagging : Reason.NoReplica;
       return { ...allOf(own), reason: areDrained ? Reason.NodeDrained : reason };
     },

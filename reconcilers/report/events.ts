@@ -24,11 +24,11 @@ export interface EventContext {
   readonly firstSeen?: ReadonlyMap<string, number>;
   /** The last edit of the spec: when (ms) it was first seen, and the fields that it changed. */
   readonly edit?: { readonly at: number; readonly fields: readonly string[] } | undefined;
-  readonly wall?: Wall;
+  readonly wall: Wall;
 }
 
 /** The events between two records of status, causes first. Each fact is reported once. */
-export function eventsOf(before: Status, after: Status, context: EventContext = {}): readonly GroupEvent[] {
+export function eventsOf(before: Status, after: Status, context: EventContext): readonly GroupEvent[] {
   const occurred = occurrencesOf(before, after, context.wall);
   const events = (...lists: readonly Occurrence[][]) => lists.flat().flatMap(({ event }) => event ?? []);
   const completed = events(occurred.changes);

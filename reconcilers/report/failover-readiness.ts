@@ -77,7 +77,7 @@ const somebodyTakesOver: Checks<Rehearsal> = ({ group, from }) => {
   if (from === undefined) return { reason: Reason.NoPrimaryKnown, message: 'No primary is known.' };
   const findings = othersThan(group.nodes, from).map((node) => {
     const finding =
-      switchedOff(group, node) ??
+      switchedOff(node) ??
       whyNotTakeOver({ group, node, from, planned: false }) ??
       notSynced({ group, node, from });
     return finding && { subject: node.name, ...finding };

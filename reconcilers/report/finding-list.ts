@@ -206,7 +206,7 @@ function replicasOutOfSync({ group, primary, plan }: Pass): Found[] {
     .map((node) => ({
       subject: node.name,
       ...(plan.notFollowing?.[node.name] ??
-        switchedOff(group, node) ??
+        switchedOff(node) ??
         whyNotTakeOver({ group, node, from: primary, planned: true }) ?? {
           reason: Reason.ReplicaLagging,
           message: `${node.name} is not in sync yet.`,

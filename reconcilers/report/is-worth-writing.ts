@@ -11,7 +11,7 @@ import { isSightDue } from './primary-sight.ts';
  * Whether a reader of status cares about the difference. Values that change all the time (a node's lag, memory, seconds since
  * the last sign of life) are written together with other changes, never alone. So in steady state nothing is written.
  */
-export function isWorthWriting(before: Status, after: Status, wall?: Wall): boolean {
+export function isWorthWriting(before: Status, after: Status, wall: Wall): boolean {
   return (
     !isSame(lasting(before), lasting(after)) ||
     !isSame(before.nodes ?? [], after.nodes ?? [], moving) ||

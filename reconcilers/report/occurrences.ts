@@ -57,7 +57,7 @@ export interface Occurrence {
 }
 
 /** What happened between two records of status, in the order of the notifications. The timeline has its own order. */
-export const occurrencesOf = (before: Status, after: Status, wall?: Wall) =>
+export const occurrencesOf = (before: Status, after: Status, wall: Wall) =>
   ({
     watchStops: freshWatchStops(before, after).map((record) => watchStop(record, after)),
     changes: freshChanges(before, after).map((record) => change(record, after, wall)),

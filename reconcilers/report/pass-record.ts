@@ -18,7 +18,7 @@ export function passRecord(pass: Pass, found: readonly Found[], guarded?: Condit
   const isAnyUp = nodes.some(({ data }) => data !== undefined);
   return {
     cleanStop: cleanStopOf(pass.group),
-    vacated: pass.group.drained.filter((node) => isVacated(pass.group, node)).map(({ name }) => name),
+    vacated: nodes.filter((node) => isVacated(pass.group, node)).map(({ name }) => name),
     faults: faultsIn(pass, found),
     resyncGuard: isAnyUp ? guardStates[guarded ?? 'False'] : status.internal?.resyncGuard,
     refusedSetting: blocked?.reason === Reason.SettingRefused ? blocked.message : undefined,

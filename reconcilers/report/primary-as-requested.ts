@@ -2,7 +2,7 @@ import type { TransitionKind } from '../../crd/status.ts';
 import { forCount } from '../../crd/text/plural.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { hasNoHeir, howToUndrain, isDrained, isVacated } from '../facts/drained-nodes.ts';
+import { hasNoHeir, howToUndrain, isVacated } from '../facts/drained-nodes.ts';
 import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
@@ -45,7 +45,8 @@ export function pausedChange({ group, verdict: { change } }: Pass): Finding | un
 export function changeInProgress({ group, verdict: { current, change } }: Pass): Finding | undefined {
   const open = group.status.transition;
   if (change === undefined && open === undefined) return undefined;
-  const mayReturn = open?.from !== undefined && isPlanned(open) && !isVacated(group, { name: open.from });
+  const mayReturn =
+    open?.from !== undefined && isPlanned(open) && !isVacated(group, nodeOf(group, open.from));
   const message =
     change === undefined && mayReturn && open.to === current
       ? `${open.to} is primary. The switchover is complete when its programs have stayed up for a while. If one of them ends before that, ${open.from} becomes primary again.`
@@ -111,7 +112,7 @@ function whyNotDrained(
   current: string,
   blocked: Finding | undefined,
 ): Finding | undefined {
-  if (!isDrained(group, { name: current })) return undefined;
+  if (!nodeOf(group, current).isDrained) return undefined;
   const attempt = group.status.failedAttempt;
   const hasLeft = isRemoved(nodeOf(group, current).spec);
   const fact = `${current} ${hasLeft ? 'has left spec.nodes' : 'is drained'}`;

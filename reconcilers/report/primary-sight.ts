@@ -54,7 +54,7 @@ const longestMs = 3_600_000;
  * 4, 8 s and so on, with pauses of at most an hour. Each pause is as long as the replicas had been away at the last write, so
  * no memory is needed.
  */
-export function isSightDue(before: Status, after: Status, wall?: Wall): boolean {
+export function isSightDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
   // An API server with an older CRD drops the field, so without this check it would be written with every look.
   if (known === undefined || seen === undefined || known.offset === seen.offset) return false;

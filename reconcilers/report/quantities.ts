@@ -1,3 +1,5 @@
+import { isDatedAhead } from '../facts/time/wall-clock.ts';
+
 /** 950 → `950 B`, 1234567 → `1.2 MB`. */
 export function formatBytes(bytes: number): string {
   if (bytes < 1000) return `${bytes} B`;
@@ -38,10 +40,13 @@ export function formatTime(rfc3339: string): string {
   return rfc3339.replace('T', ' ').replace(/\.\d+(?=Z)/, '');
 }
 
-/** How long ago, `now` in ms of the wall clock. */
-export function formatAge(rfc3339: string, now: number): string {
-  return formatSeconds(Math.max(0, now - Date.parse(rfc3339)) / 1000);
+/** The time since then, followed by `suffix`, or `ifAhead` for a future date. `now` is in ms of the wall clock. */
+export function formatAge(rfc3339: string, now: number, ifAhead = 'an unknown time', suffix = ''): string {
+  if (isDatedAhead(rfc3339, now)) return ifAhead;
+  return `${formatSeconds(Math.max(0, now - Date.parse(rfc3339)) / 1000)}${suffix}`;
 }
+
+export const formatAgo = (time: string, now: number): string => formatAge(time, now, 'in the future', ' ago');
 
 /** 1234567 → `1,234,567` */
 export function formatCount(count: number): string {

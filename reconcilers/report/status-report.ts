@@ -9,7 +9,6 @@ import type { Effect } from '../action.ts';
 import { redisLogFile } from '../facts/causes/redis-log.ts';
 import { closingOf, isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import { askedEpoch, type GroupFacts, type NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { withInternal } from '../facts/internal.ts';
@@ -117,11 +116,11 @@ function reportedLag(bytes: number, tolerated: number): number {
 }
 
 /** A failed attempt is reported for as long as its request stands. The wish to move back ends when another node is primary. */
-function pendingAttempt(group: Pick<GroupFacts, 'spec' | 'status' | 'drained'>): FailedAttempt | undefined {
+function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
   const { failedAttempt: attempt, currentPrimary = '' } = group.status;
   if (attempt === undefined) return undefined;
   if (currentPrimary === attempt.to) return attempt.back === undefined ? undefined : attempt;
-  const isAsked = attempt.to === group.spec.primary || isDrained(group, { name: currentPrimary });
+  const isAsked = attempt.to === group.spec.primary || nodeOf(group, currentPrimary).isDrained;
   return isAsked ? withoutReturn(attempt) : undefined;
 }
 

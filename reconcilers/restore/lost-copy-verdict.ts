@@ -45,8 +45,7 @@ function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy):
     return kept === undefined ? [] : ` The snapshot ${keptId(kept)} has the data that ${name} had received.`;
   });
   // As in `restorePlan`, its start does not depend on the other nodes.
-  const alone = { ...group, nodes: [holder] };
-  const start = wayBack(alone, holder, redisToStart(alone, holder)) ?? '';
+  const start = wayBack(group, holder, redisToStart(group, holder, []), []) ?? '';
   const lastResorts = others
     .filter(({ name }) => holder.off !== undefined && isSidelined(group.status, name))
     .map(

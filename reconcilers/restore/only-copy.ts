@@ -47,8 +47,9 @@ export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
 }
 
 /** Whether an ordinary failover can continue with this node. One that has copied a restarted primary has another ID. */
-function canTakeOver({ status, spec }: GroupFacts, { name, data, replica }: NodeFacts, upTo: UpTo): boolean {
-  if (data === undefined || isSidelined(status, name) || replica?.priority === 0) return false;
+function canTakeOver({ status, spec }: GroupFacts, node: NodeFacts, upTo: UpTo): boolean {
+  const { name, data, replica } = node;
+  if (data === undefined || isSidelined(status, name) || (replica && node.isNeverPromoted)) return false;
   const { replicationId, offset } = replica ?? branchOf(data);
   const lagBytes = hasOnlyItsDisk(data) ? 0 : spec.failover.maxLagBytes;
   const hasKeys = data.keys > 0 || upTo.keys === 0;

@@ -1,7 +1,6 @@
 import type { OnlyCopy, Restore, RestoreFailure } from '../../crd/requests/restore-request.ts';
 import type { Status } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
@@ -41,7 +40,7 @@ function besidePrimary(group: GroupFacts, wanted: string | undefined): Placement
   const { name: from, primary } = nodeOf(group, status.currentPrimary ?? '');
   const replicas = nodes.filter(({ inSyncWith }) => inSyncWith === from);
   const standbys = byPreference(group, replicas)
-    .filter((node) => !isDrained(group, node))
+    .filter((node) => !node.isDrained)
     .map(({ name }) => name);
   const to = standbys.find((name) => name === (wanted ?? name));
   if (primary === undefined || to === undefined)

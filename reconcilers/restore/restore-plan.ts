@@ -87,10 +87,7 @@ function snapshotOf(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
 
 /** A server may start with old data. So its host is first told to keep it closed, even if the controller exits. */
 const starts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
-  nodes.flatMap((node) => {
-    const alone = { ...group, nodes: [node] };
-    return assignments(alone)[0] ?? redisToStart(alone, node) ?? [];
-  });
+  nodes.flatMap((node) => assignments([node])[0] ?? redisToStart(group, node, []) ?? []);
 
 function stepActions(group: GroupFacts, restore: Restore): Effect[] {
   const members = membersOf(group, restore);

@@ -2,7 +2,6 @@ import type { RolloutStep } from '../../crd/requests/rollout-request.ts';
 import { type Check, firstAmong, firstFinding } from '../checklist.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { operatorRequests, pausedFinding } from '../findings/group-state.ts';
@@ -17,7 +16,7 @@ const primaryOf = (group: GroupFacts): NodeFacts => nodeOf(group, group.status.c
 
 /** Drained nodes have no waiting programs. They load the new code when they are undrained. */
 const standbysOf = (group: GroupFacts): NodeFacts[] =>
-  successorsOf(group, primaryOf(group)).filter((node) => !isDrained(group, node));
+  successorsOf(group, primaryOf(group)).filter((node) => !node.isDrained);
 
 /** Every standby is restarted first, so that no failover can go back to the previous code once the new one runs. */
 export function plannedSteps(group: GroupFacts): RolloutStep[] {
@@ -86,7 +85,7 @@ const groupIsReady: Check<GroupFacts> = ({ status }) => {
 };
 
 const hasNodes: Check<GroupFacts> = (group) =>
-  isDrained(group, primaryOf(group)) || standbysOf(group).length === 0
+  primaryOf(group).isDrained || standbysOf(group).length === 0
     ? (operatorRequests(group).find(({ reason }) => reason === Reason.NodeDrained) ?? {
         reason: Reason.NoReplica,
         message: 'The group has no standby.',

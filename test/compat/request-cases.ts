@@ -4,6 +4,7 @@ import { formatMark } from '../../controller/adapters/redis/membership/group-mar
 import { overridesOf } from '../../controller/loop/pass/overrides.ts';
 import { keysRestoredAnnotation } from '../../crd/annotations.ts';
 import { lastRestoreAt } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
+import { agreedWall } from '../../reconcilers/facts/time/wall-clock.ts';
 import type { StageOptions } from '../controller/commands/cli/group-stage.ts';
 import type { Deployment } from './deployment.ts';
 import { readSampleData, sampleData, writeSampleData } from './sample-data.ts';
@@ -147,7 +148,7 @@ export const requestCases: Readonly<Record<string, RequestCase>> = {
       const { requests } = JSON.parse(await readFile(group.path(requestFile), 'utf8'));
       const overrides = overridesOf({ [keysRestoredAnnotation]: requests[keysRestoredAnnotation].added[0] });
       const status = await group.until('a primary', ({ currentPrimary }) => currentPrimary === 'a');
-      assert.ok(lastRestoreAt({ status, overrides, now: Date.now() }) > 0);
+      assert.ok(lastRestoreAt({ status, overrides, now: Date.now(), wall: agreedWall }) > 0);
     },
   },
   drill: {

@@ -18,6 +18,7 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import { examination } from '../../reconcilers/doctor/examine.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../reconcilers/facts/time/wall-clock.ts';
 import { recordedFindings } from '../../reconcilers/findings/current.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
@@ -43,8 +44,17 @@ async function probe(group: SimGroup, controllerRunning: boolean): Promise<Look>
   const { world, spec, status, generation } = group;
   const observation = await new Observer(simClock(world)).observe(simNodes(world, calm()).values());
   const { now } = world;
-  const memory = recalled(status, { observation, now });
-  const situation: Situation = { spec, generation, overrides: {}, status, observation, memory, now };
+  const memory = recalled(status, { observation, now, wall: agreedWall });
+  const situation: Situation = {
+    spec,
+    generation,
+    overrides: {},
+    status,
+    observation,
+    memory,
+    now,
+    wall: agreedWall,
+  };
   const decision = reconcile(situation);
   const document = documentOf(group);
   return { document, controllerRunning, controllers: [], recorded: status, situation, decision };
@@ -159,7 +169,7 @@ test('every view shows the same findings, and a probe never makes the record mor
 
       const look = await probe(group, true);
       const shown = assertCommandsAgree(look);
-      const recorded = recordedFindings(group.status, group.world.now);
+      const recorded = recordedFindings(group.status, group.world.now, agreedWall);
       for (const key of keys(recorded)) assert.ok(keys(shown).includes(key), `${key} is hidden`);
       for (const { type, status } of group.status.conditions ?? [])
         if (type !== 'Paused' && status !== 'True')

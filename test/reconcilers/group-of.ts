@@ -13,6 +13,7 @@ import type {
   UnitState,
 } from '../../reconcilers/facts/observation.ts';
 import type { Overrides } from '../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../reconcilers/facts/time/wall-clock.ts';
 import type { ContentResult } from '../../reconcilers/lineage/content.ts';
 import type { Ledger } from '../../reconcilers/lineage/history.ts';
 import { ledgerAfter } from '../../reconcilers/lineage/update-ledger.ts';
@@ -179,6 +180,7 @@ export function groupOf(terms: GroupTerms = {}): GroupFacts {
       ...(progress === undefined ? {} : { progress: { ...begun, persisted: [], unknowns: 0, ...progress } }),
     },
     now,
+    wall: agreedWall,
   });
 }
 

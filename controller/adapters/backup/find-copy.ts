@@ -9,7 +9,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { backupsIn, readBackup, readLaterWrites } from './backups.ts';
 import { failureAt } from './failures.ts';
 import { inStore, type StoreTerms, storeOf } from './in-store.ts';
-import { type Backup, hasTwoParts, isGood, isInFuture, isRestorable } from './manifest.ts';
+import { type Backup, hasTwoParts, isGood, isRestorable } from './manifest.ts';
 import type { Dataset } from './temporary-server.ts';
 import { undoOf } from './undo.ts';
 
@@ -92,7 +92,7 @@ function storedCopy(terms: StoreTerms, backup: Backup): Copy {
   }
   return {
     id,
-    about: `${isInFuture(backup) ? 'dated in the future' : `${formatAge(time, Date.now())} old`}, ${plural(keys, 'key')}${isGood(backup) ? '' : ', not verified'}`,
+    about: `${formatAge(time, Date.now(), 'dated in the future', ' old')}, ${plural(keys, 'key')}${isGood(backup) ? '' : ', not verified'}`,
     memoryBytes,
     rdbBytes,
     offset: backup.offset,

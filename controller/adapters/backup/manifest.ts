@@ -74,9 +74,6 @@ export const isRestorable = ({ damaged, problem = '' }: Manifest): boolean =>
 export const rankOf = ({ time, sortTime = time }: Pick<Manifest, 'time' | 'sortTime'>): number =>
   Date.parse(sortTime) || 0;
 
-/** Its age is unknown, because this clock or its maker's is wrong by more than a minute. */
-export const isInFuture = ({ time }: Manifest): boolean => Date.parse(time) > Date.now() + 60_000;
-
 /** The time as it appears in an ID. */
 export const stampOf = (at: number): string => new Date(at).toISOString().replaceAll(/[-:]|\.\d+/g, '');
 

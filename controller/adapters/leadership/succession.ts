@@ -2,6 +2,7 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { isIdle } from '../../../reconcilers/requests/exclusions.ts';
 import type { ElectionTimes } from './election.ts';
 
@@ -111,7 +112,7 @@ const rules: readonly Rule[] = [
       node !== standing.own.node &&
       covers(reach, standing.own.reach) &&
       isTrue(standing.status, 'ReplicaInSync') &&
-      isIdle(standing),
+      isIdle({ ...standing, wall: agreedWall }),
   },
 ];
 

@@ -1,5 +1,5 @@
 import { mapStrings } from '../../../crd/mask.ts';
-import type { Status } from '../../../crd/status.ts';
+import { type Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
 import { Masker } from '../../ports/secret.ts';
@@ -21,7 +21,7 @@ const prose: ReadonlySet<string> = new Set([
 /** Masks the status that a pass records, with its notifications. Drops a write whose only news is a masked secret. */
 export function withoutSecrets(
   decision: Decision,
-  recorded: Status,
+  { status: recorded, wall }: Pick<Situation, 'status' | 'wall'>,
   masker: Masker = new Masker(),
 ): Decision {
   const [first, ...rest] = decision.actions;
@@ -31,6 +31,6 @@ export function withoutSecrets(
   return {
     ...decision,
     status,
-    actions: isWorthWriting(recorded, status) ? [{ ...first, status }, ...rest] : rest,
+    actions: isWorthWriting(recorded, status, wall) ? [{ ...first, status }, ...rest] : rest,
   };
 }

@@ -1,4 +1,5 @@
 import type { Task } from '../../../crd/requests/task-request.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { refusalOf } from '../../loop/tasks/task-runner.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import type { TaskContext } from '../../ports/task.ts';
@@ -37,7 +38,7 @@ export async function runTask<Kind extends Task['kind']>(
     if (task.kind !== 'backup') release();
     const { group, secrets, commandOptions, controllerAdvice, hasPeers, stateDir, databaseFolder } = access;
     const { status } = await access.record();
-    const refusal = refusalOf(task, { status, commandOptions, now: Date.now() });
+    const refusal = refusalOf(task, { status, commandOptions, now: Date.now(), wall: agreedWall });
     if (refusal !== undefined) throw refusal;
     const context = { group, secrets, commandOptions, status, runBy: 'command', ...control } as const;
     const result = await performTask(task, context, {

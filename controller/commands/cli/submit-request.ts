@@ -1,6 +1,7 @@
 import type { Status } from '../../../crd/status.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { isAnswered } from '../../../reconcilers/requests/accept.ts';
 import { blocker, type Recorded } from '../../../reconcilers/requests/exclusions.ts';
@@ -46,7 +47,12 @@ export async function recordedAfterBackup(terminal: Terminal, access: GroupAcces
     terminal.err(`Waiting up to ${backupSeconds} s for the scheduled backup to finish.\n`);
     await untilTrue(access, backupSeconds, isOver);
   }
-  return { status: (await access.record()).status, commandOptions: access.commandOptions, now: Date.now() };
+  return {
+    status: (await access.record()).status,
+    commandOptions: access.commandOptions,
+    now: Date.now(),
+    wall: agreedWall,
+  };
 }
 
 export const refusedRequest = (kind: Kind, { reason, message }: RequestRefusal): CommandOutcome =>

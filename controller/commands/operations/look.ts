@@ -146,7 +146,7 @@ export class Looker {
       observation,
       memory: recalled(status, { observation, now, wall }),
       now,
-      ...(wall && { wall }),
+      wall,
       ...(problem === undefined ? {} : { problem }),
       isUnattended: !controllerRunning && controllers.length === 0,
       ...(commandOptions === undefined ? {} : { commandOptions }),

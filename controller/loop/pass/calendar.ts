@@ -13,7 +13,7 @@ export class Calendar {
     this.#clock = clock;
   }
 
-  lastDue(schedule: Schedule, wall?: Wall): LastDue | undefined {
+  lastDue(schedule: Schedule, wall: Wall): LastDue | undefined {
     const now = onWall(wall, this.#clock.now());
     const words = `${schedule.schedule} ${schedule.timeZone}`;
     if (this.#due?.words !== words || now >= this.#due.next || now < this.#due.at) {

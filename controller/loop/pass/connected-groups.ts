@@ -327,6 +327,6 @@ export async function recordUnconnected(
     { spec, status: stored.status, ...clocks, ...(commandOptions === undefined ? {} : { commandOptions }) },
     unconnectedStatus(known, problem, { generation, ...clocks }),
   );
-  if (!isWorthWriting(stored.status, status)) return true;
+  if (!isWorthWriting(stored.status, status, clocks.wall)) return true;
   return (await store.writeStatus(stored.key, status, stored.version)).kind === 'done';
 }

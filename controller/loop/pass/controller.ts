@@ -5,7 +5,7 @@ import { ledgerOf } from '../../../reconcilers/facts/group-facts.ts';
 import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Overrides, Situation } from '../../../reconcilers/facts/situation.ts';
-import type { Clocks } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { agreedWall, type Clocks } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { renewals } from '../../../reconcilers/fencing/lease.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
@@ -110,7 +110,10 @@ export class Controller {
   readonly #walls = new Map<string, WallTracker>();
 
   constructor(given: ControllerOptions) {
-    const clocksOf = (key: string): Clocks => ({ now: given.clock.now(), wall: this.#walls.get(key)?.wall });
+    const clocksOf = (key: string): Clocks => ({
+      now: given.clock.now(),
+      wall: this.#walls.get(key)?.wall ?? agreedWall,
+    });
     const options = {
       ...given,
       store: withTimeline(given.store, clocksOf, (key) => this.#recorderOf(key)),
@@ -387,7 +390,7 @@ export class Controller {
       { reason: Reason.SpecInvalid, message: problem },
       { generation, now: clock.now(), wall },
     );
-    if (!isWorthWriting(status, told)) return;
+    if (!isWorthWriting(status, told, wall)) return;
     tell({ kind: 'problem', key, message: problem });
     const outcome = await store.writeStatus(key, told, version);
     if (outcome.kind !== 'done') this.#queue.addAfter(key, longestBackoffMs / 10);

@@ -45,7 +45,7 @@ export interface PassDependencies extends ActionDependencies {
   /** Absent: secrets in status are masked only by their form. */
   readonly masker?: Masker | undefined;
   readonly isElected?: boolean | undefined;
-  readonly wall?: Wall;
+  readonly wall: Wall;
   /** Called for every step, for logs and tests. */
   readonly tell: (event: PassEvent) => void;
 }
@@ -104,7 +104,7 @@ export async function reconcilePass(
     observation,
     memory,
     now: clock.now(),
-    ...(dependencies.wall && { wall: dependencies.wall }),
+    wall: dependencies.wall,
     ...(dependencies.isElected === true && { isElected: true }),
     ...(dependencies.problem === undefined ? {} : { problem: dependencies.problem }),
     ...(stored.commandOptions === undefined ? {} : { commandOptions: stored.commandOptions }),
@@ -119,7 +119,7 @@ export async function reconcilePass(
     situation = { ...situation, observation: checked };
     if (checked !== observation) decided = decide();
   }
-  const decision = withoutSecrets(decided, stored.status, dependencies.masker);
+  const decision = withoutSecrets(decided, situation, dependencies.masker);
   const lookedAt = situation.now;
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));
   tell({ kind: 'decided', decision, situation });

@@ -1,4 +1,5 @@
 /** Takes back what the controller has changed in Redis, where no further pass will. */
+
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import { say } from '../../../reconcilers/facts/advice.ts';
@@ -7,6 +8,7 @@ import { derive } from '../../../reconcilers/facts/derive.ts';
 import type { GroupFacts } from '../../../reconcilers/facts/group-facts.ts';
 import { emptyMemory, type Memory } from '../../../reconcilers/facts/memory.ts';
 import { redisCommands } from '../../../reconcilers/facts/redis-command.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { releaseGuard } from '../../../reconcilers/plan/admission.ts';
 import { restoredSettings } from '../../../reconcilers/plan/settings/apply-overrides.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
@@ -29,7 +31,8 @@ export async function probeForRelease(released: Released, now: number): Promise<
     })),
   );
   const observation = { nodes: seen };
-  return derive({ spec: group.spec, status, now, generation: 0, overrides: {}, observation, memory });
+  const clocks = { now, wall: agreedWall };
+  return derive({ spec: group.spec, status, generation: 0, overrides: {}, observation, memory, ...clocks });
 }
 
 /** Resolves with a message for each node that may still have our values. */

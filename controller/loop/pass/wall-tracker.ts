@@ -1,6 +1,6 @@
 import type { Status } from '../../../crd/status.ts';
 import { wallAfter } from '../../../reconcilers/facts/time/pinned-times.ts';
-import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { agreedWall, type Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import type { Clock } from '../../ports/clock.ts';
 
@@ -8,7 +8,7 @@ import type { Clock } from '../../ports/clock.ts';
 export class WallTracker {
   readonly #clock: Pick<Clock, 'now' | 'wallAheadMs'>;
   /** As of the last `read`. */
-  wall: Wall;
+  wall: Wall = agreedWall;
   #status: Status | undefined;
   /** The last decision has times that may not be in the store yet. */
   decided: Pick<Decision, 'status' | 'memory'> | undefined;
@@ -20,7 +20,7 @@ export class WallTracker {
   /** Call it between passes, so that one pass stamps all its times alike. */
   read(status: Status): Wall {
     const aheadMs = this.#clock.wallAheadMs?.() ?? 0;
-    if (status === this.#status && aheadMs === (this.wall?.aheadMs ?? 0)) return this.wall;
+    if (status === this.#status && aheadMs === this.wall.aheadMs) return this.wall;
     // What was recorded before the first reading came from another process, so no step of this one concerns it.
     const before = this.#status === undefined ? { aheadMs, pinned: {} } : this.wall;
     this.#status = status;

@@ -8,6 +8,7 @@ import {
   taskRequestsIn,
 } from '../../../crd/requests/task-request.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { blocker, type Recorded } from '../../../reconcilers/requests/exclusions.ts';
 import { type Clock, wallNow } from '../../ports/clock.ts';
@@ -137,7 +138,11 @@ export class TaskRunner {
 
   /** Before the task is recorded, so that a refused one never counts as running. */
   #refuseIfExcluded(run: Run, stored: StoredGroup): void {
-    const refusal = refusalOf(run.request, { ...stored, now: wallNow(this.#options.clock) });
+    const refusal = refusalOf(run.request, {
+      ...stored,
+      now: wallNow(this.#options.clock),
+      wall: agreedWall,
+    });
     if (refusal === undefined) return;
     run.isStarted = true;
     this.#end(run, { code: refusal.code, message: refusal.message });

@@ -33,7 +33,10 @@ export class CheckTimes {
     const { key } = event;
     if (event.kind === 'decided') {
       // A status that is about to change is not confirmed, and its write must not meet ours.
-      if (this.#isDue(key) && !isWorthWriting(event.situation.status, event.decision.status))
+      if (
+        this.#isDue(key) &&
+        !isWorthWriting(event.situation.status, event.decision.status, event.situation.wall)
+      )
         this.#waiting.set(key, Date.now());
       else this.#waiting.delete(key);
       if (this.#waiting.size > 0 && !this.#isBusy) void this.#refreshAll();

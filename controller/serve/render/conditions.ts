@@ -2,7 +2,7 @@ import type { ReportedFinding, Severity } from '../../../crd/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { joined, runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
-import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { agreedWall, onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { currentStatus, recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
 import { type Advice, type ConditionType, Reason } from '../../../reconcilers/reasons.ts';
@@ -37,7 +37,7 @@ function account(status: Status, unrecorded: readonly ReportedFinding[], now: nu
       ? condition
       : { ...condition, status: 'False' as const, reason: cause.reason, message: cause.message };
   });
-  const findings = inOrder([...unrecorded, ...recordedFindings(status, now)]);
+  const findings = inOrder([...unrecorded, ...recordedFindings(status, now, agreedWall)]);
   return { currentPrimary: status.currentPrimary, conditions, findings, unrecorded };
 }
 

@@ -5,7 +5,7 @@ import { forCount, plural } from '../../../crd/text/plural.ts';
 import { joined, say } from '../../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { type Advice, hasMoved, Reason } from '../../../reconcilers/reasons.ts';
-import { formatAge } from '../../../reconcilers/report/quantities.ts';
+import { formatAgo } from '../../../reconcilers/report/quantities.ts';
 import { type Account, causeOf } from './conditions.ts';
 
 export interface Headline {
@@ -46,7 +46,7 @@ function troubleOf(
   const faults = critical.length === 0 ? undefined : joined(critical, '\n');
   if (transition !== undefined) {
     const { kind, from, to, startTime } = transition;
-    const change = `${kind}${from === undefined ? '' : ` from ${from}`} to ${to} in progress, started ${formatAge(startTime, now)} ago.`;
+    const change = `${kind}${from === undefined ? '' : ` from ${from}`} to ${to} in progress, started ${formatAgo(startTime, now)}.`;
     const waits =
       faults ??
       findings.find(({ severity, condition, until }) => severity === 'warning' && !condition && !until);

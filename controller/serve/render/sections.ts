@@ -17,7 +17,13 @@ import { comparisonText, isPending } from '../../../reconcilers/facts/replicatio
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
 import { changeSummary, describeChange, describeOutage } from '../../../reconcilers/report/change-lines.ts';
-import { formatAge, formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
+import {
+  formatAge,
+  formatAgo,
+  formatBytes,
+  formatSeconds,
+  formatTime,
+} from '../../../reconcilers/report/quantities.ts';
 import { repairText } from '../../../reconcilers/report/repairs/repair-text.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import { freshWatchStops, isWatchStop, watchStopText } from '../../../reconcilers/transition/history.ts';
@@ -109,7 +115,7 @@ export function lastChangeLines(
 ): string[] {
   const { summary, downtime, losses } = describeChange(record);
   const { epoch, completionTime: time } = record;
-  const when = now === undefined ? formatTime(time) : `${formatAge(time, now)} ago (${formatTime(time)})`;
+  const when = now === undefined ? formatTime(time) : `${formatAgo(time, now)} (${formatTime(time)})`;
   return [`${summary}; epoch ${epoch}, ${when}`, ...downtime, ...losses];
 }
 
@@ -152,7 +158,7 @@ function backupLines({ backups }: Status, situation: Moment): string[] {
   if (time === undefined) return [];
   const size = last?.time === time && last.bytes !== undefined ? `, ${formatBytes(last.bytes)}` : '';
   return [
-    `${formatAge(time, situation.now)} ago (${formatTime(time)})${size}`,
+    `${formatAgo(time, situation.now)} (${formatTime(time)})${size}`,
     `Backups made by a restore or without the controller are not counted. To list all, run: ${operatorCommand(situation, 'backups')}`,
   ];
 }
@@ -168,7 +174,7 @@ function sourceLines({ source }: Status): string[] {
 
 /** The change of primary in progress, and its age. `now` in ms. */
 function inProgressLine(open: Transition, now: number): string {
-  return `${changeSummary(open)}; epoch ${open.epoch}, started ${formatAge(open.startTime, now)} ago`;
+  return `${changeSummary(open)}; epoch ${open.epoch}, started ${formatAgo(open.startTime, now)}`;
 }
 
 function attemptLines(attempt: FailedAttempt, situation: Moment): Advice[] {
@@ -180,7 +186,7 @@ function attemptLines(attempt: FailedAttempt, situation: Moment): Advice[] {
       ? `Next attempt at ${formatTime(attempt.retryTime)}`
       : 'The next attempt is due';
   return [
-    say`Switchover to ${attempt.to}${times}, ${formatAge(attempt.time, now)} ago. ${due}`,
+    say`Switchover to ${attempt.to}${times}, ${formatAgo(attempt.time, now)}. ${due}`,
     say`${attempt.reason}: ${attempt}`,
   ];
 }
@@ -191,7 +197,7 @@ function passwordLine(
   { now, ...target }: Moment,
 ): Advice | string {
   return formerUntil === undefined
-    ? `Started ${formatAge(startTime, now)} ago. The old password works too, until every node uses the new one`
+    ? `Started ${formatAgo(startTime, now)}. The old password works too, until every node uses the new one`
     : say`The old password works too, until ${formatTime(formerUntil)}. To end that now, run: ${understudy(target, 'rotate-password', '--finish')}`;
 }
 

@@ -2,7 +2,6 @@
 
 import type { Fault } from '../../../crd/status/internal-status.ts';
 import { Reason } from '../../reasons.ts';
-import { isDrained } from '../drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { faultOn } from '../internal.ts';
 import type { Crashes, Episode, Setbacks } from '../memory.ts';
@@ -58,7 +57,7 @@ function crashesNow(group: GroupFacts, node: NodeFacts, probed: Probed): Crashes
   const before = memory.setbacks;
   // As for a repair, a start has lasted if the node then takes over.
   const hasLasted = group.status.transition?.to === name && !isRepeated(before?.crashes);
-  if (hasLasted || isDrained(group, node)) return undefined;
+  if (hasLasted || node.isDrained) return undefined;
   const known: Crashes = (before ? before.crashes : onRecord(group, name, Reason.RedisCrashLooping)) ?? {
     count: before ? 0 : failedRepairs(group, { kind: 'crashedRedis', node: name }),
   };

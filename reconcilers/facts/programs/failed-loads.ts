@@ -1,4 +1,3 @@
-import { isDrained } from '../drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
 import { isUnitDown, type UnitView, unitsOn, withoutLeftovers } from '../observation.ts';
@@ -16,7 +15,7 @@ export function failedLoadsAfter(
   runs: NodeMemory['unitRuns'],
 ): NodeMemory['failedLoads'] {
   const countOf = (name: string): number => {
-    if (isHeld(group, name) || isDrained(group, node)) return 0;
+    if (isHeld(group, name) || node.isDrained) return 0;
     // Status stands in for the memory of a new controller.
     const recorded = node.recorded?.failedLoads?.includes(name) === true ? reportedLoads : 0;
     const before = node.memory.failedLoads?.[name] ?? recorded;

@@ -1,10 +1,8 @@
-import { type Clocks, instantOf, type Pin, type Wall } from './wall-clock.ts';
+import { type Clocks, instantOf, type Pin, roundingMs, type Wall } from './wall-clock.ts';
 
 /** The names of the fields that hold a recorded time, and of those among them that lie ahead by design. */
 export const timeFields = /(?:time|since|until|^lastStep)$/i;
 const deadlineFields = /(?:until|^retryTime)$/i;
-/** A time may be rounded up to a whole second. */
-const roundingMs = 1_000;
 /** A longer gap (ms) between two events in the future may be a step of the clock. */
 const longestGapMs = 3_600_000;
 
@@ -30,14 +28,14 @@ export function wallAfter(
   records: readonly unknown[],
 ): Wall {
   const times = timesIn(records);
-  const hasStepped = aheadMs !== (before?.aheadMs ?? 0);
+  const hasStepped = aheadMs !== before.aheadMs;
   const pinned: Record<string, Pin> = {};
   for (const { time } of times) {
-    const pin = before?.pinned[time] ?? (hasStepped ? { instant: instantOf(before, time) } : undefined);
+    const pin = before.pinned[time] ?? (hasStepped ? { instant: instantOf(before, time) } : undefined);
     if (pin !== undefined) pinned[time] = pin;
   }
   Object.assign(pinned, pulledBack(times, { now, wall: { aheadMs, pinned } }));
-  return aheadMs === 0 && Object.keys(pinned).length === 0 ? undefined : { aheadMs, pinned };
+  return { aheadMs, pinned };
 }
 
 /**

@@ -1,6 +1,5 @@
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Repairing } from '../../action.ts';
-import { isDrained } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { failedChecks } from '../../facts/programs/failed-checks.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
@@ -58,7 +57,7 @@ export function outdatedRestarts(group: GroupFacts, primary: NodeFacts): Repairi
   // A switchover on trial may still go back to the waiting programs.
   const standbys = mayStart(group, 'restartOutdated') ? othersThan(group.nodes, primary) : [];
   const repairs = standbys
-    .filter((node) => !isDrained(group, node) && !node.isLeaving)
+    .filter((node) => !node.isDrained && !node.isLeaving)
     .flatMap((node) =>
       outdatedPrograms(group, node).flatMap(({ unit, kept }) => {
         const repair = { kind: 'outdatedPrograms', node: node.name, name: unit.name } as const;

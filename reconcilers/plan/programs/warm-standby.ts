@@ -1,7 +1,6 @@
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Effect } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
-import { isDrained } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import {
   isBehindGate,
@@ -28,7 +27,7 @@ export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
   return othersThan(group.nodes, primary).flatMap((node) => {
     const units = unitsOn(node.host);
     const ignoring = units.filter((unit) => ignoresItsGate(group, node, unit));
-    const keepsNone = isDrained(group, node) || rolloutAt(group.status, 'Stop', node.name) !== undefined;
+    const keepsNone = node.isDrained || rolloutAt(group.status, 'Stop', node.name) !== undefined;
     const unwanted = units.filter((unit) => isWaiting(unit) && (keepsNone || !isWarm(group, unit.name)));
     const isTime = backoffLeftMs(node.memory.warmUps, group.now) === 0;
     const cold =

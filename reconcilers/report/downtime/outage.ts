@@ -160,7 +160,7 @@ const isServedByHand = ({ nodes, before, verdict }: Pass): boolean =>
 
 /** Readers subtract the times of an outage from each other, so all of them must come from one wall clock. */
 const restamped = (outage: Outage | undefined, wall: Wall): Outage | undefined =>
-  wall === undefined ? outage : mapStrings(outage, (text) => restamp(wall, text));
+  mapStrings(outage, (text) => restamp(wall, text));
 
 const begun = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault): Outage => ({
   cause,

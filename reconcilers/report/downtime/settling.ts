@@ -3,7 +3,6 @@ import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { Settling } from '../../../crd/status/settling-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { conditionOf } from '../../facts/condition-of.ts';
-import { isDrained } from '../../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type Clocks, instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
@@ -57,8 +56,8 @@ export const withGroupSettling = (clocks: Clocks, before: Status, status: Status
   withDeadlines(clocks, before, status, []);
 
 /** While there is no primary to follow, a standby that answers has done its part. */
-function isAwaited({ group, verdict }: Reported, node: NodeFacts): boolean {
-  if (isDrained(group, node) && node.name !== verdict.current) return false;
+function isAwaited({ verdict }: Reported, node: NodeFacts): boolean {
+  if (node.isDrained && node.name !== verdict.current) return false;
   if (node.data === undefined || node.isLeaving) return true;
   if (node.name === verdict.current) return !verdict.settled;
   return verdict.settled && node.inSyncWith !== verdict.current;

@@ -33,7 +33,7 @@ export function withEvents(
   timeline: readonly RecordedEvent[],
   events: readonly GroupEvent[],
   now: number,
-  wall?: Wall,
+  wall: Wall,
 ): RecordedEvent[] {
   const all = [...timeline];
   for (const { at = now, ...event } of events.toSorted((one, other) => (one.at ?? now) - (other.at ?? now))) {

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { failedRepairs } from '../../../reconcilers/facts/repairs.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { monotonicMs } from '../../e2e/lab/bot-log.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
 import { redisUnit } from '../../e2e/scenarios/group-document.ts';
@@ -29,7 +30,8 @@ export async function benchCrashedStandby(lab: Lab, runs: number): Promise<Crash
     await stage.settled('ct100');
     await stage.startWriters();
     // Each run is a first crash: one that follows a repair closely would measure the backoff.
-    const hasLasted = async () => failedRepairs({ status: stage.status, now: Date.now() }, repair) === 0;
+    const hasLasted = async () =>
+      failedRepairs({ status: stage.status, now: Date.now(), wall: agreedWall }, repair) === 0;
     const times: number[] = [];
     for (let run = 0; run < runs; run += 1) {
       await until('the last repair has lasted', hasLasted, { timeoutMs: 120_000, everyMs: 250 });

@@ -10,6 +10,7 @@ import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { groupInForce } from '../../../reconcilers/facts/members.ts';
 import { emptyMemory, type Memory } from '../../../reconcilers/facts/memory.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { ControllerKilled, calm, simClock } from '../../support/world/sim-ports.ts';
 import { World } from '../../support/world/world.ts';
@@ -185,6 +186,7 @@ export class FieldStage {
           store: { get: () => this.#stored(), writeStatus: async (_key, status) => this.#write(status) },
           problem: problem === undefined ? undefined : { reason: Reason.SpecInvalid, message: problem },
           tell: () => undefined,
+          wall: agreedWall,
         },
         stored,
         this.#memory,

@@ -4,6 +4,7 @@ import { endedHistories, heldByReplicas } from '../../../reconcilers/facts/last-
 import type { FenceMemory, NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { isDependable } from '../../../reconcilers/facts/power-fence.ts';
 import { pastBlackoutMs } from '../../../reconcilers/facts/time/blackout.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { restartsBehind } from '../../../reconcilers/lineage/estimate.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { isAsking } from './model-event.ts';
@@ -430,9 +431,9 @@ class KeyWriter {
     // Whether a standby stalled, and whether the file waits for it: for how long yet moves nothing but a setting.
     this.#put(node.quietAt === undefined ? 0 : 1, node.passingSetAt === undefined ? 0 : 1);
     this.#lastSeen(node.lastSeen);
-    for (const ended of endedHistories(this.#state, name)) this.#lastSeen(ended);
+    for (const ended of endedHistories({ ...this.#state, wall: agreedWall }, name)) this.#lastSeen(ended);
     this.#put('H');
-    for (const held of heldByReplicas(this.#state, name)) this.#lastSeen(held);
+    for (const held of heldByReplicas({ ...this.#state, wall: agreedWall }, name)) this.#lastSeen(held);
     const { data } = this.#state.world.get(name);
     for (const restart of restartsBehind(ledgerOf(this.#state), {
       replicationId: data.replicationId,

@@ -8,6 +8,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import { comparedContent } from '../../support/world/compared-content.ts';
 import {
@@ -136,6 +137,7 @@ class Pass {
           },
           ...(decided === undefined ? {} : { decide: () => decided }),
           tell: (event) => this.#tell(event),
+          wall: agreedWall,
         },
         this.#stored(),
         state.memory,

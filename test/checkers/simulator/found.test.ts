@@ -10,6 +10,7 @@ import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { isCurrentOverride } from '../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { mayLoseData } from '../../../reconcilers/lineage/resync-risk.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
@@ -669,6 +670,7 @@ test('a new primary that lost what it was handed over does not lead against the 
     },
     memory: emptyMemory,
     now: 0,
+    wall: agreedWall,
   };
   const group = derive(situation);
   assert.deepEqual(chooseSuccessor(group, nodeOf(group, 'a')), { name: 'a' });

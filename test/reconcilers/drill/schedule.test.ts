@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DrillWatch } from '../../../controller/loop/pass/watches/drill-watch.ts';
 import { dueAt } from '../../../crd/spec/schedule-spec.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { simClock } from '../../support/world/sim-ports.ts';
 
@@ -26,7 +27,7 @@ test('a schedule over a year: half past two is local time, and a missed hour is 
   const { world } = group;
   world.now = Date.UTC(2027, 0, 1);
   let watch = new DrillWatch(simClock(world));
-  group.programs = () => watch.take(group.spec, group.status, new Map());
+  group.programs = () => watch.take(group.spec, group.status, new Map(), agreedWall);
   assert.ok(await group.settle());
   group.edit({ drill });
   assert.ok(await group.settle());
@@ -65,7 +66,7 @@ test('after two periods without a good drill somebody is told', async () => {
   const group = new SimGroup(['a', 'b']);
   const watch = new DrillWatch(simClock(group.world));
   group.world.now = Date.UTC(2027, 0, 1);
-  group.programs = () => watch.take(group.spec, group.status, new Map());
+  group.programs = () => watch.take(group.spec, group.status, new Map(), agreedWall);
   group.edit({ drill });
   assert.ok(await group.settle());
   group.edit({ paused: true });

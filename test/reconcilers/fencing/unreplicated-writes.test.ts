@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { LastSeen } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import {
   heardSinceLastProbe,
   heardToTheEnd,
@@ -160,7 +161,10 @@ const lastWrites: readonly (readonly [string, GroupTerms, number])[] = [
 
 for (const [what, terms, seconds] of lastWrites)
   test(`ct100 took its last write ${seconds} s ago at the latest when ${what}`, () => {
-    assert.equal((now - wroteUntil(nodeOf(groupOf(terms), 'ct100'), { now })) / 1000, seconds);
+    assert.equal(
+      (now - wroteUntil(nodeOf(groupOf(terms), 'ct100'), { now, wall: agreedWall })) / 1000,
+      seconds,
+    );
   });
 
 test('a replica that heard the last PING counts as linked, although a silent host prolonged the last probe', () => {

@@ -5,6 +5,7 @@ import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { RedisData } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { advancing, converged, onRedis } from '../rest/probes.ts';
@@ -143,6 +144,6 @@ test('keys that are back leave a warning without advice, and its end is an event
   assert.equal(group.finding?.remedies, undefined);
   assert.equal(group.probe(0, 41).finding?.severity, 'critical');
   const before = group.situation.status;
-  const events = eventsOf(before, group.probe(5_000, 9e5, 130).situation.status);
+  const events = eventsOf(before, group.probe(5_000, 9e5, 130).situation.status, { wall: agreedWall });
   assert.ok(events.some(({ message }) => message === 'Ended: KeysCollapsed.'));
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
@@ -9,7 +10,7 @@ import { runPasses, settledGroup } from '../../support/world/sim-steps.ts';
 const bot = 'bot-a.service';
 
 const undone = ({ status, world }: SimGroup) =>
-  recordedFindings(status, world.now)
+  recordedFindings(status, world.now, agreedWall)
     .filter(({ reason }) => reason === 'ManualChangeUndone')
     .map(({ remedies }) => remedies?.[0]?.args.join(' '));
 

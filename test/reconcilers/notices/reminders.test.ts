@@ -5,6 +5,7 @@ import type { Notice } from '../../../crd/notice-status.ts';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import type { Status } from '../../../crd/status.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { afterDeliveries, withNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { decideOrSkip, type Rest } from '../../../reconcilers/rest/skip-pass.ts';
 import { type SimGroup, simSpec } from '../../support/world/sim-group.ts';
@@ -26,6 +27,7 @@ const critical = finding('critical', 'OutOfMemory');
 
 /** A record of notifications on a clock of its own. Nobody delivers them. */
 class Timeline {
+  readonly wall = agreedWall;
   status: Status = {};
   now = Date.parse('2026-12-24T12:00:00Z');
   readonly spec: SimGroup['spec'];

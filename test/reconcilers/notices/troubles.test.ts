@@ -4,6 +4,7 @@ import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { Notice } from '../../../crd/notice-status.ts';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import type { Status } from '../../../crd/status.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { withNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 
@@ -23,7 +24,7 @@ function timeline(status: Status = {}, notify: SinkSpec[] = [{ slack }]) {
   return (seconds: number, findings: ReportedFinding[], more: Status = {}): Notice[] => {
     const last = status.notices?.last ?? 0;
     for (const end = now + seconds * 1000; now < end; now += 1000)
-      status = withNotices({ spec, status, now }, { ...status, ...more, findings });
+      status = withNotices({ spec, status, now, wall: agreedWall }, { ...status, ...more, findings });
     return (status.notices?.outbox ?? []).filter(({ id }) => id > last);
   };
 }

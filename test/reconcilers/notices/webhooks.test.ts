@@ -4,6 +4,7 @@ import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { Notice } from '../../../crd/notice-status.ts';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import type { Status } from '../../../crd/status.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { withNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { isolate } from '../../support/world/events.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
@@ -77,7 +78,7 @@ function after(status: Status, ...stages: readonly [number, ReportedFinding[]][]
   let now = start;
   for (const [seconds, findings] of stages)
     for (const end = now + seconds * 1000; now < end; now += 1000)
-      status = withNotices({ spec, status, now }, { ...status, findings });
+      status = withNotices({ spec, status, now, wall: agreedWall }, { ...status, findings });
   return status;
 }
 

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Notice } from '../../../crd/notice-status.ts';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { afterDeliveries, longestTryMs } from '../../../reconcilers/notices/with-notices.ts';
 import { ago, groupOf, now } from '../group-of.ts';
 
@@ -22,7 +23,8 @@ const notice = (to: readonly string[], time = ago(5)): Notice => ({
 function waiting(notify: SinkSpec[], one: Notice, sinks: Readonly<Record<string, SinkReport>> = {}) {
   const spec = { ...groupOf().spec, notify };
   const status = { notices: { last: 1, outbox: [one] } };
-  const { outbox = [], failing = [] } = afterDeliveries({ spec, status, now }, sinks).notices ?? {};
+  const { outbox = [], failing = [] } =
+    afterDeliveries({ spec, status, now, wall: agreedWall }, sinks).notices ?? {};
   return { to: outbox.flatMap(({ to }) => to), dropped: failing.map(({ dropped }) => dropped) };
 }
 

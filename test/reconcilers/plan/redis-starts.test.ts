@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
@@ -19,7 +20,7 @@ async function watch(group: SimGroup, seconds: number, afterPass = () => {}) {
     await group.pass();
     if (group.events.some((event) => event.kind === 'acted' && event.action.kind === 'startRedis'))
       starts.push(second);
-    for (const { reason, message } of eventsOf(before, group.status))
+    for (const { reason, message } of eventsOf(before, group.status, { wall: agreedWall }))
       if (reason === 'RepairStarted') told.push(message);
     afterPass();
     group.world.advance(begun + (second + 1) * 1_000 - group.world.now);
@@ -105,7 +106,7 @@ test('a Redis that crashes 25 s after each start backs off, and has a warning un
   group.restart();
   const findingsAfter = async (seconds: number) => {
     await watch(group, seconds);
-    return recordedFindings(group.status, group.world.now).map(({ reason }) => reason);
+    return recordedFindings(group.status, group.world.now, agreedWall).map(({ reason }) => reason);
   };
   assert.deepEqual([await findingsAfter(500), await findingsAfter(100)], [['RedisCrashLooping'], []]);
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import type { HostCopy, HostView } from '../../../reconcilers/facts/observation.ts';
 import { preservedCopies } from '../../../reconcilers/facts/replication/kept-copies.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { whatKeeps } from '../../../reconcilers/plan/preserve.ts';
 import { withPruningMarks } from '../../../reconcilers/plan/snapshot-retention.ts';
@@ -76,8 +77,12 @@ function reported(before: Status, node: NonNullable<Parameters<typeof groupOf>[0
   const group = groupOf({ nodes: node, status: before });
   const after = { preserved: withPruningMarks(preservedCopies(group), []) };
   return [
-    ...changeNotices(before, after, { spec: group.spec }).map(({ severity, text }) => `${severity}: ${text}`),
-    ...eventsOf(before, after).flatMap(({ reason }) => (reason === 'SnapshotsDeleted' ? [reason] : [])),
+    ...changeNotices(before, after, { spec: group.spec, wall: agreedWall }).map(
+      ({ severity, text }) => `${severity}: ${text}`,
+    ),
+    ...eventsOf(before, after, { wall: agreedWall }).flatMap(({ reason }) =>
+      reason === 'SnapshotsDeleted' ? [reason] : [],
+    ),
   ];
 }
 const onDisk = (disk: Disk) => ({ ct101: { host: machine('stopped', disk) } });

@@ -82,7 +82,7 @@ for (const [what, off, expected] of cases)
   });
 
 test('whoever finds a node switched off reads how to switch it on', () => {
-  const message = (off: Off) => switchedOff(groupWith(off), nodeOf(groupWith(off), 'ct101'))?.message;
+  const message = (off: Off) => switchedOff(nodeOf(groupWith(off), 'ct101'))?.message;
   assert.match(message({ proof: 'PoweredOff' }) ?? '', /run: ssh root@power pct start 101$/);
   assert.match(
     message({ proof: 'PoweredOff', powerOn }) ?? '',

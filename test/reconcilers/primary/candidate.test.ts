@@ -12,6 +12,7 @@ import type {
   ReplicaView,
 } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
@@ -80,6 +81,7 @@ function situation(
       nodes: { a: { lastSeen: seen(1_000) } },
     },
     now: 0,
+    wall: agreedWall,
     ...change,
   };
 }

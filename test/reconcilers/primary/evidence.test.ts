@@ -4,6 +4,7 @@ import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { copyWaitMs, evidenceOf, lostSince } from '../../../reconcilers/primary/evidence.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
@@ -66,6 +67,7 @@ function promoted(bHolds: number, returned = true): Situation {
     observation: { nodes },
     memory: emptyMemory,
     now: 0,
+    wall: agreedWall,
   };
 }
 
@@ -100,6 +102,7 @@ test('a primary that was out of reach before it loads its data is waited for fro
     observation: { nodes },
     memory,
     now: 0,
+    wall: agreedWall,
   });
   assert.equal(evidenceOf(group, nodeOf(group, 'a')).heldMs.port, 8_000);
 });

@@ -4,6 +4,7 @@ import { derive } from '../../../reconcilers/facts/derive.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView, RedisView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { expectedPrimary as expectedOf } from '../../../reconcilers/primary/expected-primary.ts';
 import { type SimGroup, simSpec } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
@@ -43,6 +44,7 @@ function situation(a: RedisView, b: RedisView, change: Partial<Situation> = {}):
     observation: { nodes },
     memory: emptyMemory,
     now: 0,
+    wall: agreedWall,
     ...change,
   };
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { type Bot, SimBots } from '../../support/world/sim-bots.ts';
 import { addCheck } from '../../support/world/sim-checks.ts';
@@ -238,7 +239,9 @@ test('a crash that systemd restarts is notified at once, and at most every ten m
       lastExit: { result: 'signal' },
     });
     await story.minutes(0.05);
-    const titles = changeNotices(before, group.status, { spec: group.spec }).map(({ title }) => title);
+    const titles = changeNotices(before, group.status, { spec: group.spec, wall: agreedWall }).map(
+      ({ title }) => title,
+    );
     await story.minutes(6);
     return titles;
   };

@@ -33,7 +33,12 @@ const refusing: NodeTerms = {
 };
 
 const choices: readonly (readonly [string, NodeTerms, (group: GroupFacts) => string | undefined])[] = [
-  ['a drain', {}, (group) => target({ ...group, drained: [{ name: 'ct100', bySpec: true }] })],
+  [
+    'a drain',
+    {},
+    (group) =>
+      target({ ...group, nodes: group.nodes.map((node) => ({ ...node, isDrained: node.name === 'ct100' })) }),
+  ],
   ['a shutdown', { host: machine('running', { leaving: 'waits' }) }, target],
   ['a primary that refuses writes', refusing, target],
   ['a drill', {}, drilled],

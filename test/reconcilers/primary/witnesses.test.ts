@@ -11,6 +11,7 @@ import type {
   ReplicaView,
 } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { noteLook } from '../../../reconcilers/note-look.ts';
 import { analyse } from '../../../reconcilers/primary/analysis.ts';
 import { evidenceOf } from '../../../reconcilers/primary/evidence.ts';
@@ -63,6 +64,7 @@ function after(moments: readonly (readonly [at: number, Moment])[]): ReturnType<
       observation: { begunAt: now, nodes },
       memory,
       now,
+      wall: agreedWall,
     };
     const group = derive(look);
     memory = noteLook(group);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Condition, Status } from '../../../crd/status.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { eventText } from '../../../reconcilers/report/timeline/timeline.ts';
 import { unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
@@ -14,7 +15,8 @@ async function story(group: SimGroup, milliseconds: number): Promise<string[]> {
   while (group.world.now < until) {
     const before = group.status;
     const result = await group.pass();
-    for (const { severity, reason } of eventsOf(before, group.status)) lines.push(`${severity} ${reason}`);
+    for (const { severity, reason } of eventsOf(before, group.status, { wall: agreedWall }))
+      lines.push(`${severity} ${reason}`);
     group.world.advance(result === 'idle' || result === 'failed' ? 50 : 1);
   }
   return lines;
@@ -55,7 +57,7 @@ test('a loss that is recorded together with the end of a change is told as well 
   for (const known of [[], [older]]) {
     const before: Status = known.length === 0 ? {} : { lastTransition: older, history: known };
     const after = { lastTransition: record, history: [record, stop, loss, ...known] };
-    const told = eventsOf(before, after).map(({ reason }) => reason);
+    const told = eventsOf(before, after, { wall: agreedWall }).map(({ reason }) => reason);
     assert.deepEqual(told, ['PrimaryRestartedStale', 'FailoverCompleted', 'StoppedByWatch']);
   }
 });
@@ -107,7 +109,8 @@ test('a change that is reverted says why, and that it waits for a person', async
   for (let pass = 0; pass < 20; pass += 1) {
     const before = group.status;
     await group.pass();
-    for (const { reason, message } of eventsOf(before, group.status)) lines.push(`${reason} ${message}`);
+    for (const { reason, message } of eventsOf(before, group.status, { wall: agreedWall }))
+      lines.push(`${reason} ${message}`);
     group.world.advance(50);
   }
   const put = lines.filter((line) => line.startsWith('ChangeRolledBack'));
@@ -120,7 +123,7 @@ test('a change that is reverted says why, and that it waits for a person', async
 
 test('what was lost is told with how sure it is, and a failover without loss is no warning', () => {
   const lossy = { ...record, detectSeconds: 5, promoteSeconds: 0.02, lostBytes: 70, lostBytesExact: false };
-  assert.deepEqual(eventsOf({}, { lastTransition: lossy }), [
+  assert.deepEqual(eventsOf({}, { lastTransition: lossy }, { wall: agreedWall }), [
     {
       kind: 'done',
       severity: 'warning',
@@ -130,7 +133,7 @@ test('what was lost is told with how sure it is, and a failover without loss is 
     },
   ]);
   const lossless = { ...record, lostBytes: 0, lostBytesExact: true };
-  assert.deepEqual(eventsOf({}, { lastTransition: lossless })[0]?.severity, 'info');
+  assert.deepEqual(eventsOf({}, { lastTransition: lossless }, { wall: agreedWall })[0]?.severity, 'info');
 });
 
 test('a recount is told once, and the copy with it', () => {
@@ -147,7 +150,7 @@ test('a recount is told once, and the copy with it', () => {
     { node: 'c', path: '/other', bytes: 5, epoch: 2 },
   ];
   const after = { lastTransition: counted, preserved };
-  assert.deepEqual(eventsOf({ lastTransition: known }, after), [
+  assert.deepEqual(eventsOf({ lastTransition: known }, after, { wall: agreedWall }), [
     {
       kind: 'observed',
       severity: 'warning',
@@ -162,7 +165,7 @@ test('a recount is told once, and the copy with it', () => {
       message: 'Data that only c had was copied to c:/other (5 bytes).',
     },
   ]);
-  assert.deepEqual(eventsOf(after, after), []);
+  assert.deepEqual(eventsOf(after, after, { wall: agreedWall }), []);
 });
 
 test('a proof of fencing, a promotion by hand and a cancelled change are reported', () => {
@@ -171,7 +174,7 @@ test('a proof of fencing, a promotion by hand and a cancelled change are reporte
   const { completionTime: _completed, ...begun } = record;
   const transition = { ...begun, kind: 'Switchover', epoch: 3, fromEpoch: 2, step: 'HandOver' } as const;
   const reasons = (before: Status, after: Status) =>
-    eventsOf(before, after).map(({ severity, reason }) => `${severity} ${reason}`);
+    eventsOf(before, after, { wall: agreedWall }).map(({ severity, reason }) => `${severity} ${reason}`);
   assert.deepEqual(reasons({}, { fences: [fence] }), ['info NodeFenced']);
   assert.deepEqual(reasons({ fences: [fence] }, { fences: [{ ...fence, time: record.completionTime }] }), []);
   assert.deepEqual(reasons({}, { lastTransition: adoption }), ['info AdoptionCompleted']);
@@ -179,7 +182,8 @@ test('a proof of fencing, a promotion by hand and a cancelled change are reporte
   assert.deepEqual(reasons({ transition }, { transition: { ...transition, step: 'StartUnits' } }), []);
   assert.deepEqual(reasons({ transition }, {}), ['info ChangeCancelled']);
   assert.match(
-    eventsOf({ transition }, { transition: { ...transition, epoch: 4 } })[0]?.message ?? '',
+    eventsOf({ transition }, { transition: { ...transition, epoch: 4 } }, { wall: agreedWall })[0]?.message ??
+      '',
     / continues in epoch 4/,
   );
 });
@@ -196,8 +200,9 @@ test('a document that is refused is told again when it has another mistake, and 
     conditions: [condition('Ready', 'True', 'Converged'), condition('UnitsPlaced', 'True', 'Placed')],
   };
   const refused = (message: string): Status =>
-    unconnectedStatus(ready, { reason: 'SpecInvalid', message }, { generation: 1, now: 0 });
-  const messages = (before: Status, after: Status) => eventsOf(before, after).map(({ message }) => message);
+    unconnectedStatus(ready, { reason: 'SpecInvalid', message }, { generation: 1, now: 0, wall: agreedWall });
+  const messages = (before: Status, after: Status) =>
+    eventsOf(before, after, { wall: agreedWall }).map(({ message }) => message);
   assert.deepEqual(messages(ready, refused('primary is no node')), ['primary is no node']);
   assert.deepEqual(messages(refused('primary is no node'), refused('primary is no node')), []);
   assert.deepEqual(messages(refused('primary is no node'), refused('one name twice')), ['one name twice']);
@@ -209,14 +214,21 @@ test('a finding that another one replaces is no recovery, and none ends without 
     conditions,
     findings: [{ reason, subject: 'b', severity: 'warning', message: reason }],
   });
-  assert.deepEqual(eventsOf(found('CandidateLinkDown'), found('CandidateUnreachable')).map(eventText), [
-    'CandidateUnreachable (b): CandidateUnreachable',
-    'FindingEnded (b): Ended: CandidateLinkDown. Still open: CandidateUnreachable.',
-  ]);
-  const before = found('CandidateLinkDown');
-  const blind = unconnectedStatus(before, { reason: 'Unconnected', message: '' }, { generation: 1, now: 0 });
   assert.deepEqual(
-    eventsOf(before, blind).map(({ reason }) => reason),
+    eventsOf(found('CandidateLinkDown'), found('CandidateUnreachable'), { wall: agreedWall }).map(eventText),
+    [
+      'CandidateUnreachable (b): CandidateUnreachable',
+      'FindingEnded (b): Ended: CandidateLinkDown. Still open: CandidateUnreachable.',
+    ],
+  );
+  const before = found('CandidateLinkDown');
+  const blind = unconnectedStatus(
+    before,
+    { reason: 'Unconnected', message: '' },
+    { generation: 1, now: 0, wall: agreedWall },
+  );
+  assert.deepEqual(
+    eventsOf(before, blind, { wall: agreedWall }).map(({ reason }) => reason),
     ['Unconnected'],
   );
 });
@@ -226,28 +238,28 @@ test('the end of a restore is reported once, with its outcome', () => {
   const failed: Status = {
     restores: { last: { ...last, failure: { kind: 'Failed', message: 'No room.' } } },
   };
-  assert.partialDeepStrictEqual(eventsOf({}, failed), [
+  assert.partialDeepStrictEqual(eventsOf({}, failed, { wall: agreedWall }), [
     { severity: 'warning', message: 'Restore failed: No room.' },
   ]);
-  assert.partialDeepStrictEqual(eventsOf({}, { restores: { last } }), [
+  assert.partialDeepStrictEqual(eventsOf({}, { restores: { last } }, { wall: agreedWall }), [
     { severity: 'info', message: 'Restore completed: b1 is loaded.' },
   ]);
-  assert.deepEqual(eventsOf(failed, failed), []);
+  assert.deepEqual(eventsOf(failed, failed, { wall: agreedWall }), []);
 });
 
 test('a rollback names the returning primary and the time of the retry', () => {
   const [time, retryTime] = ['2026-11-23T03:00:00.000Z', '2026-11-23T03:00:05.000Z'];
   const failedAttempt = { to: 'b', back: 'a', count: 1, reason: 'Any', message: 'No.', time, retryTime };
-  const [event] = eventsOf({}, { failedAttempt });
+  const [event] = eventsOf({}, { failedAttempt }, { wall: agreedWall });
   assert.match(event?.message ?? '', /a becomes primary again\. .* tries again at 2026-11-23T03:00:05Z\./);
 });
 
 test('a group that is ready beside a warning is not called healthy', () => {
   const conditions = [condition('Ready', 'True', 'Converged', 'Healthy')];
   const warning = { reason: 'SwitchoverFailed', severity: 'warning', subject: 'group', message: '' } as const;
-  assert.equal(eventsOf({}, { conditions }).at(-1)?.message, 'Healthy');
+  assert.equal(eventsOf({}, { conditions }, { wall: agreedWall }).at(-1)?.message, 'Healthy');
   assert.equal(
-    eventsOf({}, { conditions, findings: [warning] }).at(-1)?.message,
+    eventsOf({}, { conditions, findings: [warning] }, { wall: agreedWall }).at(-1)?.message,
     'The group is ready. Still open: SwitchoverFailed.',
   );
 });
@@ -256,8 +268,11 @@ test('the end of a drill is one event, although its record is completed later', 
   const { from, startTime, completionTime } = record;
   const last = { kind: 'switchover', outcome: 'Passed', from, startTime, completionTime, steps: [] } as const;
   const ended = (message: string): Status => ({ drills: { last: { ...last, steps: [], message } } });
-  assert.equal(eventsOf({}, ended('It took 17 s.')).length, 1);
-  assert.deepEqual(eventsOf(ended('It took 17 s.'), ended('It took 17 s. Nothing was lost.')), []);
+  assert.equal(eventsOf({}, ended('It took 17 s.'), { wall: agreedWall }).length, 1);
+  assert.deepEqual(
+    eventsOf(ended('It took 17 s.'), ended('It took 17 s. Nothing was lost.'), { wall: agreedWall }),
+    [],
+  );
 });
 
 test('a crash of Redis 8 in a switchover names the bug of VADD, and no other failover does', () => {
@@ -265,7 +280,7 @@ test('a crash of Redis 8 in a switchover names the bug of VADD, and no other fai
   const isNamed = (version: string, isPlanned: boolean, cause = 'PrimaryProcessDead'): boolean => {
     const nodes = [{ name: 'a', server: { runId: 'run', version, modules: ['vectorset'] } }];
     const before = { nodes, ...(isPlanned && { transition: { ...begun, kind: 'Switchover', epoch: 1 } }) };
-    const events = eventsOf(before as Status, { transition: { ...begun, cause } });
+    const events = eventsOf(before as Status, { transition: { ...begun, cause } }, { wall: agreedWall });
     return events.some(({ message }) => message.includes('VADD'));
   };
   assert.equal(isNamed('Redis 8.8.0', true), true);

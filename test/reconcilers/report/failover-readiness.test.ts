@@ -4,6 +4,7 @@ import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
 import { isStandbyReady } from '../../../reconcilers/facts/condition-of.ts';
 import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { happen } from '../../support/world/events.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
@@ -198,11 +199,14 @@ test('a group without hosts is not FailoverReady, is told every way out, and sti
   assert.ok(await group.settle());
   assert.equal(group.condition('FailoverReady')?.reason, 'FencingMissing');
   assert.match(group.condition('FailoverReady')?.message ?? '', /fence.*ssh.*BestEffort.*acknowledge/);
-  assert.equal(whyNoDrill({ spec: group.spec, status: group.status, now: 0 }, 'switchover'), undefined);
+  assert.equal(
+    whyNoDrill({ spec: group.spec, status: group.status, now: 0, wall: agreedWall }, 'switchover'),
+    undefined,
+  );
   group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
   await group.pass();
   assert.equal(
-    whyNoDrill({ spec: group.spec, status: group.status, now: 0 }, 'switchover')?.reason,
+    whyNoDrill({ spec: group.spec, status: group.status, now: 0, wall: agreedWall }, 'switchover')?.reason,
     'FailoverIsManual',
   );
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
 import { isMomentary, isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
 import { crashed, type GroupTerms, groupOf, now, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
@@ -11,14 +12,20 @@ const status: Status = { epoch: 2, currentPrimary: 'a', nodes: [{ ...node }], de
 test('values that change all the time are no difference, even if they appear or disappear', () => {
   const { lagBytes: _lag, ...quiet } = node;
   const moved: Status = { ...status, nodes: [{ ...quiet, usedMemoryBytes: 6, lastIoSecondsAgo: 1 }] };
-  assert.equal(isWorthWriting(status, moved), false);
-  assert.equal(isWorthWriting(moved, status), false);
+  assert.equal(isWorthWriting(status, moved, agreedWall), false);
+  assert.equal(isWorthWriting(moved, status, agreedWall), false);
 });
 
 test('another order of keys, or a key without a value, is no difference', () => {
   const { epoch, ...rest } = status;
-  assert.equal(isWorthWriting(status, { ...rest, epoch, transition: undefined } as Status), false);
-  assert.equal(isWorthWriting({ ...rest, epoch, transition: undefined } as Status, status), false);
+  assert.equal(
+    isWorthWriting(status, { ...rest, epoch, transition: undefined } as Status, agreedWall),
+    false,
+  );
+  assert.equal(
+    isWorthWriting({ ...rest, epoch, transition: undefined } as Status, status, agreedWall),
+    false,
+  );
 });
 
 test('every other change is a difference, in both directions', () => {
@@ -32,8 +39,8 @@ test('every other change is a difference, in both directions', () => {
     { ...status, demoting: ['b'] },
   ];
   for (const other of others) {
-    assert.equal(isWorthWriting(status, other), true, JSON.stringify(other));
-    assert.equal(isWorthWriting(other, status), true, JSON.stringify(other));
+    assert.equal(isWorthWriting(status, other, agreedWall), true, JSON.stringify(other));
+    assert.equal(isWorthWriting(other, status, agreedWall), true, JSON.stringify(other));
   }
 });
 

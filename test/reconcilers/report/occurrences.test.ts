@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { analysisTable } from '../../../reconcilers/primary/analysis.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
@@ -8,7 +9,7 @@ import { switchoverCauses } from '../../../reconcilers/transition/switchover-cau
 import { simSpec } from '../../support/world/sim-group.ts';
 import { groupOf } from '../group-of.ts';
 
-const target = { spec: groupOf().spec };
+const target = { wall: agreedWall, spec: groupOf().spec };
 const titles = (before: Status, after: Status): string[] =>
   changeNotices(before, after, target).map(({ title }) => title);
 
@@ -95,7 +96,9 @@ test('a program that exits or hangs on a local host is pointed to its log file',
     hungUnits: [{ ...program, since: time, restarts: 1 }],
     unitExits: [{ ...program, time, result: 'exit-code' }],
   };
-  const texts = changeNotices({}, after, { spec: simSpec(['ct100', 'ct101']) }).map(({ text }) => text);
+  const texts = changeNotices({}, after, { spec: simSpec(['ct100', 'ct101']), wall: agreedWall }).map(
+    ({ text }) => text,
+  );
   assert.equal(texts.length, 2);
   for (const text of texts) assert.match(text, /tail \/ct100\/.understudy\/logs\/bot.service.log$/);
 });

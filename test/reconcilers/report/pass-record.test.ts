@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
@@ -55,10 +56,10 @@ test('a fault is written when it begins and when it gets an expiry, but not when
   ];
   assert.deepEqual(
     [
-      isWorthWriting({}, open),
-      isWorthWriting(open, open),
-      isWorthWriting(open, ending),
-      isWorthWriting(ending, {}),
+      isWorthWriting({}, open, agreedWall),
+      isWorthWriting(open, open, agreedWall),
+      isWorthWriting(open, ending, agreedWall),
+      isWorthWriting(ending, {}, agreedWall),
     ],
     [true, false, true, false],
   );

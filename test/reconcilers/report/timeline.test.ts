@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RecordedEvent } from '../../../crd/event-status.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import {
   type GroupEvent,
   timelineLimits,
@@ -15,7 +16,10 @@ const event = (reason: string, message = reason, severity: GroupEvent['severity'
 });
 
 const recorded = (events: readonly GroupEvent[]): RecordedEvent[] =>
-  events.reduce<RecordedEvent[]>((timeline, one, second) => withEvents(timeline, [one], second * 1000), []);
+  events.reduce<RecordedEvent[]>(
+    (timeline, one, second) => withEvents(timeline, [one], second * 1000, agreedWall),
+    [],
+  );
 
 test('a flapping finding keeps its first occurrence, and one more entry counts the rest', () => {
   const flaps = Array.from({ length: 200 }, (_, at) => [
@@ -54,7 +58,12 @@ for (const [name, reason, text] of [
   });
 
 test('events are recorded in the order in which they happened', () => {
-  const timeline = withEvents([], [event('C'), { ...event('A'), at: 1 }, { ...event('B'), at: 1 }], 5);
+  const timeline = withEvents(
+    [],
+    [event('C'), { ...event('A'), at: 1 }, { ...event('B'), at: 1 }],
+    5,
+    agreedWall,
+  );
   assert.deepEqual(
     timeline.map(({ reason }) => reason),
     ['A', 'B', 'C'],

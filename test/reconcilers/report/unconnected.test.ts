@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Condition } from '../../../crd/status.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
 import { ago, now } from '../group-of.ts';
@@ -20,6 +21,7 @@ test('a group that cannot be looked at is not ready, and of the rest nothing is 
   const status = unconnectedStatus({ epoch: 3, currentPrimary: 'ct100', conditions }, why, {
     generation: 2,
     now,
+    wall: agreedWall,
   });
   assert.deepEqual([status.epoch, status.currentPrimary, status.observedGeneration], [3, 'ct100', 2]);
   assert.deepEqual(

@@ -3,6 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { BackupWatch } from '../../../controller/loop/pass/watches/backup-watch.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { blocker } from '../../../reconcilers/requests/exclusions.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { simClock } from '../../support/world/sim-ports.ts';
@@ -140,7 +141,12 @@ for (const running of cases) {
     const spec = { ...group.spec, backup: { schedule: '* * * * *', timeZone: 'UTC' } };
     const status = { ...group.status, backups: { ...group.status.backups, since: isoTime(0) } };
     const watch = new BackupWatch(simClock(group.world), { read: () => assert.fail('no secret is needed') });
-    const seen = watch.take({ metadata: { name: 'sim' }, spec } as FailoverGroup, status, new Map());
+    const seen = watch.take(
+      { metadata: { name: 'sim' }, spec } as FailoverGroup,
+      status,
+      new Map(),
+      agreedWall,
+    );
     assert.equal(seen.backupSince === undefined, waits);
   });
 }
@@ -161,7 +167,13 @@ for (const running of cases.filter(({ kind, step }) => kind !== 'switchover' && 
 
 test('a password change that has stalled no longer holds up a restore, but still excludes the next one', () => {
   const status = { passwordRotation: { startTime: isoTime(0) } };
-  assert.equal(blocker({ status, now: 5_000 }, 'restore')?.reason, 'PasswordChangeInProgress');
-  assert.equal(blocker({ status, now: 600_000 }, 'restore'), undefined);
-  assert.equal(blocker({ status, now: 600_000 }, 'password')?.reason, 'PasswordChangeInProgress');
+  assert.equal(
+    blocker({ status, now: 5_000, wall: agreedWall }, 'restore')?.reason,
+    'PasswordChangeInProgress',
+  );
+  assert.equal(blocker({ status, now: 600_000, wall: agreedWall }, 'restore'), undefined);
+  assert.equal(
+    blocker({ status, now: 600_000, wall: agreedWall }, 'password')?.reason,
+    'PasswordChangeInProgress',
+  );
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { drainAnnotation, failbackAnnotation, holdAnnotation } from '../../../crd/annotations.ts';
 import type { RolloutRecord } from '../../../crd/requests/rollout-request.ts';
 import { statusSchema } from '../../../crd/status.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { endProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
@@ -18,7 +19,7 @@ async function noticesOf(stage: RolloutStage): Promise<string[]> {
   const notices: string[] = [];
   let before = group.status;
   await stage.until(() => {
-    const fresh = changeNotices(before, group.status, { spec: group.spec });
+    const fresh = changeNotices(before, group.status, { spec: group.spec, wall: agreedWall });
     notices.push(...fresh.map(({ kind, title }) => `${kind}: ${title}`));
     before = statusSchema.parse(group.status);
     return group.status.rollouts?.last !== undefined;

@@ -4,6 +4,7 @@ import { addressUnit } from '../../../crd/spec/address-spec.ts';
 import type { Status } from '../../../crd/status.ts';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
@@ -37,6 +38,7 @@ function pass(terms: GroupTerms) {
     status: before,
     memory,
     now,
+    wall: agreedWall,
     observation,
   });
   return { known: { spec, status, probe: nodes }, actions };
@@ -231,7 +233,7 @@ test('a standby that was promoted beside a working primary gets no clients when 
 
 test('a controller that waits for another goes by its own probe, since its record may be outdated', () => {
   const rival = { reason: Reason.OtherController, message: '' };
-  const status = unconnectedStatus(healthy.status, rival, { generation: 1, now });
+  const status = unconnectedStatus(healthy.status, rival, { generation: 1, now, wall: agreedWall });
   assert.equal(routesOf({ spec: healthy.spec, status }).isKnown, false);
   assert.equal(routesOf(follower(primaryView(), standby, { status })).primary, 'ct100');
   assert.equal(routesOf(follower(refused, primaryView(), { status })).primary, 'ct101');

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { occurrencesOf } from '../../../reconcilers/report/occurrences.ts';
@@ -50,7 +51,11 @@ test('what a watch stopped while no controller was there stands in the history o
   assert.deepEqual(more, []);
   assert.equal(Date.parse(stop?.startTime ?? ''), Math.floor(situation.now - 100_000));
   assert.equal(stop?.to, 'ct100');
-  assert.ok(eventsOf(situation.status, status).some(({ reason }) => reason === 'StoppedByWatch'));
+  assert.ok(
+    eventsOf(situation.status, status, { wall: agreedWall }).some(
+      ({ reason }) => reason === 'StoppedByWatch',
+    ),
+  );
   // A day later the node's clock and ours have drifted apart by a minute.
   const later = seenAfter({ ...situation, status, now: situation.now + 86_400_000 }, 86_560);
   assert.equal(stopsOf(later).length, 1);
@@ -59,6 +64,6 @@ test('what a watch stopped while no controller was there stands in the history o
 
 test('the notification of a stop says so if the programs run there again', async () => {
   const situation = await stoppedAgo(100);
-  const [stop] = occurrencesOf(situation.status, reconcile(situation).status).watchStops;
+  const [stop] = occurrencesOf(situation.status, reconcile(situation).status, agreedWall).watchStops;
   assert.match(stop?.notice?.text ?? '', /They run there again\.$/);
 });

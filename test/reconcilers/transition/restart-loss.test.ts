@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import { nodeOf, withMemory } from '../../../reconcilers/facts/derive.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { noteLook } from '../../../reconcilers/note-look.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { lossByRestart, lossFound } from '../../../reconcilers/transition/restart-loss.ts';
@@ -36,7 +37,9 @@ test('another node that is taken up as the primary after a power cut is recorded
   const last = group.status.lastTransition;
   assert.deepEqual([last?.kind, last?.from, last?.to, last?.lostBytesExact], ['Adoption', 'a', 'b', false]);
   assert.ok((last?.lostBytes ?? 0) > 0);
-  const told = eventsOf(before, group.status).find(({ reason }) => reason === 'AdoptionCompleted');
+  const told = eventsOf(before, group.status, { wall: agreedWall }).find(
+    ({ reason }) => reason === 'AdoptionCompleted',
+  );
   assert.equal(told?.severity, 'warning');
   assert.match(told?.message ?? '', /lost \(at least [\d,]+ bytes of writes/);
 });
@@ -47,8 +50,9 @@ test('a primary that restarts with an older copy, and nobody to make up for it, 
   assert.deepEqual([last?.cause, last?.to, last?.lostBytesExact], ['PrimaryRestartedStale', 'a', false]);
   assert.ok((last?.lostBytes ?? 0) > 0);
   assert.equal(
-    eventsOf(before, group.status).filter(({ message }) => /at least [\d,]+ bytes of writes/i.test(message))
-      .length,
+    eventsOf(before, group.status, { wall: agreedWall }).filter(({ message }) =>
+      /at least [\d,]+ bytes of writes/i.test(message),
+    ).length,
     1,
   );
   await seconds(group, 10, 1);
@@ -64,7 +68,9 @@ test('a primary that comes back without most of its keys is told of by these: it
   const { lostKeys } = group.status.lastTransition ?? {};
   assert.equal(lostKeys, before.primaryLastSeen?.keys);
   assert.ok(
-    eventsOf(before, group.status).some(({ message }) => message.includes(`About ${lostKeys} keys lost`)),
+    eventsOf(before, group.status, { wall: agreedWall }).some(({ message }) =>
+      message.includes(`About ${lostKeys} keys lost`),
+    ),
   );
 });
 

@@ -4,7 +4,7 @@ import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts'
 import { isDamagedFiles, keptId } from '../../../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../../../reconcilers/report/quantities.ts';
 import { knownBackups } from '../../../adapters/backup/find-copy.ts';
-import { type Backup, isGood, isInFuture, isRestorable } from '../../../adapters/backup/manifest.ts';
+import { type Backup, isGood, isRestorable } from '../../../adapters/backup/manifest.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { comparisonNote } from '../../../serve/render/sections.ts';
@@ -46,7 +46,7 @@ function tableOf(
     const state = terminalText(stateOf(backup) + undoes);
     table.push([
       backup.id,
-      isInFuture(backup) ? 'future date' : formatAge(backup.time, now),
+      formatAge(backup.time, now, 'future date'),
       formatBytes(backup.bytes),
       backup.keys ?? '?',
       state,

@@ -5,6 +5,7 @@ import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../../crd/s
 import type { Status } from '../../../../crd/status.ts';
 import { plural } from '../../../../crd/text/plural.ts';
 import { whyNoDrill } from '../../../../reconcilers/drill/due-drill.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { usualStartupSeconds } from '../../../../reconcilers/plan/programs/warm-standby.ts';
 import {
   type DrillDowntime,
@@ -44,7 +45,7 @@ export async function drillCommand(
   const { kind } = options;
   const { group, commandOptions } = access;
   const obstacle = (status: Status) =>
-    whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now() }, kind);
+    whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now(), wall: agreedWall }, kind);
   const why = (await whyNobodyActs(access)) ?? obstacle((await recordedAfterBackup(terminal, access)).status);
   if (why !== undefined) return refusedRequest('drill', why);
   const plan = planText(kind, (await access.record()).status);

@@ -3,6 +3,7 @@ import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { withMembers } from '../../../../reconcilers/facts/members.ts';
 import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
 import type { Situation } from '../../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { changedFields, type FieldChange } from '../../../../reconcilers/preview/changed-fields.ts';
 import type { Disruption } from '../../../../reconcilers/preview/disruptions.ts';
 import { type Preview, preview } from '../../../../reconcilers/preview/preview.ts';
@@ -178,6 +179,7 @@ async function recorded(access: GroupAccess, why: string): Promise<Known> {
       observation: { nodes: [] },
       memory: emptyMemory,
       now: Date.now(),
+      wall: agreedWall,
     },
   };
 }

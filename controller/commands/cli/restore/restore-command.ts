@@ -160,7 +160,7 @@ async function undoAge(access: GroupAccess, status: Status, to: string | undefin
     ));
   const time = id && timeOf(id);
   return time
-    ? `The undo brings back the data of ${time}, which is ${formatAge(time, Date.now())} old (${id}). It replaces everything that was written since.\n`
+    ? `The undo brings back the data of ${time}, which is ${formatAge(time, Date.now(), 'dated in the future', ' old')} (${id}). It replaces everything that was written since.\n`
     : 'The undo brings back data of unknown age, because status has no record of a restore.\n';
 }
 

@@ -4,6 +4,7 @@ import { endFormerAnnotation, newPasswordAnnotation } from '../../../../crd/anno
 import { formatPasswordRequest } from '../../../../crd/requests/password-request.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { formatTime } from '../../../../reconcilers/report/quantities.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
 import { codeOf } from '../../../ports/error-code.ts';
@@ -54,8 +55,10 @@ const silentNodes = async (target: GroupAccess): Promise<readonly string[]> =>
 
 async function whyNotRevoked(target: GroupAccess): Promise<string | undefined> {
   const { status } = await target.record();
-  return blocker({ status, commandOptions: target.commandOptions, now: Date.now() }, 'revokePassword')
-    ?.message;
+  return blocker(
+    { status, commandOptions: target.commandOptions, now: Date.now(), wall: agreedWall },
+    'revokePassword',
+  )?.message;
 }
 
 async function begin(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {

@@ -5,6 +5,7 @@ import type { Ailment } from '../../../../reconcilers/doctor/ailment.ts';
 import { isFenceFault } from '../../../../reconcilers/doctor/fence-checks.ts';
 import { whyNoDrill } from '../../../../reconcilers/drill/due-drill.ts';
 import { operatorCommand, type Target } from '../../../../reconcilers/facts/operator-command.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
@@ -113,7 +114,8 @@ export const runStep =
       await untilTrue(
         access,
         settleSeconds,
-        (status) => !whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now() }, kind),
+        (status) =>
+          !whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now(), wall: agreedWall }, kind),
       );
       const outcome = await (command === 'drill'
         ? drillCommand(terminal, access, { kind, yes: true, targetSeconds: defaultTargetSeconds })

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../crd/failover-group.ts';
 import { formatProblem } from '../../../../crd/parse.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { Finding } from '../../../../reconcilers/reasons.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
 import { originOf, serviceOf, unitText } from '../../../adapters/secrets/secret-path.ts';
@@ -155,7 +156,10 @@ export async function secretFile(source: SecretSource | undefined): Promise<stri
 export const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
   withGroup(choice, async (access) => {
     const { status } = await access.record();
-    const running = blocker({ commandOptions: access.commandOptions, status, now: Date.now() }, 'setup');
+    const running = blocker(
+      { commandOptions: access.commandOptions, status, now: Date.now(), wall: agreedWall },
+      'setup',
+    );
     return running ?? status.currentPrimary ?? access.group.spec.primary;
   });
 

@@ -8,6 +8,7 @@ import { derive, nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../../../reconcilers/facts/group-facts.ts';
 import { unitsOn } from '../../../../reconcilers/facts/observation.ts';
 import { isHeld } from '../../../../reconcilers/facts/programs/held-units.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { recordedFindings } from '../../../../reconcilers/findings/current.ts';
 import { inOrder, reported } from '../../../../reconcilers/findings/reported.ts';
 import { type Finding, Reason } from '../../../../reconcilers/reasons.ts';
@@ -91,14 +92,14 @@ function withoutSilentRedis(node: GroupNode, group: GroupFacts): GroupNode {
 
 function withoutNodes({ status }: Context, { message }: UnderstudyError): Examination {
   const unconnected = reported({}, { reason: Reason.Unconnected, severity: 'critical', message });
-  return examination(inOrder([...recordedFindings(status, Date.now()), unconnected]));
+  return examination(inOrder([...recordedFindings(status, Date.now(), agreedWall), unconnected]));
 }
 
 /** Checks on a probe that misses a working Redis would advise as if that Redis were lost. */
 function fromRecord(status: Status, rejection: string): Examination {
   const message = `${rejection} Only the controller's findings are listed.`;
   const skipped = reported({}, { reason: 'not-examined', message });
-  return examination(inOrder(recordedFindings(status, Date.now())), [skipped]);
+  return examination(inOrder(recordedFindings(status, Date.now(), agreedWall)), [skipped]);
 }
 
 /** Lists the backup store, which tries its address, host key and credentials before a backup needs them. */

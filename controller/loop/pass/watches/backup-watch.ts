@@ -57,7 +57,7 @@ export class BackupWatch {
     group: FailoverGroup,
     status: Status,
     nodes: ReadonlyMap<string, GroupNode>,
-    wall?: Wall,
+    wall: Wall,
   ): Pick<Observation, 'backup' | 'backupDue' | 'backupSince'> {
     const { backups, currentPrimary } = status;
     const { schedule, timeZone } = group.spec.backup ?? {};

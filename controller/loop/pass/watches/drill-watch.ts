@@ -24,7 +24,7 @@ export class DrillWatch {
     spec: FailoverGroupSpec,
     { drills }: Status,
     nodes: ReadonlyMap<string, GroupNode>,
-    wall?: Wall,
+    wall: Wall,
   ): Pick<Observation, 'drillDue' | 'drillProbe'> {
     this.#follow(drills?.open, nodes);
     const due = spec.drill === undefined ? undefined : this.#calendar.lastDue(spec.drill, wall);

@@ -40,7 +40,7 @@ export interface WatchedGroup {
   readonly status: Status;
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly overrides: Overrides;
-  readonly wall?: Wall;
+  readonly wall: Wall;
 }
 
 /**

@@ -9,6 +9,7 @@ import { BackupWatch } from '../../../../controller/loop/pass/watches/backup-wat
 import type { Clock } from '../../../../controller/ports/clock.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { overdueSince } from '../../../../reconcilers/facts/schedule-in-force.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { isBackupRetryOpen } from '../../../../reconcilers/plan/retries.ts';
 import { until } from '../../../support/redis/until.ts';
 import { BackupStage } from './backup-stage.ts';
@@ -19,9 +20,9 @@ test('a weekday schedule is overdue after missed runs, not after a weekend', () 
     const friday = '2027-01-01T02:00:00Z';
     return (
       overdueSince(
-        { now: Date.parse(now) },
+        { now: Date.parse(now), wall: agreedWall },
         friday,
-        calendar.lastDue({ schedule: '0 2 * * MON-FRI', timeZone: 'UTC' }),
+        calendar.lastDue({ schedule: '0 2 * * MON-FRI', timeZone: 'UTC' }, agreedWall),
       ) !== undefined
     );
   };
@@ -39,11 +40,14 @@ test('a good manual backup replaces a failed scheduled one, also if no controlle
   };
   const start = (): BackupWatch => new BackupWatch({ now: Date.now } as Clock, stage.secrets);
   const running = start();
-  assert.equal(running.take(stage.group, status, new Map()).backup, undefined);
+  assert.equal(running.take(stage.group, status, new Map(), agreedWall).backup, undefined);
   const [first, second] = await Promise.all([1, 2].map(() => running.manual(() => stage.backUp())));
   assert.notEqual(first?.backup.id, second?.backup.id);
   for (const watch of [running, start()]) {
-    const report = await until('a report', async () => watch.take(stage.group, status, new Map()).backup);
+    const report = await until(
+      'a report',
+      async () => watch.take(stage.group, status, new Map(), agreedWall).backup,
+    );
     assert.deepEqual([report.id, report.problem], [second?.backup.id, undefined]);
   }
 });
@@ -59,9 +63,12 @@ test('the retry of a failed backup is made once status records it', async (t) =>
   };
   const nodes = new Map(stage.nodes.map((node) => [node.name, node]));
   const watch = new BackupWatch({ now: Date.now } as Clock, stage.secrets);
-  const report = await until('a report', async () => watch.take(stage.group, status, nodes).backup);
+  const report = await until(
+    'a report',
+    async () => watch.take(stage.group, status, nodes, agreedWall).backup,
+  );
   assert.equal(report.problem, undefined);
-  assert.equal(isBackupRetryOpen(status, report.time, { now: Date.now() }), false);
+  assert.equal(isBackupRetryOpen(status, report.time, { now: Date.now(), wall: agreedWall }), false);
 });
 
 test('a scheduled backup that was stored is reported with its ID, even if old ones cannot be deleted', async (t) => {
@@ -77,7 +84,7 @@ test('a scheduled backup that was stored is reported with its ID, even if old on
   const status: Status = { currentPrimary: 'a', backups: { since: '2000-01-01T00:00:00Z' } };
   const nodes = new Map(stage.nodes.map((node) => [node.name, node]));
   const watch = new BackupWatch({ now: Date.now } as Clock, stage.secrets);
-  const report = await until('a report', async () => watch.take(group, status, nodes).backup);
+  const report = await until('a report', async () => watch.take(group, status, nodes, agreedWall).backup);
   assert.match(report.problem ?? '', new RegExp(`^${report.id} was stored`));
 });
 
@@ -88,7 +95,8 @@ test('no scheduled backup copies the stale data of a group that a restore keeps 
   const closed = { type: 'PrimaryAvailable', status: 'False', reason: 'RestoreInProgress' } as const;
   const conditions = [{ ...closed, message: '', observedGeneration: 1, lastTransitionTime: time }];
   const watch = new BackupWatch({ now: Date.now } as Clock, stage.secrets);
-  const begins = (status: Status) => watch.take(stage.group, status, new Map()).backupSince !== undefined;
+  const begins = (status: Status) =>
+    watch.take(stage.group, status, new Map(), agreedWall).backupSince !== undefined;
   assert.deepEqual([begins({ ...open, conditions }), begins(open)], [false, true]);
-  await until('a report', async () => watch.take(stage.group, open, new Map()).backup);
+  await until('a report', async () => watch.take(stage.group, open, new Map(), agreedWall).backup);
 });

@@ -14,6 +14,7 @@ import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { ReportedFinding } from '../../../../crd/finding-status.ts';
 import type { Notice } from '../../../../crd/notice-status.ts';
 import type { Status } from '../../../../crd/status.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { withNotices } from '../../../../reconcilers/notices/with-notices.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
@@ -84,7 +85,7 @@ test('a receiver behind Alertmanager', async (t) => {
   const sink = sinkFor(entry, { name: 'alertmanager', secrets, clock: { now: () => now } });
   const stand = (...findings: ReportedFinding[]): void => {
     for (const end = now + 70_000; now < end; now += 10_000)
-      status = withNotices({ spec, status, now }, { ...status, findings });
+      status = withNotices({ spec, status, now, wall: agreedWall }, { ...status, findings });
     sink.offer({ key: 'g', group, status });
   };
   const gets = (count: number, state: string, text: RegExp): Promise<unknown> =>

@@ -6,6 +6,7 @@ import { statusFileOf } from '../../../../controller/adapters/stores/file/status
 import { runProgram } from '../../../../controller/commands/cli/program.ts';
 import { processTerminal } from '../../../../controller/commands/cli/terminal.ts';
 import type { Status } from '../../../../crd/status.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import {
   completeAfter,
@@ -103,6 +104,7 @@ test('events --since has a note only if events of that period may be missing', a
       [],
       all.map((event, minute) => ({ ...event, at: minute * 60_000 })),
       0,
+      agreedWall,
     );
     writeFileSync(statusFileOf(file, folder), JSON.stringify({ status: { events } }));
     const { code, out, err } = await run(
@@ -129,7 +131,7 @@ test('events --since has a note only if events of that period may be missing', a
 });
 
 test('a timeline that began after a recorded change of primary is complete only from its start', () => {
-  const events = withEvents([], [done('info', Reason.ActionDone, 'Done.')], 1000);
+  const events = withEvents([], [done('info', Reason.ActionDone, 'Done.')], 1000, agreedWall);
   const withChange = (at: number) =>
     ({ events, history: [{ completionTime: new Date(at).toISOString() }] }) as Status;
   assert.equal(completeAfter(withChange(0)), events[0]?.time);

@@ -14,6 +14,7 @@ import type {
   UnitState,
 } from '../../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../../reconcilers/facts/situation.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 
@@ -104,8 +105,9 @@ export function lookAt(terms: LookTerms = {}): Look {
     overrides: {},
     status,
     observation: { nodes },
-    memory: recalled(status, { observation: { nodes }, now }),
+    memory: recalled(status, { observation: { nodes }, now, wall: agreedWall }),
     now,
+    wall: agreedWall,
     isUnattended: !controllerRunning && controllers.length === 0,
   };
   return {

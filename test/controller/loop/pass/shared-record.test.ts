@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { Controller } from '../../../../controller/loop/pass/controller.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../reconcilers/report/unconnected.ts';
 import { lookAt } from '../../commands/cli/look-fixture.ts';
@@ -15,7 +16,7 @@ const key = 'prod/cache';
 async function writesWhileWaiting(stored: (written: Status) => Status): Promise<unknown[]> {
   const [store, timers, writes] = [new GroupsStore(), new ManualTimers(), [] as unknown[]];
   const waiting = { reason: Reason.OtherController, message: 'before the restart' };
-  store.put(key, { status: unconnectedStatus({}, waiting, { generation: 1, now: 0 }) });
+  store.put(key, { status: unconnectedStatus({}, waiting, { generation: 1, now: 0, wall: agreedWall }) });
   store.writeStatus = async (_key?: string, status: Status = {}) => {
     writes.push(conditionOf(status, 'Ready')?.reason);
     store.put(key, { status: stored(status) });

@@ -7,6 +7,7 @@ import type { PreservedSnapshot, SnapshotComparison, Status } from '../../../../
 import type { Outcome } from '../../../../reconcilers/action.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { machine, openSwitchover, primaryView, replicaOf } from '../../../reconcilers/group-of.ts';
 
 const snapshot: PreservedSnapshot = { node: 'b', path: '/b.rdb', bytes: 90, epoch: 3 };
@@ -42,8 +43,10 @@ function watched(removal: Outcome = { kind: 'done' }) {
     await setImmediate();
     const seen = Object.entries({ a, b }).map(([name, redis]) => ({ name, redis, host: machine('stopped') }));
     const whole = { epoch: 3, currentPrimary: 'a', preserved: [snapshot], ...status };
-    return watch.take({ spec: { paused }, status: whole, nodes, overrides: {} }, { nodes: seen })
-      .snapshotReports?.[0];
+    return watch.take(
+      { spec: { paused }, status: whole, nodes, overrides: {}, wall: agreedWall },
+      { nodes: seen },
+    ).snapshotReports?.[0];
   };
   const compare = async () => {
     await probe();

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { TimelineRecorder } from '../../../../controller/loop/pass/timeline-recorder.ts';
 import { statusSchema } from '../../../../crd/status.ts';
 import type { Action, Outcome } from '../../../../reconcilers/action.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { endProcess } from '../../../support/node/server.ts';
 import { done } from './groups-in-memory.ts';
 import { TimelineStage } from './timeline-stage.ts';
@@ -47,7 +48,7 @@ test('the last action of a repair is recorded although no change of status follo
   const recorder = new TimelineRecorder(undefined, () => undefined);
   await stage.group.pass();
   for (const event of stage.group.events) recorder.note(event, 0);
-  await recorder.write({}, {}, { now: 0 }, async () => done);
+  await recorder.write({}, {}, { now: 0, wall: agreedWall }, async () => done);
   assert.equal(recorder.takeFlush(stage.stored, 'idle', 1), false);
   const acted = { kind: 'acted', epoch: 1, outcome: done, milliseconds: 1 } as const;
   recorder.note({ ...acted, action: { kind: 'rehearse', node: 'b', units: ['check.service'] } }, 2);

@@ -9,6 +9,7 @@ import type { GroupAccess } from '../../../../controller/ports/group-access.ts';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
 import { taskAnnotationPrefix, taskRequestMs } from '../../../../crd/requests/task-request.ts';
 import type { Status } from '../../../../crd/status.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 
 const { replyKey, privateKey } = replyKeys();
 
@@ -148,7 +149,7 @@ test('a command withdraws a request that the controller ignores, along with aban
 
 test('a refused task exits with 3, except a backup during a restore, which 0.2.0 refused with 1', () => {
   const exitCode = (kind: 'backup' | 'dismiss', work: string): number | undefined => {
-    const refusal = refusalOf({ kind }, { status: { [work]: { open: {} } }, now: 0 });
+    const refusal = refusalOf({ kind }, { status: { [work]: { open: {} } }, now: 0, wall: agreedWall });
     return refusal && exitCodeOf(refusal.code);
   };
   assert.deepEqual(

@@ -113,3 +113,10 @@ test('without a controller, a stop by the watchdog that is not on record comes b
   const text = statusText(look, { columns: 200, paint: plainPaint });
   assert.deepEqual(text.match(/(?<=ct100 stopped its programs at )\S+/g), [ago(20), ago(3_600)]);
 });
+
+test('a time in the future is not shown as an age', () => {
+  const shown = (seconds: number) =>
+    JSON.stringify(changeSections({ lastTransition: change('Requested', seconds) }, { now }));
+  assert.match(shown(30), /epoch 2, 30 s ago/);
+  assert.match(shown(-30), /epoch 2, in the future/);
+});

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { heldUnits } from '../../../../reconcilers/facts/programs/held-units.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { simSpec, units } from '../../../support/world/sim-group.ts';
 
 const [first = '', second = ''] = units;
@@ -13,6 +14,7 @@ test('a unit is held by the spec, or by an operator until the time is over or it
       overrides: { holds: [{ unit: second, until: 1_000 }, { unit: 'taken-out.service' }] },
       status: {},
       now,
+      wall: agreedWall,
     });
   assert.deepEqual(held(999), [
     { name: second, until: 1_000, untilTime: '1970-01-01T00:00:01Z', bySpec: false },

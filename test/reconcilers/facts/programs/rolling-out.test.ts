@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { CheckView, RehearsalView } from '../../../../reconcilers/facts/observation.ts';
 import { rolloutChecks } from '../../../../reconcilers/facts/programs/rolling-out.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { ago, groupOf, now, replicaOf } from '../../group-of.ts';
 
 const seen = (state: CheckView['state'], endedSeconds?: number): RehearsalView => ({
@@ -29,5 +30,5 @@ for (const [name, startedSecondsAgo, view, expected] of cases)
     const memory = { rehearsedAt: now - startedSecondsAgo * 1_000 };
     const node = nodeOf(groupOf({ nodes: { ct101: { redis: replicaOf('ct100'), memory } } }), 'ct101');
     const rehearsals = view === undefined ? {} : { ct101: view };
-    assert.equal(rolloutChecks({ rehearsals, now }, node, { stepTime: ago(60) }), expected);
+    assert.equal(rolloutChecks({ rehearsals, now, wall: agreedWall }, node, { stepTime: ago(60) }), expected);
   });

@@ -11,6 +11,7 @@ import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import type { NodeMemory } from '../../../../reconcilers/facts/memory.ts';
 import type { HostCopy } from '../../../../reconcilers/facts/observation.ts';
 import { comparedSnapshots } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { preservedSnapshots } from '../../../../reconcilers/findings/diverged-data.ts';
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
 import { changeNotices } from '../../../../reconcilers/notices/with-notices.ts';
@@ -194,7 +195,7 @@ test("an old primary's snapshot is announced once it stays, and never if it is d
     preserved,
   });
   const texts = (before: Status, next: Status) =>
-    changeNotices(before, next, { spec: groupOf().spec }).map(({ text }) => text);
+    changeNotices(before, next, { spec: groupOf().spec, wall: agreedWall }).map(({ text }) => text);
   assert.deepEqual(texts({ lastTransition: estimate, history: [estimate] }, listing(pending)), []);
   assert.deepEqual(texts(listing(pending), listing()), []);
   assert.deepEqual(texts(listing(pending), listing({ ...snapshot, comparison: differing })), [
@@ -204,7 +205,7 @@ test("an old primary's snapshot is announced once it stays, and never if it is d
 
 test('a snapshot has one event, when it stays or is deleted', () => {
   const reasons = (before: PreservedSnapshot[], next: PreservedSnapshot[]) =>
-    eventsOf({ preserved: before }, { preserved: next }).map(({ reason }) => reason);
+    eventsOf({ preserved: before }, { preserved: next }, { wall: agreedWall }).map(({ reason }) => reason);
   const redundant = { ...pending, comparison: { ...differing, result: 'Redundant' as const } };
   assert.deepEqual(reasons([], [pending]), []);
   assert.deepEqual(reasons([pending], [redundant]), []);
@@ -219,8 +220,8 @@ for (const result of ['PrimaryHasMore', 'Redundant'] as const)
     const status = { lastTransition: record, history: [record], preserved };
     const before = { ...status, preserved: [pending] };
     const [finding] = preservedSnapshots(groupWith({ status }));
-    const [notice] = changeNotices(before, status, { spec: groupOf().spec });
-    const [event] = eventsOf(before, status);
+    const [notice] = changeNotices(before, status, { spec: groupOf().spec, wall: agreedWall });
+    const [event] = eventsOf(before, status, { wall: agreedWall });
     assert.ok(finding && notice && event);
     assert.deepEqual(finding.message.match(/understudy .*/g), ['understudy dismiss ct101/new']);
     assert.match(finding.message, /need not do anything/);

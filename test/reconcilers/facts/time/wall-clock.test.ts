@@ -9,7 +9,7 @@ import { formatHolds } from '../../../../crd/requests/timed-names.ts';
 import { statusSchema } from '../../../../crd/status.ts';
 import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
 import { timeFields, wallAfter } from '../../../../reconcilers/facts/time/pinned-times.ts';
-import { instantOf } from '../../../../reconcilers/facts/time/wall-clock.ts';
+import { agreedWall, instantOf } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { endProcess, startProcess } from '../../../support/node/server.ts';
 import { withShiftedTimes, yearMs } from '../../../support/wall-clock.ts';
 import { SimGroup } from '../../../support/world/sim-group.ts';
@@ -177,7 +177,7 @@ const at = (seconds: number): string => new Date(seconds * 1_000).toISOString();
 
 test('events in the future keep their order, and take only their own deadlines with them', () => {
   const record = { startTime: at(5_000), stepTime: at(5_010), retryTime: at(5_040), formerUntil: at(1_600) };
-  const wall = wallAfter(undefined, { now: 1_000_000, aheadMs: 0 }, [record]);
+  const wall = wallAfter(agreedWall, { now: 1_000_000, aheadMs: 0 }, [record]);
   assert.deepEqual(
     Object.values(record).map((time) => instantOf(wall, time) / 1_000),
     [990, 1_000, 1_030, 1_600],
@@ -190,20 +190,20 @@ test('an old event from a wrong year does not end a deadline of a clock that is 
     startTime: at(1_005),
     formerUntil: at(1_605),
   };
-  const wall = wallAfter(undefined, { now: 1_000_000, aheadMs: 0 }, [record]);
+  const wall = wallAfter(agreedWall, { now: 1_000_000, aheadMs: 0 }, [record]);
   assert.equal(instantOf(wall, record.formerUntil), 1_600_000);
 });
 
 test('events from two wrong years both count as recent', () => {
   const record = { lastPassTime: at(1_000 + yearMs / 1_000), startTime: at(1_000 + yearMs / 500) };
-  const wall = wallAfter(undefined, { now: 1_000_000, aheadMs: 0 }, [record]);
+  const wall = wallAfter(agreedWall, { now: 1_000_000, aheadMs: 0 }, [record]);
   assert.equal(instantOf(wall, record.lastPassTime), 1_000_000 - hourMs);
 });
 
 test('a time that has left the records is forgotten', () => {
-  const stepped = wallAfter(undefined, { now: 10_000, aheadMs: hourMs }, [{ time: at(5) }]);
+  const stepped = wallAfter(agreedWall, { now: 10_000, aheadMs: hourMs }, [{ time: at(5) }]);
   assert.deepEqual(Object.keys(stepped?.pinned ?? {}), [at(5)]);
-  assert.deepEqual(wallAfter(stepped, { now: 11_000, aheadMs: hourMs }, [{}])?.pinned, {});
+  assert.deepEqual(wallAfter(stepped, { now: 11_000, aheadMs: hourMs }, [{}]).pinned, {});
 });
 
 test('every time in status has a field name by which it is found', () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { stillStopping } from '../../../../reconcilers/plan/programs/unit-stop.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { units } from '../../../support/world/sim-group.ts';
@@ -29,11 +30,11 @@ const cases: readonly (readonly [string, ReturnType<typeof stoppingFor>, boolean
 
 for (const [what, node, waits] of cases)
   test(`programs that stop are ${waits ? 'waited for' : 'asked to stop again'} when ${what}`, () =>
-    assert.equal(stillStopping(node, { now }) !== undefined, waits));
+    assert.equal(stillStopping(node, { now, wall: agreedWall }) !== undefined, waits));
 
 test('who waits reads when systemd kills what still runs, and how to do so now', () => {
   assert.match(
-    stillStopping(stoppingFor(35), { now })?.message ?? '',
+    stillStopping(stoppingFor(35), { now, wall: agreedWall })?.message ?? '',
     /by 2026-11-22T12:01:00\S*Z at the latest.*systemctl kill -s KILL bot-a\.service bot-b\.service$/,
   );
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../reconcilers/report/unconnected.ts';
 import { endProcess, startProcess } from '../../../support/node/server.ts';
@@ -125,14 +126,15 @@ test('an invalid spec is stuck at once', async () => {
   const status = unconnectedStatus(
     {},
     { reason: Reason.SpecInvalid, message: '' },
-    { generation: 1, now: 0 },
+    { generation: 1, now: 0, wall: agreedWall },
   );
   assert.equal(status.settling?.state, 'Stuck');
 });
 
 test('a Secret may arrive a minute after its group', () => {
   const why = { reason: Reason.Unconnected, message: 'The Secret does not exist.' };
-  const first = unconnectedStatus({}, why, { generation: 1, now: 0 });
-  const stateAt = (now: number) => unconnectedStatus(first, why, { generation: 1, now }).settling?.state;
+  const first = unconnectedStatus({}, why, { generation: 1, now: 0, wall: agreedWall });
+  const stateAt = (now: number) =>
+    unconnectedStatus(first, why, { generation: 1, now, wall: agreedWall }).settling?.state;
   assert.deepEqual([stateAt(59_000), stateAt(60_000)], ['Waiting', 'Stuck']);
 });

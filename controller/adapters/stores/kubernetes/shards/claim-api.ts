@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { commandLine } from '../../../../../reconcilers/facts/shell-word.ts';
+import { agreedWall } from '../../../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../../reconcilers/report/unconnected.ts';
 import { type Leadership, writeMs } from '../../../leadership/leadership.ts';
@@ -96,7 +97,7 @@ async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): 
     const told = unconnectedStatus(
       status,
       { reason: Reason.NoShard, message },
-      { generation, now: Date.now() },
+      { generation, now: Date.now(), wall: agreedWall },
     );
     const body = { ...object, status: toStored(told, lastValidSpec) };
     await access.call({ method: 'PUT', path: `${groupsPath(namespace)}/${name}/status`, body });
