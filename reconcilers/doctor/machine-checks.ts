@@ -33,9 +33,21 @@ const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
     remedies: [runOn(name, 'sh', '-c', 'echo madvise >/sys/kernel/mm/transparent_hugepage/enabled')],
   };
 
-const clock: MachineCheck = ({ facts: { name }, machine }) => {
+/** Nodes that agree with each other outvote the machine that examines them. */
+function ownClock({ nodes }: Patient): Finding | undefined {
+  const offsets = nodes.flatMap(({ machine }) => machine?.clockAheadSeconds ?? []);
+  const [least, most] = [Math.min(...offsets), Math.max(...offsets)];
+  if (offsets.length < 2 || most - least > clockSeconds || Math.max(least, -most) <= clockSeconds)
+    return undefined;
+  return {
+    reason: 'clock',
+    message: `The clock of the controller's machine is ${most > 0 ? 'behind' : 'ahead of'} those of the nodes, which agree with each other. Run there: timedatectl set-ntp true`,
+  };
+}
+
+const clock: MachineCheck = ({ facts: { name }, machine }, patient) => {
   const ahead = machine?.clockAheadSeconds ?? 0;
-  if (Math.abs(ahead) <= clockSeconds) return undefined;
+  if (Math.abs(ahead) <= clockSeconds || ownClock(patient) !== undefined) return undefined;
   return {
     reason: 'clock',
     message: `The clock of ${name} is ${ahead > 0 ? 'ahead' : 'behind'}: its logs, certificates and the times of programs are wrong.`,
@@ -136,8 +148,10 @@ const checks: readonly MachineCheck[] = [
 ];
 
 export const machineFindings = (patient: Patient): Finding[] =>
-  patient.nodes.flatMap((node) =>
-    checks
-      .flatMap((check) => check(node, patient) || [])
-      .map((one) => ({ ...one, subject: node.facts.name })),
-  );
+  patient.nodes
+    .flatMap((node): Finding[] =>
+      checks
+        .flatMap((check) => check(node, patient) || [])
+        .map((one) => ({ ...one, subject: node.facts.name })),
+    )
+    .concat(ownClock(patient) ?? []);

@@ -35,14 +35,15 @@ const isWell = ({ type, status }: Condition): boolean => (status === 'True') !==
 function isBehind(recorded: Status, probed: Status): boolean {
   const requests = ({ heldUnits = [], drainedNodes = [] }: Status): string[] =>
     [...heldUnits, ...drainedNodes].map(({ name }) => name);
-  // The controller's open connections then show more than a new one can.
-  const isLockedOut = recorded.findings?.some(({ reason }) => reason === Reason.NewLoginFails) === true;
+  // The controller's open connection to such a node shows more than a new one can.
+  const lockedOut = (recorded.findings ?? []).filter(({ reason }) => reason === Reason.NewLoginFails);
+  const isVisible = (name = ''): boolean =>
+    !lockedOut.some(({ subject }) => subject?.startsWith(`${name.split('/')[0]}/`));
   return (
     (probed.observedGeneration ?? 0) > (recorded.observedGeneration ?? 0) ||
     !isSame(requests(recorded), requests(probed)) ||
-    (!isLockedOut &&
-      ((probed.nodes ?? []).some((node) => hasChanged(recorded, node)) ||
-        (probed.findings ?? []).some((finding) => isNewConfigFault(recorded, finding))))
+    (probed.nodes ?? []).some((node) => isVisible(node.name) && hasChanged(recorded, node)) ||
+    (probed.findings ?? []).some((one) => isVisible(one.subject) && isNewConfigFault(recorded, one))
   );
 }
 

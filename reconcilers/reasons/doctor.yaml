@@ -116,7 +116,7 @@ reasons:
     severity: info
     failsDoctor: true
     meaning: A node's clock differs from the controller's by more than 5 s.
-    remedy: Run `timedatectl set-ntp true` on the node.
+    remedy: Run `timedatectl set-ntp true` on the node, or on the controller's machine if the nodes agree with each other.
     advice: judgement
     repaired: { ground: reach }
   update:

@@ -242,23 +242,19 @@ export class HiddenNodesError extends UnderstudyError {
  */
 export async function reliableLook(access: GroupAccess, probe: typeof lookOnce = lookOnce): Promise<Look> {
   const look = await probe(access);
-  if (!isRecordCurrent(look)) return look;
-  const hidden = (access.isRemote === true ? hiddenNodes(look) : hostsStillLoggingIn(look)).join(', ');
-  if (hidden === '') {
-    const rejection = whyTurnedAway(look);
-    if (rejection === undefined) return look;
-    throw new HiddenNodesError(rejection);
-  }
-  throw new HiddenNodesError(
-    access.isRemote === true
-      ? `This machine cannot reach ${hidden}, although the controller can. Probing needs access to the Redis and SSH ports of the nodes.`
-      : `This command's SSH login to ${hidden} timed out, although the controller is connected there.`,
-  );
+  const why = whyUnreliable(look, access.isRemote);
+  if (why !== undefined) throw new HiddenNodesError(why);
+  return look;
 }
 
-/** Says which Redis serves the controller over the connection that it holds, and turns a new one away. */
-export function whyTurnedAway(look: Look): string | undefined {
+/** Says which node serves the controller over the connection that it holds, but did not serve this probe. */
+export function whyUnreliable(look: Look, isRemote = false): string | undefined {
   if (!isRecordCurrent(look)) return undefined;
+  const hidden = (isRemote ? hiddenNodes(look) : hostsStillLoggingIn(look)).join(', ');
+  if (hidden !== '')
+    return isRemote
+      ? `This machine cannot reach ${hidden}, although the controller can. Probing needs access to the Redis and SSH ports of the nodes.`
+      : `This command's SSH login to ${hidden} timed out, although the controller is connected there.`;
   const lines = look.situation.observation.nodes.flatMap(({ name, redis }) => {
     const isReached = look.recorded.nodes?.some((node) => node.name === name && node.reachable);
     if (!isReached || !turnsControllerAway(redis) || !('detail' in redis)) return [];

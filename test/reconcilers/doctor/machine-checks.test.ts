@@ -32,6 +32,26 @@ test('checks that were skipped for another reason are reported with that reason'
   assert.match(found?.message ?? '', /were not checked: timed out/);
 });
 
+test('nodes whose clocks agree are not blamed for the clock of the controller', () => {
+  const blamed = (...offsets: number[]): (string | undefined)[] => {
+    const group = groupOf();
+    const nodes = group.nodes.map((facts, at) => ({
+      facts,
+      machine: { cutOffFrom: [], clockAheadSeconds: offsets[at] ?? 0 },
+      settings: {},
+      logs: {},
+    }));
+    return machineFindings({ group, nodes, refusedLogins: [], openSecrets: [] })
+      .filter(({ reason }) => reason === 'clock')
+      .map(({ subject, message }) => subject ?? /controller's machine is \w+/.exec(message)?.[0]);
+  };
+  assert.deepEqual(blamed(60, 61), ["controller's machine is behind"]);
+  assert.deepEqual(blamed(-60, -61), ["controller's machine is ahead"]);
+  assert.deepEqual(blamed(2, 6), ['ct101']);
+  assert.deepEqual(blamed(-60, 60), ['ct100', 'ct101']);
+  assert.deepEqual(blamed(0, 1), []);
+});
+
 const unreachable: readonly (readonly [string, NodeTerms, string | undefined, RegExp, boolean])[] = [
   ['a machine that is off', silentFor(60), undefined, /Nor can the controller: ct101 does not answer/, false],
   ['a Redis that the controller reaches', {}, '* -::*', /firewalls and the route/, false],

@@ -62,4 +62,8 @@ test('a command whose own login fails shows the record, if the controller knows 
   assert.ok(!isTrue(currentStatus(healthy, probed, now), 'ReplicaInSync'));
   const recorded = { ...healthy, findings: [finding] };
   assert.deepEqual(currentStatus(recorded, probed, now), recorded);
+  for (const subject of ['ct100/ssh', 'store']) {
+    const elsewhere = { ...healthy, findings: [{ ...finding, subject }] };
+    assert.ok(!isTrue(currentStatus(elsewhere, probed, now), 'ReplicaInSync'), subject);
+  }
 });

@@ -23,7 +23,7 @@ import type { TaskContext } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { accountOf } from '../../../serve/render/conditions.ts';
 import { fileAdvice } from '../../../serve/render/controller-advice.ts';
-import { Looker, whyTurnedAway } from '../look.ts';
+import { Looker, whyUnreliable } from '../look.ts';
 import { refusedClients } from '../redis-clients.ts';
 import { askFences } from './ask-fences.ts';
 import { machineExam } from './machine-exam.ts';
@@ -57,7 +57,7 @@ export async function examineGroup(
   };
   const looker = new Looker(source, all);
   const look = await looker.lookBeforeChange();
-  const rejection = whyTurnedAway(look);
+  const rejection = whyUnreliable({ ...look, recorded: context.latestStatus?.() ?? status });
   if (rejection !== undefined) return fromRecord(context.latestStatus?.() ?? status, rejection);
   const group = derive({ ...look.situation, status: look.decision.status });
   const primary = look.decision.verdict.current;
@@ -95,7 +95,7 @@ function withoutNodes({ status }: Context, { message }: UnderstudyError): Examin
   return examination(inOrder([...recordedFindings(status, Date.now(), agreedWall), unconnected]));
 }
 
-/** Checks on a probe that misses a working Redis would advise as if that Redis were lost. */
+/** Checks on a probe that misses a working node would advise as if that node were lost. */
 function fromRecord(status: Status, rejection: string): Examination {
   const message = `${rejection} Only the controller's findings are listed.`;
   const skipped = reported({}, { reason: 'not-examined', message });
