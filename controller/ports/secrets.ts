@@ -30,6 +30,10 @@ export interface SecretsPort {
    * text cannot be the secret because it is still encrypted or a template.
    */
   read(source: SecretSource, place: SecretPlace): Promise<SecretValue>;
+  /** The file that a secret is read from, if any. */
+  pathOf?(source: SecretSource): string | undefined;
+  /** By host, the SSH adapter's record of refused keys. It is one for the process, since a host bans the whole address. */
+  readonly loginBackoffs?: Map<string, object>;
   /** Another value whenever a secret of the group's connections has changed. Cheap. */
   version(group: FailoverGroup): string;
   /** Whether a password's source differs from the value in use, which happens only for outer white space. Cheap. */

@@ -24,13 +24,15 @@ interface Watched {
 
 /** Secrets in files, which are watched, and in environment variables, which cannot change. */
 export class FileSecrets implements SecretsPort {
+  readonly loginBackoffs: Map<string, object>;
   readonly #surroundings: SecretSurroundings;
   readonly #passwords: GroupPasswords;
   readonly #watched = new Map<string, Watched>();
   #listener: () => void = () => undefined;
 
   /** `keepIn`: a folder where passwords are kept for the next process. Absent: they are not kept. */
-  constructor(surroundings: SecretSurroundings, keepIn?: string) {
+  constructor(surroundings: SecretSurroundings, keepIn?: string, loginBackoffs = new Map<string, object>()) {
+    this.loginBackoffs = loginBackoffs;
     this.#surroundings = surroundings;
     this.#passwords = new GroupPasswords(keepIn);
   }
@@ -38,11 +40,15 @@ export class FileSecrets implements SecretsPort {
   async read(source: SecretSource, place: SecretPlace): Promise<SecretValue> {
     const current = await resolveSecret(source, place, this.#surroundings);
     this.#surroundings.masker?.add(current);
-    const file = source.file === undefined ? undefined : resolve(this.#surroundings.folder, source.file);
+    const file = this.pathOf(source);
     const value = file === undefined ? { current } : this.#valueOf(file, current, place);
     if (place.passwordOf === undefined) return value;
     const former = await this.#passwords.remember(place.passwordOf, value.current.reveal(), file);
     return { ...value, former: former.map((password) => new Secret(password)) };
+  }
+
+  pathOf({ file }: SecretSource): string | undefined {
+    return file === undefined ? undefined : resolve(this.#surroundings.folder, file);
   }
 
   differsInWhitespace({ file = '' }: SecretSource): boolean {

@@ -5,7 +5,6 @@ import { failureAt } from '../../adapters/backup/failures.ts';
 import { agentFenceOf } from '../../adapters/hosts/agent/agent-fence.ts';
 import { LocalHost } from '../../adapters/hosts/local/local-host.ts';
 import { haveSameAppends } from '../../adapters/hosts/local/redis/append-only-proof.ts';
-import type { LoginBackoff } from '../../adapters/hosts/ssh/login-backoff.ts';
 import type { SshReach } from '../../adapters/hosts/ssh/transport/connect-ssh.ts';
 import { acceptedSpelling, directClient } from '../../adapters/redis/direct-client.ts';
 import { Membership } from '../../adapters/redis/membership/membership.ts';
@@ -45,8 +44,6 @@ export interface ConnectOptions {
   /** Where snapshots of nodes without a host are preserved. Absent: where the spec says, or else in the database. */
   readonly stateDir?: string | undefined;
   readonly databaseFolder?: OpenFolder | undefined;
-  /** By login. Groups share them, since a hypervisor counts the refusals of this whole machine. */
-  readonly fenceBackoffs?: Map<string, LoginBackoff>;
 }
 
 /**
@@ -54,7 +51,6 @@ export interface ConnectOptions {
  * when something that the spec names cannot be had; a host that cannot be reached is told of by its own view.
  */
 export function connectGroups(options: ConnectOptions): ConnectGroup {
-  const { fenceBackoffs = new Map() } = options;
   return async (group, status) => {
     const common = {
       ...(await commonOptions(group, status, options)),
@@ -62,7 +58,7 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
       isRotating: status.passwordRotation !== undefined,
       addedHash: status.newPassword?.step === 'Added' ? status.newPassword.hash : undefined,
     };
-    const bySsh = await sshReach(group, common, { ...options, fenceBackoffs });
+    const bySsh = await sshReach(group, common, options);
     const nodes = await Promise.all(
       group.spec.nodes.map((node) => connectNode(group, node, { status, options, common, bySsh })),
     );
@@ -84,7 +80,7 @@ async function sshReach(
     ...(password === undefined ? {} : { password }),
     ...(tls === undefined ? {} : { ca: tls.ca ?? '' }),
   };
-  return reachBySsh(group, login, options.secrets, membership?.names, options.fenceBackoffs);
+  return reachBySsh(group, login, options.secrets, membership?.names);
 }
 
 async function commonOptions(group: FailoverGroup, status: Status, options: ConnectOptions): Promise<Common> {

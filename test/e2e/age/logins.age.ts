@@ -1,6 +1,6 @@
 /** FailoverReady says the same with connections that have outlived their logins as it does with new ones. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
@@ -172,14 +172,14 @@ describe('FailoverReady is the same after every connection is dropped', { concur
     const { stage, edit, standby, key } = await withHosts(t);
     await assertSameAfterDrop(stage, edit);
 
-    await lockOut(
-      stage,
-      () => standby.restart('AllowUsers somebody-else'),
-      () => standby.restart(),
-    );
+    const repair = async (): Promise<void> => {
+      await standby.restart();
+      utimesSync(join(stage.folder, 'key'), new Date(), new Date());
+    };
+    await lockOut(stage, () => standby.restart('AllowUsers somebody-else'), repair);
     await untilNoNewLogin(stage, /SSH connection to b .* does not take the key/);
     await assertSameAfterDrop(stage, edit, /does not take the key/);
-    await standby.restart();
+    await repair();
     await untilClear(stage);
     await assertSameAfterDrop(stage, edit);
 

@@ -128,7 +128,7 @@ async function tryInstalled(controller: SshLogin): Promise<string | undefined> {
 
 async function runOnce(login: SshLogin | AdminShell, command: Command): Promise<Ran | NotReached> {
   if ('run' in login) return login.run(command);
-  const session = await openSession(login, connectMs);
+  const session = await openSession({ ...login, backoff: undefined }, connectMs);
   if (!(session instanceof SshSession))
     return { kind: 'unreached', message: session.detail, refusesKey: session.refusesKey === true };
   return whileOpen(session, () => session.run(command));

@@ -4,8 +4,8 @@ import { shellCommand } from '../../../../reconcilers/facts/shell-word.ts';
 import type { FencePort } from '../../../ports/fence.ts';
 import { CappedDeadline, Deadline } from '../../redis/transport/deadline.ts';
 import { RoundTrip } from '../../redis/transport/round-trip.ts';
-import { LoginBackoff, type LoginPurpose } from './login-backoff.ts';
 import { lastLine, remoteText } from './remote-text.ts';
+import type { Urgency } from './transport/login-backoff.ts';
 import { openSession } from './transport/open-session.ts';
 import { loginName, type SshLogin, type Unreached } from './transport/ssh-login.ts';
 import { type Ran, SshSession } from './transport/ssh-session.ts';
@@ -22,8 +22,6 @@ export interface SshFenceOptions {
   readonly headStartMs?: number;
   /** Routine checks log in again after this long (ms), so that a revoked key is found. */
   readonly keepMs?: number;
-  /** Shared by the fences with the same login. */
-  readonly backoff?: LoginBackoff;
 }
 
 /** What the confirming command reports. `unusable`: it failed. `silent`: it did not end, or was never sent. */
@@ -65,21 +63,19 @@ export class SshFence implements FencePort {
   readonly #name: string;
   readonly #roundTrip = new RoundTrip();
   readonly #sessions = new Set<SshSession>();
-  readonly #backoff: LoginBackoff;
   #kept: Kept | undefined;
   #isClosed = false;
 
   constructor(options: SshFenceOptions) {
     this.#options = options;
     this.#name = loginName(options.login);
-    this.#backoff = options.backoff ?? new LoginBackoff();
   }
 
   async powerOff(leftMs?: () => number): Promise<Outcome> {
     const { command, limitMs, headStartMs = defaultHeadStartMs } = this.#options;
     const deadline = new Deadline(limitMs);
     const sending = new CappedDeadline(deadline, leftMs);
-    const session = await this.#logIn(sending, 'order');
+    const session = await this.#logIn(sending, 'urgent');
     if (!(session instanceof SshSession)) return unsent(session);
     const call: Call = { deadline, session, isOver: false };
     let before: Answer['state'] | undefined;
@@ -150,12 +146,12 @@ export class SshFence implements FencePort {
     const deadline = new Deadline(this.#options.limitMs);
     if (this.#kept !== undefined && this.#kept.until.left > 0) {
       const { session } = this.#kept;
-      if (session === undefined) return this.#call((call) => this.#check(call), 'routine');
+      if (session === undefined) return this.#call((call) => this.#check(call));
       const outcome = session.isOpen ? await this.#check({ deadline, session, isOver: false }) : undefined;
       if (outcome !== undefined && (outcome.kind !== 'unknown' || deadline.left <= 1)) return outcome;
     }
     const previous = this.#kept?.session;
-    const session = await this.#logIn(deadline, 'routine');
+    const session = await this.#logIn(deadline);
     const isBeside = previous?.isOpen === true;
     previous?.close();
     this.#kept = undefined;
@@ -172,7 +168,7 @@ export class SshFence implements FencePort {
     const { limitMs, keepMs = defaultKeepMs } = this.#options;
     const kept: Kept = { until: new Deadline(keepMs) };
     this.#kept = kept;
-    const second = hasRoom ? session : await this.#logIn(new Deadline(limitMs), 'routine');
+    const second = hasRoom ? session : await this.#logIn(new Deadline(limitMs));
     if (second !== session) session.close();
     if (!(second instanceof SshSession)) return;
     if (this.#kept === kept) kept.session = second;
@@ -229,9 +225,9 @@ export class SshFence implements FencePort {
     return { state: 'on', text: `${command.join(' ')} says ${said}, not ${wanted}` };
   }
 
-  async #call(work: (call: Call) => Promise<Outcome>, purpose?: LoginPurpose): Promise<Outcome> {
+  async #call(work: (call: Call) => Promise<Outcome>): Promise<Outcome> {
     const deadline = new Deadline(this.#options.limitMs);
-    const session = await this.#logIn(deadline, purpose);
+    const session = await this.#logIn(deadline);
     if (!(session instanceof SshSession)) return unsent(session);
     const call: Call = { deadline, session, isOver: false };
     return work(call).finally(() => call.session.close());
@@ -242,12 +238,10 @@ export class SshFence implements FencePort {
     return deadline.race(session.run({ command: shellCommand(argv), limitMs: deadline.left, onStart }), late);
   }
 
-  async #logIn(deadline: Deadline, purpose: LoginPurpose = 'question'): Promise<SshSession | Unreached> {
+  async #logIn(deadline: Deadline, urgency: Urgency = 'routine'): Promise<SshSession | Unreached> {
     const silent: Unreached = { state: 'silent', detail: `${this.#name} did not answer in time` };
     if (this.#isClosed || deadline.left === 0) return silent;
-    const opening = this.#backoff.logIn(purpose, () =>
-      openSession(this.#options.login, undefined, this.#roundTrip),
-    );
+    const opening = openSession({ ...this.#options.login, urgency }, undefined, this.#roundTrip);
     const opened = await deadline.race(opening, silent);
     if (opened instanceof SshSession && deadline.left > 0 && !this.#isClosed) {
       this.#sessions.add(opened);

@@ -24,6 +24,7 @@ const firstListMs = 5_000;
  * controller's own secrets sent to their host.
  */
 export class KubernetesSecrets implements SecretsPort {
+  readonly loginBackoffs = new Map<string, object>();
   readonly #access: KubeAccess;
   readonly #masker: Masker | undefined;
   readonly #onFault: ((fault: ApiFault) => void) | undefined;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { SecretSource } from '../../../../crd/failover-group.ts';
 import { userName } from '../../../../crd/field-formats.ts';
 import { type Installed, installNode, installTried } from '../../../adapters/hosts/ssh/node-installation.ts';
-import { sshLogins } from '../../../adapters/hosts/ssh/transport/connect-ssh.ts';
+import { endLoginBackoff, sshLogins } from '../../../adapters/hosts/ssh/transport/connect-ssh.ts';
 import {
   fingerprint,
   KnownHosts,
@@ -60,6 +60,7 @@ export async function nodeCommand(
     const document = { outcome: installed.kind, node, message, did: [] as string[], next: message };
     return { code: ExitCode.failed, text: message, document };
   }
+  if (how === 'install') await endLoginBackoff(source.group, source.secrets);
   const last = advice(how, options, controller);
   return done([...installed.lines, last].join('\n'), { node, did: installed.lines, next: last });
 }

@@ -6,6 +6,7 @@ import { isStandbyReady, isTrue, lacksOnly } from '../../../../reconcilers/facts
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { fenceFaults } from '../../../../reconcilers/facts/power-fence.ts';
 import { hasTrait } from '../../../../reconcilers/plan/action-order.ts';
+import { endLoginBackoff } from '../../../adapters/hosts/ssh/transport/connect-ssh.ts';
 import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { Look } from '../../../serve/render/look.ts';
@@ -39,6 +40,7 @@ export function activate(
   const { group } = found;
   const choice = { ...choiceOf(found), stateDir: session.flags.stateDir };
   return withGroup(choice, async (access) => {
+    await endLoginBackoff(access.group, access.secrets);
     await settle();
     await awaitController(access);
     const unsynced = await awaitSource(session, access, choice);

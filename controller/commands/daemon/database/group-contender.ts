@@ -23,12 +23,7 @@ import type { Mirror } from '../../../adapters/stores/postgres/mirror.ts';
 import { PostgresStore } from '../../../adapters/stores/postgres/postgres-store.ts';
 import { type Member, Roster } from '../../../adapters/stores/postgres/roster.ts';
 import { RowLease } from '../../../adapters/stores/postgres/row-lease.ts';
-import {
-  type ConnectOptions,
-  commandTimeoutMs,
-  connectGroups,
-  controllerPrefix,
-} from '../../../loop/connect/connect-group.ts';
+import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../../loop/connect/connect-group.ts';
 import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
 import type { ControllerEvent } from '../../../loop/pass/controller.ts';
 import { ownNode } from '../../../loop/pass/own-machine.ts';
@@ -52,7 +47,7 @@ export interface ContenderOptions {
   /** The name of this controller. Default: its node, or else its host name. */
   readonly identity?: string | undefined;
   readonly over: (connect: ConnectGroup) => ConnectGroup;
-  readonly fenceBackoffs: NonNullable<ConnectOptions['fenceBackoffs']>;
+  readonly loginBackoffs: FileSecrets['loginBackoffs'];
   readonly findingSources: readonly FindingSource[];
   readonly portFindings: () => readonly Finding[];
   readonly specSource?: SpecSource | undefined;
@@ -86,7 +81,11 @@ export class GroupContender {
     this.#key = key;
     this.#options = options;
     const { env } = process;
-    this.#secrets = new FileSecrets({ folder: '/', env, masker: options.log.masker }, env.RUNTIME_DIRECTORY);
+    this.#secrets = new FileSecrets(
+      { folder: '/', env, masker: options.log.masker },
+      env.RUNTIME_DIRECTORY,
+      options.loginBackoffs,
+    );
     this.#probe = new FollowerProbe({ secrets: this.#secrets, hasPeers: true });
     this.#roster = new Roster(options.mirror, key);
   }
@@ -170,8 +169,7 @@ export class GroupContender {
     const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
     const seen = this.#look?.situation.observation.nodes ?? [];
     [this.#leadership, this.#look] = ['leading', undefined];
-    const { fenceBackoffs } = this.#options;
-    const shared = { hasPeers: true, fenceBackoffs, databaseFolder: foldersIn(mirror.table.database) };
+    const shared = { hasPeers: true, databaseFolder: foldersIn(mirror.table.database) };
     const logins = keepingLogins(
       connectGroups({ secrets, commandTimeoutMs, ...shared, connectionPrefix: controllerPrefix }),
       this.#probe.release(),

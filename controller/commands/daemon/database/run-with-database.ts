@@ -104,7 +104,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     if (event.kind === 'waiting' || event.kind === 'decided') ports.setLeading(leadsAny());
   };
   const shared: ContenderOptions = {
-    fenceBackoffs: new Map(),
+    loginBackoffs: secrets.loginBackoffs,
     ...{ mirror, store, find, log, probeMs, identity, over, note },
     findingSources: [
       settingFindings(log, slips),

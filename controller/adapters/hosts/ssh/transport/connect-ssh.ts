@@ -1,3 +1,4 @@
+import { utimes } from 'node:fs/promises';
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../../crd/failover-group.ts';
 import { fenceLimitMs } from '../../../../../crd/spec/fence-spec.ts';
 import { leaseSecondsOf } from '../../../../../crd/spec/policy-spec.ts';
@@ -5,22 +6,25 @@ import { printed } from '../../../../../reconcilers/facts/advice.ts';
 import { setupOf } from '../../../../../reconcilers/facts/operator-command.ts';
 import { optionsOf } from '../../../../../reconcilers/facts/shell-word.ts';
 import { killAfterSecondsOf } from '../../../../../reconcilers/fencing/watchdog-times.ts';
+import { succeeds } from '../../../../ports/error-code.ts';
 import type { NewLogins } from '../../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import type { HostNames } from '../../../redis/transport/host-names.ts';
 import type { LeaseOptions, RedisAccess } from '../lease-order.ts';
-import { LoginBackoff } from '../login-backoff.ts';
 import { NodeCommands } from '../node-commands.ts';
 import { NodeScript } from '../node-script.ts';
 import { SshFence } from '../ssh-fence.ts';
 import { SshHost } from '../ssh-host.ts';
+import { LoginBackoff } from './login-backoff.ts';
 import { publicKeyOf } from './private-key.ts';
 import { SshConnection } from './ssh-connection.ts';
 import type { SshLogin, SshTarget, Unreached } from './ssh-login.ts';
 
 /** How the controller itself logs in to Redis: the watch on a node does it in the same way. */
 type RedisLogin = Omit<RedisAccess, 'redisPort'>;
+
+type SshSecrets = Pick<SecretsPort, 'read' | 'pathOf' | 'loginBackoffs'>;
 
 /** The hosts and fences of a group that are reached by SSH. */
 export interface SshReach {
@@ -32,7 +36,7 @@ export interface SshReach {
 /** Where the credentials of a group come from. Throws UnderstudyError when the spec names none. */
 export function sshLogins(
   { spec, metadata: { name, namespace } }: FailoverGroup,
-  secrets: Pick<SecretsPort, 'read'>,
+  secrets: SshSecrets,
 ): (target: SshTarget) => SshLogin {
   const { ssh } = spec;
   if (ssh === undefined)
@@ -51,29 +55,32 @@ export function sshLogins(
   const remedy = setupOf({ spec, commandOptions: optionsOf({ group: name }) });
   return ({ host, port, user }) => {
     const replacesKey = spec.nodes.some((node) => node.ssh?.host === host && node.ssh.port === port);
-    return { host, port, user, read, places, setup: remedy && { command: printed(remedy), replacesKey } };
+    const setup = remedy && { command: printed(remedy), replacesKey };
+    const shared = secrets.loginBackoffs?.get(`${host}:${port}`);
+    const backoff = shared instanceof LoginBackoff ? shared : new LoginBackoff<Unreached>();
+    secrets.loginBackoffs?.set(`${host}:${port}`, backoff);
+    return { host, port, user, read, places, setup, backoff, keyFile: secrets.pathOf?.(ssh.privateKeyFrom) };
   };
+}
+
+/** Touches the key file, so that a controller on this machine retries its refused logins now. */
+export async function endLoginBackoff({ spec }: FailoverGroup, secrets: SshSecrets): Promise<void> {
+  const file = spec.ssh && secrets.pathOf?.(spec.ssh.privateKeyFrom);
+  if (file !== undefined) await succeeds(utimes(file, new Date(), new Date()));
 }
 
 /** Reads key, known hosts and the node's script once, to tell at once what is wrong with them. Throws UnderstudyError. */
 export async function reachBySsh(
   group: FailoverGroup,
   redisLogin: RedisLogin,
-  secrets: Pick<SecretsPort, 'read'>,
+  secrets: SshSecrets,
   names?: HostNames,
-  backoffs: Map<string, LoginBackoff> = new Map(),
 ): Promise<SshReach> {
   const { metadata, spec } = group;
   const login = (target: SshTarget): SshLogin => ({
     ...sshLogins(group, secrets)(target),
     lookup: names?.lookup,
   });
-  const loginId = (target: SshTarget): string => JSON.stringify([target, spec.ssh, metadata.namespace]);
-  const backoffOf = (target: SshTarget): LoginBackoff => {
-    const backoff = backoffs.get(loginId(target)) ?? new LoginBackoff();
-    backoffs.set(loginId(target), backoff);
-    return backoff;
-  };
   // A fence is first needed in a failure, which may have taken the name server with it.
   for (const { fence } of spec.nodes)
     if (fence?.ssh) names?.addressesOf(fence.ssh.host).catch(() => undefined);
@@ -100,7 +107,7 @@ export async function reachBySsh(
     newLogin: ({ ssh }) =>
       ssh && {
         attempt: () => tryLogin(login(ssh), script),
-        id: loginId(ssh),
+        id: JSON.stringify([ssh, spec.ssh, metadata.namespace]),
       },
     fence: ({ fence }) =>
       fence?.ssh &&
@@ -108,7 +115,6 @@ export async function reachBySsh(
       fence.confirm &&
       new SshFence({
         login: login(fence.ssh),
-        backoff: backoffOf(fence.ssh),
         command: fence.command,
         confirm: fence.confirm,
         limitMs: fenceLimitMs(fence),

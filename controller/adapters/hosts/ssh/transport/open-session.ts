@@ -1,10 +1,14 @@
+import { hash } from 'node:crypto';
+import { statSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { NodeSSH } from 'node-ssh';
+import { attempt } from '../../../../ports/error-code.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import { Deadline } from '../../../redis/transport/deadline.ts';
 import { RoundTrip } from '../../../redis/transport/round-trip.ts';
 import { remoteText } from '../remote-text.ts';
 import { fingerprint, hostKeyAlgorithms, KnownHosts, keyType, knownHostsName } from './known-hosts.ts';
+import type { AuthResult } from './login-backoff.ts';
 import { publicKeyOf } from './private-key.ts';
 import type { SshCredentials, SshLogin, Unreached } from './ssh-login.ts';
 import { loginMs, loginName } from './ssh-login.ts';
@@ -24,7 +28,19 @@ export async function openSession(
   try {
     const credentials = await login.read();
     const limits = { connectMs: limitMs ?? connectMs, loginMs: limitMs ?? loginMs };
-    return await logIn(login, credentials, new KnownHosts(credentials.knownHosts), { ...limits, roundTrip });
+    const { backoff, urgency = 'routine' } = login;
+    const id = loginId(login, credentials);
+    const recent = backoff?.recentFailure(id, urgency);
+    const known = recent && (await recent);
+    if (known !== undefined) return known;
+    const admit: Admit = async (result) => backoff?.admit(id, urgency, result, failure) ?? true;
+    const opening = logIn(login, credentials, admit, { ...limits, roundTrip });
+    const failure = opening.then(
+      (opened) => (opened instanceof SshSession ? undefined : opened),
+      () => undefined,
+    );
+    backoff?.share(id, failure);
+    return await opening;
   } catch (cause) {
     if (cause instanceof UnderstudyError) return unusable(cause.message);
     const why = cause instanceof Error ? cause.name : 'no reason given';
@@ -32,14 +48,22 @@ export async function openSession(
   }
 }
 
+function loginId({ user, keyFile }: SshLogin, { privateKey, knownHosts }: SshCredentials): string {
+  const touchedAt = keyFile && attempt(() => statSync(keyFile).mtimeMs);
+  return hash('sha256', JSON.stringify([user, privateKey.reveal(), knownHosts, touchedAt]));
+}
+
+type Admit = (result: Promise<AuthResult>) => Promise<boolean>;
+
 async function logIn(
   login: SshLogin,
   credentials: SshCredentials,
-  known: KnownHosts,
+  admit: Admit,
   limits: { readonly connectMs: number; readonly loginMs: number; readonly roundTrip: RoundTrip },
 ): Promise<SshSession | Unreached> {
   const { host, port, user, places, agent } = login;
   const privateKey = usableKey(login, credentials);
+  const known = new KnownHosts(credentials.knownHosts);
   const keys = known.keysOf(host, port);
   const serverHostKey = hostKeyAlgorithms(keys.accepted);
   if (serverHostKey.length === 0) return unusable(unknownHost(login, keys.hasAuthority));
@@ -53,16 +77,26 @@ async function logIn(
   let exchangedAt = begunAt;
   const socket = connectWithin(login, limits.connectMs);
   const ssh = new NodeSSH();
-  const connecting = ssh.connect({
+  let admitted: Promise<boolean> | undefined;
+  const connecting: Promise<unknown> = ssh.connect({
     sock: socket,
     username: user,
     ...(privateKey === undefined ? {} : { privateKey }),
     ...(agent === undefined ? {} : { agent }),
     // By default an empty login is tried first.
-    authHandler: () => {
+    authHandler: (_left, _isPartial, next) => {
       // The first call follows the key exchange by one round trip, without the time of its arithmetic.
       limits.roundTrip.noteReply(performance.now() - exchangedAt);
-      return methods.shift() ?? false;
+      admitted ??= admit(
+        connecting.then(
+          () => 'accepted',
+          (cause) => (isRefusal(cause) ? 'refused' : 'unknown'),
+        ),
+      );
+      // `false` ends the login as refused; ssh2's types lack it. Without a user name, sshd logs no failure.
+      admitted
+        .then((maySend) => next(((maySend && methods.shift()) || false) as 'publickey'))
+        .catch(() => socket.destroy());
     },
     readyTimeout: limits.loginMs,
     // Just above the default probe period, so that a host that answers its probes needs none.
@@ -160,13 +194,17 @@ const algorithmSettings: readonly (readonly [RegExp, string])[] = [
   [/no matching .*MAC/, 'hmac-sha2-256-etm@openssh.com to MACs'],
 ];
 
+/** A host that boots or shuts down (pam_nologin) closes the connection instead, which fail2ban does not count. */
+const isRefusal = ({ level }: { level?: string | undefined }): boolean => level === 'client-authentication';
+
 function why(login: SshLogin, cause: unknown, keyPlace: string): Unreached {
   const { level, message = 'no reason given' } = cause as { level?: string; message?: string };
   const name = loginName(login);
-  if (level === 'client-authentication') {
+  if (isRefusal({ level })) {
     const keys = login.agent === undefined ? '' : ', nor one of your ssh-agent';
     const detail = `${name} does not take the key of ${keyPlace}${keys}. Add its public key to ~${login.user}/.ssh/authorized_keys there, with the forced command that the manual gives, and check that sshd allows that user (AllowUsers).`;
-    return { state: 'unusable', detail, refusesKey: true };
+    const pause = login.backoff ? ' The controller retries about every 6 minutes, to avoid a ban.' : '';
+    return { state: 'unusable', detail: detail + pause, refusesKey: true };
   }
   const setting = algorithmSettings.find(([pattern]) => pattern.test(message));
   if (setting !== undefined)

@@ -5,8 +5,6 @@ import type { SshLogin, Unreached } from './ssh-login.ts';
 import { loginName } from './ssh-login.ts';
 import { SshSession } from './ssh-session.ts';
 
-/** After a refusal by the host itself the next attempt waits (ms): hosts ban who tries a wrong key every second. */
-const refusedMs = 5_000;
 /** The round trips from the TCP handshake to the first reply of the node script. */
 const loginTrips = 16;
 
@@ -17,7 +15,6 @@ export class SshConnection {
   readonly #listeners: (() => void)[] = [];
   #session: SshSession | undefined;
   #attempt: Promise<SshSession | Unreached> | undefined;
-  #refusal: { readonly unreached: Unreached; readonly at: number } | undefined;
   #isClosed = false;
 
   constructor(login: SshLogin) {
@@ -39,8 +36,6 @@ export class SshConnection {
   /** The connection, or why there is none by the deadline. All who ask while it is made wait for the same. */
   async session(deadline: Deadline): Promise<SshSession | Unreached> {
     if (this.#session?.isOpen === true) return this.#session;
-    if (this.#refusal !== undefined && performance.now() - this.#refusal.at < refusedMs)
-      return this.#refusal.unreached;
     this.#attempt ??= this.#open().finally(() => {
       this.#attempt = undefined;
     });
@@ -62,11 +57,7 @@ export class SshConnection {
 
   async #open(): Promise<SshSession | Unreached> {
     const opened = await openSession(this.#login, undefined, this.#roundTrip);
-    this.#refusal = undefined;
-    if (!(opened instanceof SshSession)) {
-      if (opened.refusesKey === true) this.#refusal = { unreached: opened, at: performance.now() };
-      return opened;
-    }
+    if (!(opened instanceof SshSession)) return opened;
     if (this.#isClosed) {
       opened.close();
       return { state: 'silent', detail: 'closed' };

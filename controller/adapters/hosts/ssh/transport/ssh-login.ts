@@ -1,6 +1,7 @@
 import type { LookupFunction } from 'node:net';
 import type { NodeSpec } from '../../../../../crd/failover-group.ts';
 import type { Secret } from '../../../../ports/secret.ts';
+import type { LoginBackoff, Urgency } from './login-backoff.ts';
 
 /**
  * Upper limit (ms) for each slow step of a login: authentication with the PAM session, and the start of a command. LDAP
@@ -27,6 +28,11 @@ export interface SshLogin extends SshTarget {
   /** Socket of an ssh-agent, whose keys are tried after the private key: for people, not for the controller. */
   readonly agent?: string;
   readonly lookup?: LookupFunction | undefined;
+  /** Absent: every login is tried. */
+  readonly backoff?: LoginBackoff<Unreached> | undefined;
+  readonly urgency?: Urgency;
+  /** Touching this file counts as a change of the key. That is how another process ends the backoff. */
+  readonly keyFile?: string | undefined;
 }
 
 /** Why there is no connection. Nothing was sent to the host then. */

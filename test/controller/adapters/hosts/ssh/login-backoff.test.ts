@@ -1,64 +1,118 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { LoginBackoff } from '../../../../../controller/adapters/hosts/ssh/login-backoff.ts';
+import { inspect } from 'node:util';
 import { SshFence } from '../../../../../controller/adapters/hosts/ssh/ssh-fence.ts';
+import { sshLogins } from '../../../../../controller/adapters/hosts/ssh/transport/connect-ssh.ts';
+import { LoginBackoff } from '../../../../../controller/adapters/hosts/ssh/transport/login-backoff.ts';
+import { openSession } from '../../../../../controller/adapters/hosts/ssh/transport/open-session.ts';
+import type { SshLogin } from '../../../../../controller/adapters/hosts/ssh/transport/ssh-login.ts';
+import { FileSecrets } from '../../../../../controller/adapters/secrets/file-secrets.ts';
+import type { FailoverGroup } from '../../../../../crd/failover-group.ts';
+import { groupOf } from '../../../../reconcilers/group-of.ts';
 import { newKey, say } from './ssh-server.ts';
 import { startServer } from './ssh-stage.ts';
 
-/** Three fences on one hypervisor, which refuses their key until `authorize`. */
-async function refusedFences(context: TestContext) {
-  const server = await startServer(context, { answer: ({ channel }) => say(channel, 'stopped\n') });
-  const time = { now: 0 };
-  const backoff = new LoginBackoff(() => time.now);
-  let login = server.login({ privateKey: newKey().private });
-  const fenceOf = (id: string): SshFence => {
-    const fence = new SshFence({
-      login: { ...login, read: () => login.read() },
-      command: ['stop', id],
-      confirm: { command: ['status', id], stdout: 'stopped' },
-      limitMs: 60_000,
-      backoff,
-    });
-    context.after(() => fence.close());
-    return fence;
-  };
-  const authorize = (): void => {
-    login = server.login();
-  };
-  return { server, time, authorize, fences: [fenceOf('100'), fenceOf('101'), fenceOf('102')] as const };
+async function tried(login: SshLogin): Promise<string> {
+  const opened = await openSession(login, 30_000);
+  if ('state' in opened) return opened.refusesKey === true ? 'refused' : opened.state;
+  opened.close();
+  return 'accepted';
 }
 
-test("checks and orders with a refused key stay below OpenSSH's lockout, and leave room for an operator", async (context) => {
-  const { server, time, fences } = await refusedFences(context);
-  await fences[0].isOff('routine');
-  let [owedSeconds, mostSeconds] = [5, 5];
-  for (time.now = 0; time.now < 60_000; time.now += 1_000) {
-    const { attempts } = server;
-    const orders = time.now < 20_000 ? [] : [fences[0].powerOff(), fences[1].isOff()];
-    for (const outcome of await Promise.all([...orders, ...fences.map((fence) => fence.isOff('routine'))]))
-      assert.match(outcome.kind === 'refused' ? outcome.message : '', /does not take the key/);
-    owedSeconds += 5 * (server.attempts - attempts);
-    mostSeconds = Math.max(mostSeconds, owedSeconds);
-    owedSeconds = Math.max(0, owedSeconds - 1);
+async function lockedHost(context: TestContext) {
+  const server = await startServer(context, { answer: ({ channel }) => say(channel, 'stopped\n') });
+  server.isLocked = true;
+  const time = { now: 0 };
+  const login: SshLogin = { ...server.login(), backoff: new LoginBackoff(() => time.now) };
+  return { server, time, login };
+}
+
+/** The highest count that fail2ban reaches for refusals at these seconds. It scales older ones down to ten minutes. */
+function highestCount(seconds: readonly number[]): number {
+  let [count, since, highest] = [0, 0, 0];
+  for (const at of seconds) {
+    if (at - since > 600) [count, since] = [Math.round((count * 600) / (at - since)), at - 600];
+    count += 1;
+    highest = Math.max(highest, count);
   }
-  assert.ok(mostSeconds <= 10, `${mostSeconds} s of penalty`);
+  return highest;
+}
+
+test('refused logins take turns, and fail2ban never counts five, whenever power-offs begin', async () => {
+  assert.equal(highestCount([0, 20, 220, 420, 620]), 5);
+  for (const ids of [['probe'], ['probe', 'backup']])
+    for (let urgentFrom = 0; urgentFrom < 2_000; urgentFrom += 35) {
+      let second = 0;
+      const backoff = new LoginBackoff(() => second * 1000);
+      const sent: { id: string; at: number }[] = [];
+      for (; second < 4_000; second += 5)
+        for (const id of ids) {
+          const isUrgent = id === 'probe' && second >= urgentFrom && second < urgentFrom + 900;
+          if (await backoff.admit(id, isUrgent ? 'urgent' : 'routine', Promise.resolve('refused')))
+            sent.push({ id, at: second });
+        }
+      assert.ok(highestCount(sent.map(({ at }) => at)) < 5, inspect(sent));
+      assert.deepEqual(new Set(sent.slice(-2).map(({ id }) => id)), new Set(ids));
+    }
 });
 
-test('an order logs in at once after a refused check, and ends the backoff of all', async (context) => {
-  const { server, authorize, fences } = await refusedFences(context);
-  await fences[0].isOff('routine');
-  authorize();
-  assert.deepEqual([(await fences[1].isOff('routine')).kind, server.attempts], ['refused', 1]);
-  assert.equal((await fences[0].powerOff()).kind, 'done');
-  assert.deepEqual(await fences[1].isOff('routine'), { kind: 'done' });
+test('groups that connect together cause one refusal, and a changed or touched key is tried at once', async (context) => {
+  const { server, login } = await lockedHost(context);
+  const folder = mkdtempSync(join(tmpdir(), 'backoff-'));
+  const secrets = new FileSecrets({ folder, env: {} });
+  context.after(() => {
+    secrets.close();
+    rmSync(folder, { recursive: true });
+  });
+  writeFileSync(join(folder, 'key'), newKey().private);
+  writeFileSync(join(folder, 'hosts'), server.knownHosts);
+  const spec = {
+    ...groupOf({}).spec,
+    ssh: { privateKeyFrom: { file: 'key' }, knownHostsFrom: { file: 'hosts' } },
+  };
+  const connect = (name: string) =>
+    tried(sshLogins({ metadata: { name }, spec } as FailoverGroup, secrets)(login));
+  assert.deepEqual(new Set(await Promise.all([...'abcdef'].map(connect))), new Set(['refused']));
+  assert.equal(server.lockedOut, 1);
+  writeFileSync(join(folder, 'key'), server.clientKey.private);
+  assert.deepEqual([await connect('a'), server.lockedOut], ['refused', 2]);
+  server.isLocked = false;
+  assert.equal(await connect('a'), 'refused');
+  utimesSync(join(folder, 'key'), 1, 1);
+  assert.equal(await connect('a'), 'accepted');
 });
 
-test('routine checks find a key that was authorized meanwhile', async (context) => {
-  const { time, authorize, fences } = await refusedFences(context);
-  await fences[0].isOff('routine');
-  authorize();
-  time.now += 20_000;
-  const outcomes = await Promise.all(fences.map((fence) => fence.isOff('routine')));
-  assert.deepEqual(outcomes[0], { kind: 'done' });
-  assert.deepEqual(await fences[2].isOff('routine'), { kind: 'done' });
+test('a power-off logs in at once after refused checks, and ends the backoff of all', async (context) => {
+  const { server, time, login } = await lockedHost(context);
+  const confirm = { command: ['status'], stdout: 'stopped' };
+  const fence = new SshFence({ login, command: ['stop'], confirm, limitMs: 60_000 });
+  context.after(() => fence.close());
+  for (; time.now < 100_000; time.now += 20_000) await fence.isOff('routine');
+  server.isLocked = false;
+  assert.deepEqual([await tried(login), server.lockedOut], ['refused', 2]);
+  assert.equal((await fence.powerOff()).kind, 'done');
+  assert.equal(await tried(login), 'accepted');
+});
+
+test('a refusal holds up no other user, and a passing one is soon over', async (context) => {
+  const { server, time, login } = await lockedHost(context);
+  await tried(login);
+  server.isLocked = false;
+  assert.equal(await tried({ ...login, user: 'other' }), 'accepted');
+  time.now += 15_000;
+  assert.equal(await tried(login), 'accepted');
+});
+
+test('one handshake answers for all during the backoff, and shows when the host has died', async (context) => {
+  const { server, time, login } = await lockedHost(context);
+  await tried(login);
+  time.now += 5_000;
+  await Promise.all([login, login, login].map(tried));
+  assert.deepEqual([server.attempts, server.lockedOut], [2, 1]);
+  await server.stop();
+  time.now += 5_000;
+  assert.equal(await tried(login), 'silent');
 });

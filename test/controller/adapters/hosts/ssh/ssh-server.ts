@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { AddressInfo, Socket } from 'node:net';
 import ssh2, { type Connection, type ServerChannel } from 'ssh2';
+import { LoginBackoff } from '../../../../../controller/adapters/hosts/ssh/transport/login-backoff.ts';
 import type { SshLogin } from '../../../../../controller/adapters/hosts/ssh/transport/ssh-login.ts';
 import { Secret } from '../../../../../controller/ports/secret.ts';
 
@@ -56,6 +57,9 @@ export class SshServer {
   readonly inputs: string[] = [];
   logins = 0;
   attempts = 0;
+  /** While it is set, every key is refused. */
+  isLocked = false;
+  lockedOut = 0;
   /** The most sessions that were open at one time on one connection. */
   widest = 0;
   refusals = 0;
@@ -107,6 +111,7 @@ export class SshServer {
       port: this.port,
       user: overrides.user ?? 'root',
       read: async () => credentials,
+      backoff: new LoginBackoff(),
       places: { privateKey: 'spec.ssh.privateKeyFrom', knownHosts: 'spec.ssh.knownHostsFrom' },
     };
   }
@@ -149,6 +154,10 @@ export class SshServer {
     let open = 0;
     connection.on('error', () => undefined);
     connection.on('authentication', (attempt) => {
+      if (this.isLocked) {
+        this.lockedOut += 1;
+        return attempt.reject(['publickey']);
+      }
       const wanted = ssh2.utils.parseKey(this.clientKey.public);
       if (attempt.method !== 'publickey' || wanted instanceof Error) return attempt.reject(['publickey']);
       if (!attempt.key.data.equals(wanted.getPublicSSH())) return attempt.reject(['publickey']);
