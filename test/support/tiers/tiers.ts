@@ -94,7 +94,7 @@ const slow: readonly string[] = [
   'reconcilers/{primary/hung-programs,report/primary-sight,requests/exclusions,rollout/rollout}',
   'reconcilers/{drill/drill,facts/{members,open-port}}',
   'checkers/simulator/fence-rule',
-  'compat/{chart,database,meaning/meaning,released-restore,requests,scripts,stored/{git,journal,parts}}',
+  'compat/{chart,database,meaning/meaning,released-restore,requests,scripts,stored/{git,journal,older-files,parts,shared-database}}',
   'checkers/{advice/{fences,on-redis},crash-points/crash-points}',
   'controller/{commands/{access/postgres-commands,git/{follower,run-git},demo/traffic/traffic},serve/page/page,loop/tasks/other-user}',
   'controller/{adapters/backup/{join-parts,keys},conformance/postgres,commands/daemon/{file-faults,held-ports,setting-findings,store-logins}}',

@@ -18,8 +18,9 @@ export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
 const nameOf = (group: string, kind: string): string =>
   `'understudy_beat_' || to_hex(hashtext(${group} || '/' || ${kind}))`;
 
-/** The sequence of the row in scope. NULL if it has none that this role may use. */
-export const sequence = `(SELECT named FROM to_regclass(${nameOf('group_name', 'kind')}) AS named WHERE has_sequence_privilege(named, 'USAGE'))`;
+/** The sequence of the row in scope. NULL if it has none that this role may both read and set. */
+export const sequence = `(SELECT named FROM to_regclass(${nameOf('group_name', 'kind')}) AS named
+  WHERE has_sequence_privilege(named, 'USAGE') AND has_sequence_privilege(named, 'UPDATE'))`;
 
 export const lastBeat = `pg_sequence_last_value(${sequence})`;
 
@@ -56,8 +57,8 @@ export const beatStatement =
   };
 
 /**
- * A controller that cannot see beats, such as one of 0.4.0, takes a beating lease for expired. This turns its takeover into
- * a change of the row that ends the beats, so it waits for one more lease.
+ * A controller that cannot see beats, for lack of rights or as one of 0.4.0, takes a beating lease for expired. This turns
+ * its takeover into a change of the row that ends the beats, so it waits for one more lease.
  */
 const guard = `BEGIN
   EXECUTE format('UPDATE %I.%I SET revision = revision + 1, value = $1 WHERE group_name = $2 AND kind = $3', TG_TABLE_SCHEMA, TG_TABLE_NAME)
@@ -70,7 +71,15 @@ const isBlindTakeover = `CASE WHEN OLD.kind = 'lease' THEN OLD.value->>'beats' =
   AND OLD.value->>'holderIdentity' IS DISTINCT FROM NEW.value->>'holderIdentity'
   AND current_setting('understudy.beats_checked', true) IS DISTINCT FROM 'on' END`;
 
-/** Creates what these rows need to beat. Does nothing unless the role owns the table and may create objects beside it. */
+/** One unreadable sequence fails a pg_dump of the whole database. This covers all groups, since 0.5.0 granted nothing. */
+const grantReading = `DECLARE name regclass; BEGIN
+  FOR name IN SELECT seqrelid FROM pg_sequence JOIN pg_class ON oid = seqrelid
+    WHERE relname ~ '^understudy_beat_[0-9a-f]+$' AND pg_table_is_visible(oid) AND pg_has_role(relowner, 'USAGE')
+      AND NOT has_sequence_privilege('public', seqrelid, 'SELECT')
+  LOOP EXECUTE format('GRANT SELECT ON SEQUENCE %s TO PUBLIC', name); END LOOP;
+END`;
+
+/** Creates what these rows need to beat, if the role owns the table and may create objects beside it. */
 export const installStatement =
   (group: string, kinds: readonly string[]): Statement =>
   (quote) => {
@@ -93,7 +102,8 @@ export const installStatement =
         place, owner, ${quote(guard)}, ${quote(isBlindTakeover)});
     END`;
     // Renewals queue behind a CREATE TRIGGER that waits for its lock.
-    return `SELECT pg_advisory_xact_lock(hashtext('understudy_state')); SET LOCAL lock_timeout = 200; DO ${quote(body)}`;
+    return `SELECT pg_advisory_xact_lock(hashtext('understudy_state')); SET LOCAL lock_timeout = 200;
+      DO ${quote(body)}; DO ${quote(grantReading)}`;
   };
 
 /** Deletes a row that still has this revision, and its sequence. */

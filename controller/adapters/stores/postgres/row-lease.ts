@@ -60,9 +60,11 @@ export class RowLease implements LeasePort<DatabaseFault> {
     const deadline = new Deadline(condition.limitMs);
     const isBeating = beats && beatsIn(row.value) === true && row.revision === condition.expected;
     const renewed = isBeating ? await this.#mirror.beat(row, condition.limitMs) : undefined;
-    return (
-      renewed ?? this.#mirror.put(this.#key, { ...record, beats }, { ...condition, limitMs: deadline.left })
-    );
+    const put = (value: object, expected: Condition['expected']): Promise<Row | undefined> =>
+      this.#mirror.put(this.#key, value, { ...condition, expected, limitMs: deadline.left });
+    const written = renewed ?? (await put({ ...record, beats }, condition.expected));
+    // If the role has just lost the sequence, a peer that still watches it has seen no renewal.
+    return written !== undefined && written.beat === undefined ? put(record, written.revision) : written;
   }
 
   watch(onChange: (lease: SeenLease | undefined) => void): () => Promise<void> {

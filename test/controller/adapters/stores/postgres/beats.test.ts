@@ -103,6 +103,47 @@ describe('beats', () => {
     assert.equal(await shownLeader(stage), 'first');
   });
 
+  test('a role that may not set the sequences waits again for a beating lease, and then rewrites it', async (t) => {
+    const { stage, lease } = await beatingLease(t, servers());
+    const other = new RowLease(
+      stage.mirror(undefined, await stage.otherRole('usual', 'USAGE, SELECT')),
+      'one',
+    );
+    const write = async () => other.write(heldBy('second'), await other.read(limitMs), limitMs);
+    assert.equal(await write(), 'conflict');
+    for (let round = 0; round < 3; round += 1) {
+      const before = await lease.read(limitMs);
+      assert.notEqual(await write(), 'conflict');
+      assert.notDeepEqual((await lease.read(limitMs))?.record, before?.record);
+      assert.equal(await lease.write(heldBy('first'), before, limitMs), 'conflict');
+    }
+  });
+
+  test('a leader that loses its right to the sequences goes on, and its peer sees that very renewal', async (t) => {
+    const { stage, lease, beats } = await beatingLease(t, servers());
+    const peer = new RowLease(stage.mirror(undefined, await stage.otherRole('entitled', 'ALL')), 'one');
+    const [own, before] = [await lease.read(limitMs), await peer.read(limitMs)];
+    await stage.sql('REVOKE UPDATE ON ALL SEQUENCES IN SCHEMA public FROM understudy');
+    assert.notEqual(await lease.write(heldBy('first'), own, limitMs), 'conflict');
+    assert.notDeepEqual((await peer.read(limitMs))?.record, before?.record);
+    assert.equal(await beats(), false);
+    await stage.sql('GRANT UPDATE ON ALL SEQUENCES IN SCHEMA public TO understudy');
+    assert.deepEqual([await beats(), await beats()], [false, true]);
+  });
+
+  test("a role that may read only tables can dump the sequences of all groups, but not the application's", async (t) => {
+    const { stage, mirror } = await beatingLease(t, servers());
+    await mirror.allowBeats({ group: 'deleted', kind: 'controller/gone' });
+    await stage.sql('CREATE ROLE nightly LOGIN; GRANT SELECT ON understudy_state TO nightly');
+    await stage.dump('nightly');
+    await stage.sql(`SET ROLE understudy; CREATE SEQUENCE orders; RESET ROLE;
+      REVOKE ALL ON ALL SEQUENCES IN SCHEMA public FROM PUBLIC; REVOKE CREATE ON SCHEMA public FROM PUBLIC, pg_database_owner`);
+    await mirror.allowBeats(leaseKey);
+    await assert.rejects(stage.dump('nightly'), /sequence orders/);
+    await stage.sql('DROP SEQUENCE orders');
+    await stage.dump('nightly');
+  });
+
   test('a role that may only read the table sees the leader', async (t) => {
     const { stage } = await beatingLease(t, servers());
     const [row] = await stage.sql('SELECT current_database() AS name');

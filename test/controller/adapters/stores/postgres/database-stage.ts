@@ -77,6 +77,15 @@ export class DatabaseStage {
     return join(this.folder, 'store-url');
   }
 
+  /** Creates a role that owns nothing and may write the tables. Returns the file with its connection string. */
+  async otherRole(name: string, onSequences: string): Promise<string> {
+    await this.sql(`CREATE ROLE ${name} LOGIN; GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO ${name};
+      GRANT ${onSequences} ON ALL SEQUENCES IN SCHEMA public TO ${name}`);
+    const file = join(this.folder, `${name}-url`);
+    await writeFile(file, `postgres://${name}@127.0.0.1:${this.#servers.port}/${this.#name}\n`);
+    return file;
+  }
+
   /** Runs SQL as the administrator. */
   async sql(text: string): Promise<Record<string, unknown>[]> {
     const client = new pg.Client({
@@ -113,16 +122,16 @@ export class DatabaseStage {
   }
 
   /** Dumps the database with pg_dump. Returns a function that restores it. */
-  async dump(): Promise<() => Promise<unknown>> {
-    const url = `postgres://postgres@127.0.0.1:${this.#servers.postgres.port}/${this.#name}`;
+  async dump(user = 'postgres'): Promise<() => Promise<unknown>> {
+    const url = `postgres://${user}@127.0.0.1:${this.#servers.postgres.port}/${this.#name}`;
     const file = join(this.folder, 'dump');
     await promisify(execFile)('pg_dump', ['-Fc', '-f', file, url]);
     return () => promisify(execFile)('pg_restore', ['--clean', '--exit-on-error', '-d', url, file]);
   }
 
   /** It does not poll until it is started. */
-  mirror(copyFile?: string): Mirror {
-    const mirror = new Mirror(new Table(new Database(this.file, 20_000)), { copyFile });
+  mirror(copyFile?: string, file: string = this.file): Mirror {
+    const mirror = new Mirror(new Table(new Database(file, 20_000)), { copyFile });
     this.#stops.push(() => mirror.stop());
     return mirror;
   }
