@@ -1,8 +1,11 @@
-/** Entries of c05b4ec that c86ff7c contradicts, by prefix, each with the name under which docs/reference/releases.md explains it. */
+/** Entries that a later release contradicts, by prefix, each with the name under which docs/reference/releases.md explains it. */
 export const superseded: Readonly<Record<string, string>> = {
   'flag understudy node install --data default': '--data',
   'flag understudy node uninstall --data default': '--data',
   'flag understudy run --http default': '--http',
+  'json plan .actions[](handOver).keepSubscribers': 'keepSubscribers',
+  'json plan .actions[](moveAddress).keepSubscribers': 'keepSubscribers',
+  'json plan .actions[](repoint).keepSubscribers': 'keepSubscribers',
   'json switchover (overtaken)': 'overtaken',
   'json switchover (putBack)': 'putBack',
   'reason ChangePutBack': 'ChangePutBack',

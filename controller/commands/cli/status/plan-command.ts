@@ -48,9 +48,6 @@ function planDocument({ document, controllerRunning, situation, decision }: Look
   };
 }
 
-/** An optional field that 0.4.0 released. It is absent when all subscribers are disconnected, as they now always are. */
-const noKeptSubscribers = (): { readonly keepSubscribers?: { readonly exceptAt: readonly string[] } } => ({});
-
 /** An action as `plan --json` prints it. Renamed fields also appear under the names that c05b4ec released. */
 export function actionDocument(action: Action, epoch: number, config: object = {}): object {
   switch (action.kind) {
@@ -64,9 +61,6 @@ export function actionDocument(action: Action, epoch: number, config: object = {
         settings: Object.keys(action.settings),
         restoresKeepalive: (keepalive in action.settings && !(keepalive in config)) || undefined,
       };
-    case 'handOver':
-    case 'moveAddress':
-      return { ...action, ...noKeptSubscribers(), epoch };
     case 'promote':
       return {
         ...action,
@@ -80,7 +74,6 @@ export function actionDocument(action: Action, epoch: number, config: object = {
       const { expectedChanges: _internal, ...printed } = action;
       return {
         ...printed,
-        ...noKeptSubscribers(),
         epoch,
         dropClients: action.wasPrimary,
         heldTo: action.expectedOffset,
