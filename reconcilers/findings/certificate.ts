@@ -17,27 +17,6 @@ export function mostUrgent(chain: readonly Validity[], now: number): Validity | 
 }
 
 /** `owner` completes "The TLS certificate of". */
-export function certificateFinding(
-  subject: string,
-  owner: string,
-  validity: Validity,
-  now: number,
-): Finding | undefined {
-  if (!isExpiring(validity, now)) return undefined;
-  const { to, authority } = validity;
-  const hasExpired = to <= now;
-  const which =
-    authority === undefined
-      ? `The TLS certificate of ${owner}`
-      : `The certificate of the authority "${authority}", on which the TLS certificate of ${owner} depends,`;
-  return {
-    reason: Reason.CertificateExpiring,
-    severity: hasExpired ? 'critical' : 'warning',
-    subject,
-    message: `${which} ${hasExpired ? 'expired' : 'expires'} at ${wholeSecond(to)}; from then on, new connections fail. Renew and reload it.`,
-  };
-}
-
 export function chainFindings(
   subject: string,
   owner: string,
@@ -45,5 +24,14 @@ export function chainFindings(
   now: number,
 ): Finding[] {
   const validity = mostUrgent(chain, now);
-  return [(validity && certificateFinding(subject, owner, validity, now)) ?? []].flat();
+  if (validity === undefined || !isExpiring(validity, now)) return [];
+  const { to, authority } = validity;
+  const hasExpired = to <= now;
+  const which =
+    authority === undefined
+      ? `The TLS certificate of ${owner}`
+      : `The certificate of the authority "${authority}", on which the TLS certificate of ${owner} depends,`;
+  const severity = hasExpired ? 'critical' : 'warning';
+  const message = `${which} ${hasExpired ? 'expired' : 'expires'} at ${wholeSecond(to)}; from then on, new connections fail. Renew and reload it.`;
+  return [{ reason: Reason.CertificateExpiring, severity, subject, message }];
 }

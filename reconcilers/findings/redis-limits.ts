@@ -7,7 +7,7 @@ import { isPersistent } from '../facts/replication/server-abilities.ts';
 import { onWall } from '../facts/time/wall-clock.ts';
 import { lastingBlock, stuckAfterSeconds, whyPauseStays } from '../primary/blocked-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { certificateFinding } from './certificate.ts';
+import { chainFindings } from './certificate.ts';
 import { keysCollapsed } from './key-collapse.ts';
 import type { Found } from './reported.ts';
 
@@ -110,7 +110,7 @@ export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined)
       nearMaxClients(group, node),
       rejectedConnections(group, node),
       validity &&
-        certificateFinding(node.name, `Redis on ${node.name}`, validity, onWall(group.wall, group.now)),
+        chainFindings(node.name, `Redis on ${node.name}`, [validity], onWall(group.wall, group.now))[0],
       noPersistence(group, node),
       unknownReplicas(group, node),
     );

@@ -38,9 +38,3 @@ async function isInHostsFile(name: string): Promise<boolean> {
   const names = text.split('\n').flatMap((line) => line.replace(/#.*/, '').split(/\s+/).slice(1));
   return name === 'localhost' || names.includes(name);
 }
-
-/** Adds the machine's certificate authorities to Node's own. */
-export function trustedAuthorities(): { readonly ca: string[] } {
-  const { getCACertificates } = process.getBuiltinModule('node:tls');
-  return { ca: [...new Set([...getCACertificates('default'), ...getCACertificates('system')])] };
-}

@@ -4,7 +4,8 @@ import { hostname as ownName } from 'node:os';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import { longestOutbox } from '../../../reconcilers/notices/with-notices.ts';
 import { loginOf, redactReply } from '../../ports/secret.ts';
-import { connectOptions, trustedAuthorities } from './connection.ts';
+import { systemAuthorities } from '../tls/certificate-chain.ts';
+import { connectOptions } from './connection.ts';
 import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
 import { type Message, markOf, subjectOf } from './message.ts';
 
@@ -114,7 +115,7 @@ async function transportTo(url: URL) {
     secure: protocol === 'smtps:',
     requireTLS: requiresStartTls(url),
     opportunisticTLS: isOpportunistic(url),
-    tls: isOpportunistic(url) ? { rejectUnauthorized: false } : trustedAuthorities(),
+    tls: isOpportunistic(url) ? { rejectUnauthorized: false } : { ca: systemAuthorities() },
     ...(username === ''
       ? {}
       : { auth: { user: decodeURIComponent(username), pass: decodeURIComponent(password) } }),

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { loginOf, redactReply } from '../../ports/secret.ts';
-import { connectOptions, trustedAuthorities } from './connection.ts';
+import { systemAuthorities } from '../tls/certificate-chain.ts';
+import { connectOptions } from './connection.ts';
 import { type Delivery, failed, isUntrusted, whyNoAnswer } from './delivery.ts';
 
 export interface HttpRequest {
@@ -39,7 +40,7 @@ export async function send(
   try {
     // The machine's authorities take tens of milliseconds to load, and few sinks need them.
     const answer = await answerTo(request).catch((cause) =>
-      isUntrusted(cause) ? answerTo(request, trustedAuthorities()) : Promise.reject(cause),
+      isUntrusted(cause) ? answerTo(request, { ca: systemAuthorities() }) : Promise.reject(cause),
     );
     const delivery = review(judged(answer));
     if (delivery.detail === undefined) return delivery;

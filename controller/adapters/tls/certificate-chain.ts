@@ -13,7 +13,7 @@ export const systemAuthorities = (): string[] => [
 ];
 
 /** The certificates in a PEM text, in order. Keys and unreadable blocks are left out. */
-export const certificatesIn = (pem: string): X509Certificate[] =>
+const certificatesIn = (pem: string): X509Certificate[] =>
   (pem.match(/-----BEGIN ((?:TRUSTED )?CERTIFICATE)-----[^-]+-----END \1-----/g) ?? []).flatMap(
     (block) => attempt(() => new X509Certificate(block)) ?? [],
   );
@@ -29,11 +29,15 @@ export function presentedOn(socket: TLSSocket): Buffer[] {
 /**
  * The first certificate and its issuers, found as OpenSSL finds them: a trusted issuer goes before one that was presented.
  * Of an authority and its renewal, the later one counts. Any other certificate in a bundle does not.
+ * `certificates`: in PEM, or as a server has sent them. `authorities`: in PEM; absent: the system's.
  */
-export function chainOf(
-  presented: readonly X509Certificate[],
-  trusted: readonly X509Certificate[] = [],
-): Validity[] {
+export function chainOf(certificates: string | readonly Buffer[], authorities?: string): Validity[] {
+  if (certificates.length === 0) return [];
+  const presented =
+    typeof certificates === 'string'
+      ? certificatesIn(certificates)
+      : certificates.map((raw) => new X509Certificate(raw));
+  const trusted = certificatesIn(authorities ?? systemAuthorities().join('\n'));
   const chain: X509Certificate[] = [];
   for (let next = presented[0]; next !== undefined; ) {
     const last = next;
@@ -50,13 +54,6 @@ export function chainOf(
     ...(depth > 0 && { authority: nameOf(certificate) }),
   }));
 }
-
-/** The chain of a server that has presented these. `authorities`: in PEM; absent: the system's. */
-export const serverChain = (presented: readonly Buffer[], authorities?: string): Validity[] =>
-  chainOf(
-    presented.map((raw) => new X509Certificate(raw)),
-    certificatesIn(authorities ?? systemAuthorities().join('\n')),
-  );
 
 const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>
   certificate.checkIssued(issuer) && attempt(() => certificate.verify(issuer.publicKey)) === true;

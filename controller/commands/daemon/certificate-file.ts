@@ -1,22 +1,23 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { watchFile } from 'node:fs';
-import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import type { Validity } from '../../../reconcilers/facts/observation.ts';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { chainFindings } from '../../../reconcilers/findings/certificate.ts';
+import type { Finding } from '../../../reconcilers/reasons.ts';
 import type { Log } from '../../adapters/log/log.ts';
 import { textIn } from '../../adapters/secrets/resolve-secret.ts';
 import { readablePath } from '../../adapters/secrets/secret-path.ts';
-import { certificatesIn, chainOf } from '../../adapters/tls/certificate-chain.ts';
+import { chainOf } from '../../adapters/tls/certificate-chain.ts';
 import type { Certificate } from '../../ports/certificate.ts';
 import { attempt } from '../../ports/error-code.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 interface FileTerms {
   /** The option that names the file. */
   readonly option: string;
-  /** Hears of what is wrong with a certificate that is served all the same. */
+  /** Called when a changed file cannot be used. */
   readonly warn: (detail: string) => void;
   /** How often (ms) to look whether the file has changed. */
   readonly lookMs?: number;
@@ -40,10 +41,11 @@ function problemOf(file: string, pem: string): string | undefined {
   return `The private key in ${file} belongs to another certificate than the first one there. The server's own certificate must come before those of its authorities.`;
 }
 
-function expired(file: string, pem: string): string | undefined {
-  const to = Math.min(...chainOf(certificatesIn(pem)).map((one) => one.to));
-  if (to > Date.now()) return undefined;
-  return `A certificate in ${file} has expired (${wholeSecond(to)}): clients refuse it. Renew it; a new file is read within a minute.`;
+async function usablePem(file: string, option: string): Promise<string> {
+  const pem = await textIn(file, option);
+  const problem = problemOf(file, pem);
+  if (problem !== undefined) throw new UnderstudyError('BadUsage', `${option}: ${problem}`);
+  return pem;
 }
 
 /** The certificate and its key in a file. A renewed one is used without a restart. Throws UnderstudyError. */
@@ -51,56 +53,74 @@ export async function certificateIn(
   file: string,
   { option, warn, lookMs = 60_000 }: FileTerms,
 ): Promise<Certificate> {
-  const pem = await textIn(file, option);
-  const problem = problemOf(file, pem);
-  if (problem !== undefined) throw new UnderstudyError('BadUsage', `${option}: ${problem}`);
-  const checkAge = (text: string): void => {
-    const old = expired(file, text);
-    if (old !== undefined) warn(`${option}: ${old}`);
-  };
-  checkAge(pem);
-  const renew = async (changed: (pem: string) => void): Promise<void> => {
-    const next = await textIn(file, option);
-    const fault = problemOf(file, next);
-    if (fault !== undefined) {
-      warn(`${option}: ${fault} The previous certificate stays in use.`);
-      return;
-    }
-    changed(next);
-    checkAge(next);
-  };
+  const pem = await usablePem(file, option);
   const watch: Certificate['watch'] = (changed) => {
     watchFile(readablePath(file), { interval: lookMs, persistent: false }, () => {
-      renew(changed).catch((cause: Error) => warn(cause.message));
+      usablePem(file, option)
+        .then(changed)
+        .catch(({ message }: Error) => warn(`${message} The previous certificate stays in use.`));
     });
   };
   return { pem, watch };
 }
 
 const rereadMs = 60_000;
+const forgetMs = 600_000;
 
 interface CertificateFiles {
   readonly httpCertFrom?: string | undefined;
   readonly sentinelCertFrom?: string | undefined;
 }
 
-/** Reports a certificate of the controller's own ports that is about to expire. */
-export function certificateFindings({
-  httpCertFrom,
-  sentinelCertFrom,
-}: CertificateFiles): Promise<FindingSource[]> {
-  const files = Object.entries({ 'the HTTP port': httpCertFrom, 'the Sentinel port': sentinelCertFrom });
-  return Promise.all(files.flatMap(([owner, file]) => (file === undefined ? [] : [sourceFor(file, owner)])));
+/** Resolves with a certificate and the authorities that its clients trust, in PEM. */
+type ReadPem = () => Promise<readonly [certificates: string, authorities?: string]>;
+
+/** Reports a certificate that the controller presents, on its ports or in a restore, and that is about to expire. */
+export function certificateFindings(
+  files: CertificateFiles,
+  secrets: Pick<SecretsPort, 'read'>,
+): FindingSource {
+  const ports = { 'the HTTP port': files.httpCertFrom, 'the Sentinel port': files.sentinelCertFrom };
+  const chainAt = rereadChains();
+  const ofPort = (owner: string, file: string): Finding[] => {
+    const chain = chainAt(file, async () => [await usablePem(file, owner)]);
+    return chainFindings(file, owner, chain, Date.now());
+  };
+  const ofRestores: FindingSource = ({ group }) => {
+    const { restoreCertFrom, caFrom } = group.spec.redis.tls ?? {};
+    if (restoreCertFrom === undefined) return [];
+    const [field, { namespace }] = ['spec.redis.tls.restoreCertFrom', group.metadata];
+    const chain = chainAt(JSON.stringify([namespace, restoreCertFrom, caFrom]), async () => [
+      (await secrets.read(restoreCertFrom, { field, namespace })).current.reveal(),
+      caFrom && (await secrets.read(caFrom, { field: 'spec.redis.tls.caFrom', namespace })).current.reveal(),
+    ]);
+    const findings = chainFindings(field, `full restores (${field})`, chain, Date.now());
+    // No client depends on this certificate, so the group stays Ready.
+    return findings.map((finding) => ({ ...finding, severity: 'warning' }));
+  };
+  return (stored) => [
+    ...Object.entries(ports).flatMap(([owner, file]) => (file === undefined ? [] : ofPort(owner, file))),
+    ...ofRestores(stored),
+  ];
 }
 
-async function sourceFor(file: string, owner: string): Promise<FindingSource> {
-  let chain: readonly Validity[] = [];
-  const read = async (): Promise<void> => {
-    // The port logs an unusable file, and keeps the previous certificate.
-    const pem = await textIn(file, owner).catch(() => '');
-    if (problemOf(file, pem) === undefined) chain = chainOf(certificatesIn(pem));
+/** Gives the last chain that could be read under an ID, and reads it again in the background when it is due. */
+function rereadChains(): (id: string, read: ReadPem) => readonly Validity[] {
+  const known = new Map<string, { dueAt: number; text?: string; chain: readonly Validity[] }>();
+  return (id, read) => {
+    const now = performance.now();
+    const entry = known.get(id) ?? { dueAt: now, chain: [] };
+    if (now < entry.dueAt) return entry.chain;
+    entry.dueAt = now + rereadMs;
+    known.set(id, entry);
+    for (const [other, { dueAt }] of known) if (now > dueAt + forgetMs) known.delete(other);
+    read()
+      .then((pem) => {
+        // Parsing the system's authorities blocks the thread.
+        if (pem.join() !== entry.text) entry.chain = chainOf(...pem);
+        entry.text = pem.join();
+      })
+      .catch(() => undefined);
+    return entry.chain;
   };
-  await read();
-  setInterval(read, rereadMs).unref();
-  return () => chainFindings(file, owner, chain, Date.now());
 }

@@ -104,7 +104,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
       settingFindings(log, options.slips),
       stateDiskFindings(dirs.current),
       ({ group }) => passwordFindings(group, secrets),
-      ...(await certificateFindings(options)),
+      certificateFindings(options, secrets),
     ],
     probeMs: options.probeMs,
     tell: (event) => {

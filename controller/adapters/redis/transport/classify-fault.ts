@@ -1,5 +1,6 @@
 import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
 import type { RedisView, Validity } from '../../../../reconcilers/facts/observation.ts';
+import { mostUrgent } from '../../../../reconcilers/findings/certificate.ts';
 import { firstError } from '../../../ports/error-code.ts';
 import { RedisReason } from '../refusals.ts';
 
@@ -64,7 +65,7 @@ function tlsFault(code: string | undefined, error: unknown): string | undefined 
 }
 
 function expiryIn(chain: readonly Validity[]): string | undefined {
-  const [first] = chain.toSorted((one, other) => one.to - other.to);
+  const first = mostUrgent(chain, Date.now());
   if (first === undefined || first.to > Date.now()) return undefined;
   const which =
     first.authority === undefined

@@ -1,6 +1,6 @@
 import type { ConnectionOptions } from 'node:tls';
 import { Redis, Command as RedisCommand } from 'ioredis';
-import { serverChain } from '../../tls/certificate-chain.ts';
+import { chainOf } from '../../tls/certificate-chain.ts';
 import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
 import { markIn } from '../membership/group-mark.ts';
 import type { Credentials, Standing } from '../membership/membership.ts';
@@ -287,7 +287,7 @@ export class Connection implements Wire {
 
   #whyFailed(): Opened {
     if (this.#error === undefined || isClosedByPeer(this.#error)) return { kind: 'closed' };
-    const chain = () => serverChain(this.presented, this.#options.tls?.ca);
+    const chain = () => chainOf(this.presented, this.#options.tls?.ca);
     return { kind: 'none', view: viewOfConnectError(this.#error, chain) };
   }
 }

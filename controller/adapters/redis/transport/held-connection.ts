@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Validity } from '../../../../reconcilers/facts/observation.ts';
 import { mostUrgent } from '../../../../reconcilers/findings/certificate.ts';
-import { serverChain } from '../../tls/certificate-chain.ts';
+import { chainOf } from '../../tls/certificate-chain.ts';
 import { type Answers, type Command, list } from '../answers.ts';
 import { withoutMark } from '../membership/group-mark.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
@@ -79,7 +79,7 @@ export class HeldConnection {
   get certificate(): Validity | undefined {
     const known = this.#certificates;
     if (known.presented.length === 0) return undefined;
-    known.chain ??= serverChain(known.presented, this.#terms.tls?.ca);
+    known.chain ??= chainOf(known.presented, this.#terms.tls?.ca);
     return mostUrgent(known.chain, Date.now());
   }
 

@@ -1,11 +1,6 @@
 import { TLSSocket } from 'node:tls';
 import { connectPostgres } from '../../../adapters/postgres/connect.ts';
-import {
-  certificatesIn,
-  chainOf,
-  presentedOn,
-  serverChain,
-} from '../../../adapters/tls/certificate-chain.ts';
+import { chainOf, presentedOn } from '../../../adapters/tls/certificate-chain.ts';
 import type { Chains } from '../store-logins.ts';
 
 const limitMs = 10_000;
@@ -18,8 +13,8 @@ export async function tryDatabaseLogin(connectionString: string): Promise<Chains
     if (!(stream instanceof TLSSocket) || typeof config.ssl !== 'object') return { server: [], client: [] };
     const { ca, cert, rejectUnauthorized } = config.ssl;
     return {
-      server: rejectUnauthorized === false ? [] : serverChain(presentedOn(stream), ca?.toString()),
-      client: chainOf(certificatesIn(cert?.toString() ?? ''), certificatesIn(ca?.toString() ?? '')),
+      server: rejectUnauthorized === false ? [] : chainOf(presentedOn(stream), ca?.toString()),
+      client: chainOf(cert?.toString() ?? '', ca?.toString()),
     };
   } finally {
     // A lost server never answers the goodbye.

@@ -108,7 +108,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     ...{ mirror, store, find, log, probeMs, identity, over, note },
     findingSources: [
       settingFindings(log, slips),
-      ...(await certificateFindings(options)),
+      certificateFindings(options, secrets),
       storeLoginFindings({
         subject: 'database',
         name: 'the database',

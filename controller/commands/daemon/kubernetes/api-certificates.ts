@@ -3,12 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { connect } from 'node:tls';
 import type { Cluster, User } from '@kubernetes/client-node';
-import {
-  certificatesIn,
-  chainOf,
-  presentedOn,
-  serverChain,
-} from '../../../adapters/tls/certificate-chain.ts';
+import { chainOf, presentedOn } from '../../../adapters/tls/certificate-chain.ts';
 import type { Chains } from '../store-logins.ts';
 
 const limitMs = 10_000;
@@ -19,7 +14,7 @@ export async function apiCertificates(cluster: Cluster | null, user: User | null
     pemOf(cluster?.caFile, cluster?.caData),
     pemOf(user?.certFile, user?.certData),
   ]);
-  const client = chainOf(certificatesIn(cert ?? ''), certificatesIn(ca ?? ''));
+  const client = chainOf(cert ?? '', ca);
   if (cluster === null || cluster.skipTLSVerify || cluster.proxyUrl !== undefined)
     return { server: [], client };
   const { protocol, hostname, port } = new URL(cluster.server);
@@ -31,7 +26,7 @@ export async function apiCertificates(cluster: Cluster | null, user: User | null
   await once(socket, 'secureConnect');
   const presented = presentedOn(socket);
   socket.resume().end();
-  return { server: serverChain(presented, ca), client };
+  return { server: chainOf(presented, ca), client };
 }
 
 /** A kubeconfig has each certificate as a file, or in Base64. */

@@ -70,9 +70,9 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   };
   const ownNamespace =
     options.leaseNamespace ?? process.env.POD_NAMESPACE ?? access.namespace ?? 'understudy-system';
-  const replica = new Replica(access, {
+  const replica: Replica = new Replica(access, {
     findingSources: [
-      ...(await certificateFindings(options)),
+      certificateFindings(options, { read: (source, place) => replica.secrets.read(source, place) }),
       storeLoginFindings({
         subject: 'kubernetes',
         name: 'the Kubernetes API',

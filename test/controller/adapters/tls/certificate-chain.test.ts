@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { certificatesIn, chainOf } from '../../../../controller/adapters/tls/certificate-chain.ts';
+import { getCACertificates, setDefaultCACertificates } from 'node:tls';
+import { FileSecrets } from '../../../../controller/adapters/secrets/file-secrets.ts';
+import { chainOf } from '../../../../controller/adapters/tls/certificate-chain.ts';
 import { certificateFindings } from '../../../../controller/commands/daemon/certificate-file.ts';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
 import { mostUrgent } from '../../../../reconcilers/findings/certificate.ts';
@@ -11,6 +13,7 @@ import {
   DatedCertificates,
   dayMs,
 } from '../../../support/redis/dated-certificates.ts';
+import { until } from '../../../support/redis/until.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const days = (count: number) => ({ leftMs: count * dayMs });
@@ -42,12 +45,38 @@ test('only the certificates that a client would use count, and the first to end 
     ['a self-signed certificate', [own], [own, unrelated], own],
   ] as const;
   for (const [name, presented, trusted, expected] of cases) {
-    const chain = chainOf(certificatesIn(joined(presented)), certificatesIn(joined(trusted)));
+    const chain = chainOf(joined(presented), joined(trusted));
     assert.equal(mostUrgent(chain, Date.now())?.to, expected.to, name);
   }
 
-  const httpCertFrom = join(folder, 'port.pem');
-  writeFileSync(httpCertFrom, joined([leaf, ending, unrelated]) + readFileSync(leaf.keyFile, 'utf8'));
-  const [source] = await certificateFindings({ httpCertFrom });
-  assert.match(source?.({} as StoredGroup)[0]?.message ?? '', /"CN=middle".* the HTTP port .* expires at/);
+  const machine = getCACertificates('default');
+  setDefaultCACertificates([renewed.pem]);
+  t.after(() => setDefaultCACertificates(machine));
+  const secrets = new FileSecrets({ folder, env: {} });
+  t.after(() => secrets.close());
+  const saved = (name: string, text: string): string => {
+    writeFileSync(join(folder, name), text);
+    return join(folder, name);
+  };
+  const groupWith = (tls?: object) => ({ group: { metadata: {}, spec: { redis: { tls } } } }) as StoredGroup;
+
+  await t.test("a port's bundle is judged by the machine's authorities", async () => {
+    const bundle = joined([leaf, ending, crossSigned, unrelated]) + readFileSync(leaf.keyFile, 'utf8');
+    const source = certificateFindings({ httpCertFrom: saved('port.pem', bundle) }, secrets);
+    const { message } = await until('a finding', async () => source(groupWith())[0]);
+    assert.match(message, /"CN=middle".* the HTTP port .* expires at/);
+  });
+
+  await t.test('an expired certificate for restores is a warning until it is renewed', async (t) => {
+    const file = saved('restore.crt', joined([made.leaf({ ...days(-1), issuer: middle }), middle]));
+    const stored = groupWith({ restoreCertFrom: { file }, caFrom: { file: saved('ca.crt', renewed.pem) } });
+    const source = certificateFindings({}, secrets);
+    const { message, severity } = await until('a finding', async () => source(stored)[0]);
+    assert.match(message, /restoreCertFrom\) expired at/);
+    assert.equal(severity, 'warning');
+    saved('restore.crt', joined([leaf, middle, crossSigned]));
+    const now = performance.now.bind(performance);
+    t.mock.method(performance, 'now', () => now() + 60_000);
+    await until('the finding to end', async () => source(stored).length === 0);
+  });
 });

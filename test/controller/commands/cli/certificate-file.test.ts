@@ -9,6 +9,7 @@ import {
 } from '../../../../controller/commands/daemon/certificate-file.ts';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
 import { TlsAuthority } from '../../../support/redis/tls-authority.ts';
+import { until } from '../../../support/redis/until.ts';
 
 let authority: TlsAuthority;
 let folder: string;
@@ -72,8 +73,10 @@ test('a renewed file is taken, and a broken one reported', async () => {
 
 test('a certificate near its end becomes a finding', async (t) => {
   await writeFile(file, one.key + one.certificate);
-  const [source] = await certificateFindings({ sentinelCertFrom: file });
-  assert.deepEqual(source?.({} as StoredGroup), []);
+  const source = certificateFindings({ sentinelCertFrom: file }, { read: () => assert.fail() });
+  const stored = { group: { spec: { redis: {} } } } as StoredGroup;
   t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 47 * 3_600_000 });
-  assert.match(source?.({} as StoredGroup)[0]?.message ?? '', /Sentinel port expires/);
+  assert.match((await until('a finding', async () => source(stored)[0])).message, /Sentinel port expires/);
+  t.mock.timers.reset();
+  assert.deepEqual(source(stored), []);
 });
