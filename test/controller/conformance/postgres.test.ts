@@ -4,7 +4,7 @@ import type { LeaseRecord } from '../../../controller/adapters/leadership/lease-
 import { nodeElectionTimes as times } from '../../../controller/adapters/leadership/succession.ts';
 import { PostgresStore } from '../../../controller/adapters/stores/postgres/postgres-store.ts';
 import { RowLease } from '../../../controller/adapters/stores/postgres/row-lease.ts';
-import { deleteGroup, rowsForWriting } from '../../../controller/adapters/stores/postgres/stored-groups.ts';
+import { deleteGroup } from '../../../controller/adapters/stores/postgres/stored-groups.ts';
 import { withTable } from '../../../controller/commands/access/database/database-view.ts';
 import { DatabaseStage, inDatabase, postgresForFile } from '../adapters/stores/postgres/database-stage.ts';
 import { electionSuite } from './election.suite.ts';
@@ -34,7 +34,7 @@ describe('A lease in PostgreSQL', { concurrency: 10 }, () => {
   let stage: DatabaseStage;
   before(async () => {
     stage = await DatabaseStage.raise(servers());
-    await withTable(stage.file, rowsForWriting);
+    await withTable(stage.file, (table) => table.listOrCreate());
   });
   after(() => stage.dispose());
   const where = (name: string) => `WHERE group_name = '${name}' AND kind = 'lease'`;

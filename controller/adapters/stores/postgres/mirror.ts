@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import PQueue from 'p-queue';
 import { DatabaseFault } from './database.ts';
 import { readRows, saveRows } from './saved-rows.ts';
-import { type Condition, idOf, NoSchema, type Row, type RowKey, type Table } from './table.ts';
+import { type Condition, idOf, type Row, type RowKey, type Table } from './table.ts';
 
 interface MirrorOptions {
   /** Where spec and status are kept for the next process. */
@@ -88,7 +88,10 @@ export class Mirror {
   async refresh(limitMs?: number, beside?: RowKey): Promise<void> {
     const table = beside === undefined ? this.table : this.#lanes.for(beside);
     const before = new Map(this.#rows);
-    const found = new Map((await this.#list(table, before, limitMs)).map((row) => [idOf(row), row]));
+    // Only a process that has never seen the table creates it: doing so in the middle of a restore would break that.
+    const rows = await (this.#hasSchema ? table.list(before, limitMs) : table.listOrCreate(before, limitMs));
+    this.#hasSchema = true;
+    const found = new Map(rows.map((row) => [idOf(row), row]));
     const undone: Row[] = [];
     for (const [id, known] of before) {
       if ((found.get(id)?.revision ?? 0) >= known.revision) continue;
@@ -138,17 +141,6 @@ export class Mirror {
     });
     if (performance.now() - sentAt > slowMs) this.#troubledAt = performance.now();
     return result;
-  }
-
-  /** Only a process that has never seen the table creates it: doing so in the middle of a restore would break that. */
-  async #list(table: Table, known: ReadonlyMap<string, Row>, limitMs?: number): ReturnType<Table['list']> {
-    const rows = await table.list(known, limitMs).catch(async (cause: unknown) => {
-      if (!(cause instanceof NoSchema) || this.#hasSchema) throw cause;
-      await table.create();
-      return table.list(known);
-    });
-    this.#hasSchema = true;
-    return rows;
   }
 
   async #writeBack(row: Row, expected: number): Promise<void> {

@@ -14,15 +14,6 @@ export const rowOf = (rows: readonly ListedRow[], group: string, kind: string): 
 export const rowsIfAny = (table: Table): Promise<readonly ListedRow[]> =>
   table.list().catch((cause: unknown) => (cause instanceof NoSchema ? [] : Promise.reject(cause)));
 
-/** Creates the table if it is missing. */
-export function rowsForWriting(table: Table): Promise<readonly ListedRow[]> {
-  return table.list().catch(async (cause: unknown) => {
-    if (!(cause instanceof NoSchema)) throw cause;
-    await table.create();
-    return table.list();
-  });
-}
-
 /** Throws UnderstudyError with every problem. */
 export function validGroup(
   document: string,
@@ -68,7 +59,7 @@ export async function applyDocument(table: Table, document: string): Promise<boo
   const group = validGroup(document, 'the document');
   const { primary, paused } = group.spec;
   let isChanged = false;
-  await rowsForWriting(table);
+  await table.listOrCreate();
   await changeSpec(table, group.metadata.name, (value) => {
     isChanged = value.document !== document;
     return { ...withDocument(value, document, group), applied: { primary, paused } };
@@ -90,7 +81,7 @@ export async function importGroup(
   { document, generation, status, requests }: GroupExport,
 ): Promise<void> {
   const { name: group } = validGroup(document, locationOf('import')).metadata;
-  await rowsForWriting(table);
+  await table.listOrCreate();
   // The spec comes last, since it makes the group visible.
   await table.put({ group, kind: 'status' }, { status, document } satisfies StatusValue, { expected: 'any' });
   await changeSpec(table, group, () => ({ document, generation: Math.max(generation, 1), requests }));

@@ -145,8 +145,13 @@ export class Table {
       );
   }
 
-  /** Creates the table if it is missing. */
-  async create(): Promise<void> {
+  /** As `list`, but creates the table if it is missing. */
+  async listOrCreate(known?: ReadonlyMap<string, Row>, limitMs?: number): Promise<readonly ListedRow[]> {
+    try {
+      return await this.list(known, limitMs);
+    } catch (cause) {
+      if (!(cause instanceof NoSchema)) throw cause;
+    }
     await this.checkCreatable();
     await this.database.run(
       () => `SELECT pg_advisory_xact_lock(hashtext('understudy_state'));
@@ -154,6 +159,7 @@ export class Table {
           group_name text, kind text, revision bigint NOT NULL, value json NOT NULL, PRIMARY KEY (group_name, kind))`,
     );
     await this.put(schemaKey, { version: schemaVersion }, { expected: 0 });
+    return this.list(known);
   }
 
   /** Gives these rows their sequences, if the role may. */
