@@ -3901,9 +3901,6 @@ spec:
                         wellSince:
                           description: Since when everything has worked again
                           type: string
-                        atLeast:
-                          description: The controller did not see all of it
-                          type: boolean
                         lastTime:
                           description: Its latest notification
                           type: string
@@ -3913,22 +3910,6 @@ spec:
                           items:
                             description: What happened
                             type: string
-                        faults:
-                          description: The part of that which is no change of primary
-                          type: array
-                          items:
-                            description: One of them
-                            type: object
-                            required:
-                              - id
-                              - title
-                            properties:
-                              id:
-                                description: Its subject and node
-                                type: string
-                              title:
-                                description: What happened
-                                type: string
                         outages:
                           description: Its latest outages that have ended
                           type: array
@@ -5288,6 +5269,29 @@ spec:
                         refusedFrom:
                           description: The uptime at which its watchdog last closed Redis, or 0
                           type: number
+                    incident:
+                      description: The rest of notices.incident
+                      type: object
+                      properties:
+                        atLeast:
+                          description: The controller did not see all of it
+                          type: boolean
+                        faults:
+                          description: What has happened, apart from changes of primary
+                          type: array
+                          items:
+                            description: A fault
+                            type: object
+                            required:
+                              - id
+                              - title
+                            properties:
+                              id:
+                                description: Its subject and node
+                                type: string
+                              title:
+                                description: Its title
+                                type: string
                     reminders:
                       description: The schedule of reminders, while a problem stands
                       type: object

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { listOf, utcTime as time } from './field-formats.ts';
 import { noticeKinds } from './spec/notify-spec.ts';
+import type { Internal } from './status/internal-status.ts';
 
 const sinkName = z.string().describe('Name of a sink: an entry of spec.notify');
 
@@ -56,12 +57,8 @@ const incidentSchema = z
   .strictObject({
     since: time,
     wellSince: time.optional().describe('Since when everything has worked again'),
-    atLeast: z.boolean().optional().describe('The controller did not see all of it'),
     lastTime: time.describe('Its latest notification'),
     happened: z.array(title).describe('What its summary lists'),
-    faults: listOf('One of them', { id: z.string().describe('Its subject and node'), title })
-      .optional()
-      .describe('The part of that which is no change of primary'),
     outages: listOf('An outage', {
       startTime: time,
       cause: z.string().optional().describe('Its cause in words'),
@@ -105,4 +102,4 @@ export const noticesSchema = z
 export type Notice = z.infer<typeof noticeSchema>;
 export type Trouble = z.infer<typeof troubleSchema>;
 export type FailingSink = z.infer<typeof failingSinkSchema>;
-export type Incident = z.infer<typeof incidentSchema>;
+export type Incident = z.infer<typeof incidentSchema> & Internal['incident'];

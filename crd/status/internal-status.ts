@@ -118,6 +118,18 @@ export const internalSchema = z
       })
       .optional()
       .describe('The primary as its host last reported it. A difference shows an outage that no probe saw'),
+    incident: z
+      .strictObject({
+        atLeast: z.boolean().optional().describe('The controller did not see all of it'),
+        faults: listOf('A fault', {
+          id: z.string().describe('Its subject and node'),
+          title: z.string().describe('Its title'),
+        })
+          .optional()
+          .describe('What has happened, apart from changes of primary'),
+      })
+      .optional()
+      .describe('The rest of notices.incident'),
     reminders: remindersSchema.optional(),
     snapshotQuestion: snapshotQuestionSchema.optional(),
     ...restoreBookkeeping,

@@ -29,7 +29,10 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
   const { status, recipients } = context;
   // An outage that no controller saw is over before its incident begins.
   const since = news.some(({ part }) => part === 'recovery') ? status.outage?.startTime : undefined;
-  let incident = status.notices?.incident;
+  let incident: Incident | undefined = status.notices?.incident && {
+    ...status.notices.incident,
+    ...status.internal?.incident,
+  };
   const drafts: Draft[] = [];
   const people = forPeople(context);
   const isPerson = (name: string): boolean => people.recipients.some((one) => one.name === name);

@@ -1,5 +1,5 @@
 import { commitText } from '../../crd/git-source.ts';
-import type { FailingSink, Notice } from '../../crd/notice-status.ts';
+import type { FailingSink, Incident, Notice } from '../../crd/notice-status.ts';
 import { kindOf, type SinkSpec, sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { withInternal } from '../facts/internal.ts';
@@ -32,7 +32,9 @@ export function withNotices(
   const { notices: known = { last: 0 }, ...rest } = after;
   const { notify = [] } = spec;
   if (notify.length === 0)
-    return after.notices === undefined ? after : withInternal(rest, { reminders: undefined });
+    return after.notices === undefined
+      ? after
+      : withInternal(rest, { reminders: undefined, incident: undefined });
   const recipients = recipientsOf(notify);
   const news = changeNotices(before, after, situation);
   const statusCommand = operatorCommand(situation, 'status');
@@ -46,9 +48,11 @@ export function withNotices(
     outbox: waiting.slice(-longestOutbox),
     failing: withDropped(known.failing ?? [], waiting.slice(0, -longestOutbox)),
     troubles: [...troubles],
-    incident,
+    incident: incident && withFields(incident, { atLeast: undefined, faults: undefined }),
   });
-  return withInternal({ ...rest, notices }, { reminders });
+  const { atLeast, faults } = incident ?? {};
+  const details = atLeast || faults ? withFields<Partial<Incident>>({}, { atLeast, faults }) : undefined;
+  return withInternal({ ...rest, notices }, { reminders, incident: details });
 }
 
 /** What happened between two records of status, as messages to people. */

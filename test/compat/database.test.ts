@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import { readGroupRows } from '../../controller/adapters/stores/postgres/group-rows.ts';
 import { membersIn } from '../../controller/adapters/stores/postgres/roster.ts';
 import { leaseRecordOf } from '../../controller/adapters/stores/postgres/row-lease.ts';
-import type { Row } from '../../controller/adapters/stores/postgres/table.ts';
+import { beatsIn, type Row } from '../../controller/adapters/stores/postgres/table.ts';
 import { type Status, statusSchema } from '../../crd/status.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { DatabaseStage, postgresForFile } from '../controller/adapters/stores/postgres/database-stage.ts';
@@ -38,8 +38,9 @@ function assertOpenWhole(rows: readonly Row[]): void {
   assert.ok(read?.parsed.ok, JSON.stringify(read?.parsed));
   statusSchema.parse(read.status);
   assert.deepEqual(lostLeaves(spec.value, read.spec), []);
-  assert.deepEqual(lostLeaves(lease.value, leaseRecordOf(lease)), []);
-  assert.deepEqual(lostLeaves([rowOf(rows, 'controller/released').value], membersIn(rows, 'stage')), []);
+  assert.deepEqual(lostLeaves(lease.value, { ...leaseRecordOf(lease), beats: beatsIn(lease.value) }), []);
+  const { value } = rowOf(rows, 'controller/released');
+  assert.deepEqual(lostLeaves(value, { ...membersIn(rows, 'stage')[0], beats: beatsIn(value) }), []);
 }
 
 for (const release of releasesWith('database'))

@@ -14,6 +14,12 @@ const rare = {
     { node: 'b', reason: 'PodLost', machine: 'worker-2', until: '2027-01-01T00:00:00.000Z' },
     { node: 'b', reason: 'PreserveImpossible', offer: { keys: 2, primaryKeys: 1 } },
   ],
+  cleanStop: { node: 'a', replicationId, runId, offset: 14, isComplete: true },
+  reminders: {
+    sinks: [{ name: 'ntfy', time: '2027-01-01T00:00:00.000Z' }],
+    findings: [{ id: 'NoPersistence/a', since: '2027-01-01T00:00:00.000Z' }],
+  },
+  snapshotQuestion: { primary: 'a', runId, nodes: ['b'], epoch: 2, fromEpoch: 1 },
   refusedSetting: 'ERR CONFIG SET failed',
   sidelined: [{ node: 'b', keeps: replicationId }],
   onlyCopy: { node: 'a', runId, replicationId, backup: 'later', before: 'earlier', directory: '/backups' },
@@ -30,7 +36,8 @@ export async function recordBookkeeping(root: string, release: string): Promise<
     typeof import('../../../controller/adapters/stores/file/status-file.ts')
   >(root, 'controller/adapters/stores/file/status-file.ts');
   const atRest = JSON.parse(await readFile(releaseFile(release, 'at-rest', 'group.status.json'), 'utf8'));
-  const internal = internalSchema.parse({ ...rare, ...atRest.status.internal });
+  const known = Object.entries(rare).filter(([part]) => part in internalSchema.shape);
+  const internal = internalSchema.parse({ ...Object.fromEntries(known), ...atRest.status.internal });
   const lacking = Object.keys(internalSchema.shape).filter((part) => !(part in internal));
   if (lacking.length > 0) throw new Error(`Add ${lacking.join(', ')} to ${import.meta.filename}.`);
 

@@ -1,0 +1,4 @@
+import { releases } from '../releases.ts';
+import { isRecent, testStoredFiles } from './stored-files.ts';
+
+for (const release of releases) if (!isRecent(release)) testStoredFiles(release);
