@@ -1,9 +1,9 @@
 import type { NodeObservation, RedisView, ServerView } from '../../../reconcilers/facts/observation.ts';
 import { type GuardView, guardUserPrefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
 import { isOfEarlierRelease } from '../../../reconcilers/plan/settings/imposed-keepalive.ts';
-import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RoleAtStart } from '../../ports/host.ts';
+import { Jobs, type Lifetime } from './watches/jobs.ts';
 
 /** How often (ms) each host is asked. */
 const askAgainMs = 60_000;
@@ -14,15 +14,13 @@ const askAgainMs = 60_000;
  * next one. The same answer shows admissions on disk.
  */
 export class ConfigFileRoles {
-  readonly #clock: Clock;
   readonly #admissions: SavedAdmissions;
-  readonly #askedAt = new Map<string, number>();
-  readonly #answers = new Map<string, Pick<NodeObservation, 'startsAs'>>();
+  readonly #readings: Jobs<Pick<NodeObservation, 'startsAs'>>;
   readonly #keepalives = new Map<string, string | undefined>();
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
-    this.#admissions = new SavedAdmissions(clock);
+  constructor(lifetime: Lifetime) {
+    this.#readings = new Jobs(lifetime);
+    this.#admissions = new SavedAdmissions(lifetime);
   }
 
   /** What the node's host has answered since the last look. Asks again when it is time. */
@@ -31,16 +29,18 @@ export class ConfigFileRoles {
     { redis }: Pick<NodeObservation, 'redis'>,
   ): Partial<Pick<NodeObservation, 'startsAs' | 'ownKeepalive' | 'redis'>> {
     const { name, host } = node;
-    const now = this.#clock.now();
-    const isDue = now - (this.#askedAt.get(name) ?? Number.NEGATIVE_INFINITY) >= askAgainMs;
-    const answer = this.#answers.get(name) ?? {};
-    this.#answers.delete(name);
-    const file = isDue && redis.state === 'answers' ? redis.configFile : undefined;
-    if (file !== undefined) this.#askedAt.set(name, now);
-    const reading = file === undefined ? undefined : host?.roleAtStart?.(file);
-    void reading?.then((start) => start && this.#answers.set(name, { startsAs: start.replicaOf }));
-    if (reading !== undefined && !this.#keepalives.has(name)) this.#keepalives.set(name, 'pending');
-    void reading?.then((start) => this.#keepalives.set(name, start?.keepalive));
+    const job = this.#readings.of(name);
+    const answer = job.collect();
+    const file = redis.state === 'answers' ? redis.configFile : undefined;
+    let reading: Reading;
+    if (file !== undefined && host?.roleAtStart !== undefined)
+      job.every(askAgainMs, async () => {
+        if (!this.#keepalives.has(name)) this.#keepalives.set(name, 'pending');
+        reading = host.roleAtStart?.(file);
+        const start = await reading;
+        this.#keepalives.set(name, start?.keepalive);
+        return start && { startsAs: start.replicaOf };
+      });
     const isOld = redis.state === 'answers' && isOfEarlierRelease(redis.config);
     const ownKeepalive = isOld ? this.#keepalives.get(name) : undefined;
     const view = this.#admissions.take(node, redis, reading);
@@ -58,20 +58,17 @@ type Reading = Promise<RoleAtStart | undefined> | undefined;
 type Found = NonNullable<GuardView['admittingFiles']>;
 
 interface Check {
-  readonly runId: string;
-  askedAt: number;
-  found: Found;
+  readonly found: Found;
   /** No probe has carried this answer yet. */
   isNew: boolean;
 }
 
 /** Asks the hosts whether a file enables a user of the resync guard. No probe waits for the answer: it goes with later ones. */
 class SavedAdmissions {
-  readonly #clock: Clock;
-  readonly #checks = new Map<string, Check>();
+  readonly #checks: Jobs<Check>;
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
+  constructor(lifetime: Lifetime) {
+    this.#checks = new Jobs(lifetime);
   }
 
   /** The view with the host's last answer. Asks again when it is time. `reading`: the host is reading redis.conf anyway. */
@@ -80,35 +77,29 @@ class SavedAdmissions {
     const { guard, runId, configFile } = view;
     // The files are about to be written, which outdates any answer.
     if (!guard.isOn || guard.needsSave === true) {
-      this.#checks.delete(node.name);
+      this.#checks.cancel(node.name);
       return view;
     }
-    const known = this.#checks.get(node.name);
-    const check: Check =
-      known?.runId === runId ? known : { runId, askedAt: 0, found: 'pending', isNew: false };
-    this.#checks.set(node.name, check);
+    const job = this.#checks.of(node.name, runId);
+    const check: Check = job.result ?? { found: 'pending', isNew: false };
     const { found, isNew } = check;
     check.isNew = false;
     const admitting = typeof found === 'string' ? [] : found;
     // Other files are not overwritten on this evidence: they may have edits that Redis has not loaded yet.
     const needsSave = isNew && admitting.some((file) => file === configFile);
     const isOften = guard.hidesSaves === true || admitting.length > 0;
-    const now = this.#clock.now();
-    const isRoutine = guard.aclFile === undefined ? reading !== undefined : now - check.askedAt >= rarelyMs;
-    if (check !== known || isRoutine || (isOften && now - check.askedAt >= oftenMs)) {
-      check.askedAt = now;
-      void admittingFiles(node, view, reading).then((answer) => noteAnswer(check, answer));
-    }
+    const withConfigMs = reading === undefined ? Number.POSITIVE_INFINITY : 0;
+    const routineMs = guard.aclFile === undefined ? withConfigMs : rarelyMs;
+    job.every(isOften ? Math.min(oftenMs, routineMs) : routineMs, async () => {
+      const answer = await admittingFiles(node, view, reading);
+      if (answer !== undefined) return { found: answer, isNew: true };
+      // A host that is unreachable for a moment does not change the verdict.
+      return job.result ?? { found: 'unreadable', isNew: false };
+    });
     // Where Redis counts saves, unreadable files change no verdict.
     if (found.length === 0 || (found === 'unreadable' && guard.hidesSaves !== true)) return view;
     return { ...view, guard: { ...guard, admittingFiles: found, ...(needsSave && { needsSave }) } };
   }
-}
-
-/** A host that is unreachable for a moment does not change the verdict. */
-function noteAnswer(check: Check, answer: Found | undefined): void {
-  if (answer !== undefined) Object.assign(check, { found: answer, isNew: true });
-  else if (check.found === 'pending') check.found = 'unreadable';
 }
 
 /** undefined: the host has not answered. */

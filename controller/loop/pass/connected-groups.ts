@@ -4,6 +4,7 @@ import type { Status } from '../../../crd/status.ts';
 import { emptyMemory, type Memory } from '../../../reconcilers/facts/memory.ts';
 import type { Clocks } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { afterDeliveries, withNotices } from '../../../reconcilers/notices/with-notices.ts';
+import { managedSettings, wantedEverywhere } from '../../../reconcilers/plan/settings/redis-config.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
 import { unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
@@ -30,6 +31,7 @@ import { BackupWatch } from './watches/backup-watch.ts';
 import { ContentWatch } from './watches/content-watch.ts';
 import { DrillWatch } from './watches/drill-watch.ts';
 import { FenceWatch } from './watches/fence-watch.ts';
+import type { Lifetime } from './watches/jobs.ts';
 import { LoginWatch } from './watches/login-watch.ts';
 import { ProgramWatch } from './watches/program-watch.ts';
 import { RestoreWatch, storedBackups } from './watches/restore-watch.ts';
@@ -70,6 +72,16 @@ interface ConnectedGroupsOptions extends Connecting, GroupClocks {
   readonly onSnapshot?: (key: string, news: SnapshotNews) => void;
 }
 
+/** The background work that goes on across a reconnect. */
+interface Watches {
+  readonly programs: ProgramWatch;
+  readonly drills: DrillWatch;
+  readonly backups: BackupWatch;
+  readonly restores: RestoreWatch;
+  readonly contents: ContentWatch;
+  readonly snapshots: SnapshotWatch;
+}
+
 /** A group whose nodes are connected, and its state between passes. */
 export interface ConnectedGroup {
   /** The document behind the connections, and the part of it that they depend on. */
@@ -80,14 +92,9 @@ export interface ConnectedGroup {
   readonly observer: Observer;
   readonly slow: SlowActions;
   readonly failing: FailingActions;
-  readonly programs: ProgramWatch;
-  readonly drills: DrillWatch;
   readonly fences: FenceWatch;
   readonly logins: LoginWatch;
-  readonly backups: BackupWatch;
-  readonly restores: RestoreWatch;
-  readonly contents: ContentWatch;
-  readonly snapshots: SnapshotWatch;
+  readonly watches: Watches;
   /** As of the last pass. Empty while another controller manages the servers. */
   status: Status;
   memory: Memory;
@@ -112,6 +119,7 @@ const rereadMs = 5_000;
 export class ConnectedGroups {
   readonly #options: ConnectedGroupsOptions;
   readonly #held = new Map<string, ConnectedGroup>();
+  readonly #lifetimes = new Map<string, AbortController>();
   /** Groups whose connections are being made. Their hosts count as taken already. */
   readonly #connecting = new Map<string, { readonly group: FailoverGroup }>();
 
@@ -145,17 +153,31 @@ export class ConnectedGroups {
     }
   }
 
+  /** Ends all background work of the group. A group that cannot be connected has one too, for its tasks. */
+  signalOf(key: string): AbortSignal {
+    const lifetime = this.#lifetimes.get(key) ?? new AbortController();
+    this.#lifetimes.set(key, lifetime);
+    return lifetime.signal;
+  }
+
+  abortAll(): void {
+    for (const lifetime of this.#lifetimes.values()) lifetime.abort();
+  }
+
   releaseAll(): void {
     for (const key of [...this.#held.keys()]) this.release(key);
   }
 
-  /** Closes the connections, except those to the nodes `but`. */
+  /** Aborts the background work and closes the connections, except those to the nodes `but`. */
   release(key: string, but: readonly string[] = []): void {
+    this.#lifetimes.get(key)?.abort();
+    this.#lifetimes.delete(key);
+    this.#disconnect(key, but);
+  }
+
+  #disconnect(key: string, but: readonly string[]): void {
     for (const node of this.#held.get(key)?.nodes.values() ?? [])
       if (!but.includes(node.name)) closeNode(node);
-    this.#held.get(key)?.restores.close();
-    this.#held.get(key)?.contents.close();
-    this.#held.get(key)?.snapshots.close();
     this.#held.delete(key);
   }
 
@@ -186,34 +208,34 @@ export class ConnectedGroups {
     this.#connecting.set(key, { group });
     const nodes = await this.#options.connect(group, stored.status);
     const leaving = known === undefined ? [] : nodesTakenOut(known.group, group);
-    this.release(key, leaving);
+    this.#disconnect(key, leaving);
     if (known !== undefined) for (const name of leaving) this.#dismiss(name, known, stored.status);
+    const wake = (): void => this.#options.onNews(key);
+    const lifetime: Lifetime = { clock, signal: this.signalOf(key), wake };
+    known?.watches.snapshots.forgetAttempts();
     const held: ConnectedGroup = {
       group,
       wiring,
       secretsVersion,
       nodes: new Map(nodes.map((node) => [node.name, node])),
-      observer: new Observer(clock, new ConfigFileRoles(clock), new PathProbes(clock)),
-      slow: new SlowActions(timers, () => this.#options.onNews(key)),
+      observer: new Observer(clock, new ConfigFileRoles(lifetime), new PathProbes(lifetime)),
+      slow: new SlowActions(timers, wake),
       failing: new FailingActions(probeMs),
-      programs: known?.programs ?? new ProgramWatch(clock, readHeartbeat),
-      drills: known?.drills ?? new DrillWatch(clock),
-      fences: new FenceWatch(clock),
+      fences: new FenceWatch(lifetime),
       logins: new LoginWatch({
         clock,
         probeMs,
         phase: phaseOf(key),
         all: () => [...this.#held.values()].map(({ logins }) => logins),
       }),
-      backups: known?.backups ?? new BackupWatch(clock, secrets),
-      restores: new RestoreWatch(this.#options.restoreWork ?? storedBackups(secrets), () =>
-        this.#options.onNews(key),
-      ),
-      contents: new ContentWatch(() => this.#options.onNews(key)),
-      snapshots: new SnapshotWatch(clock, (news) => {
-        if (news !== undefined) this.#options.onSnapshot?.(key, news);
-        this.#options.onNews(key);
-      }),
+      watches: known?.watches ?? {
+        programs: new ProgramWatch(lifetime, readHeartbeat),
+        drills: new DrillWatch(lifetime),
+        backups: new BackupWatch(lifetime, secrets),
+        restores: new RestoreWatch(lifetime, this.#options.restoreWork ?? storedBackups(secrets)),
+        contents: new ContentWatch(lifetime),
+        snapshots: new SnapshotWatch(lifetime, (news) => this.#options.onSnapshot?.(key, news)),
+      },
       status: known?.status ?? {},
       memory: known?.memory ?? this.#options.firstMemory?.(clock.now()) ?? emptyMemory,
       failures: 0,
@@ -223,7 +245,7 @@ export class ConnectedGroups {
       phase: phaseOf(key),
       passwordRefused: false,
     };
-    held.observer.onReturn = () => this.#options.onNews(key);
+    held.observer.onReturn = wake;
     for (const node of nodes) {
       node.redis.onLost(() => {
         this.#options.onLost(key, node.name);
@@ -272,20 +294,24 @@ function unconnected(cause: unknown): Finding {
 }
 
 /** The parts of the spec that the connections depend on. */
-function wiringOf({ spec }: FailoverGroup): string {
+export function wiringOf({ spec }: FailoverGroup): string {
   const { nodes, redis, ssh, units, failover, divergedData, backup } = spec;
-  const isHostless = nodes.some((node) => node.ssh === undefined && node.local === undefined);
-  const snapshotPlaces = isHostless ? [divergedData?.sidecarPort, backup?.to] : [];
+  const { auth, tls } = redis;
   // safeguard: rewire-units
   const names = units.map(({ name }) => name);
   return JSON.stringify([
-    nodes,
-    redis,
+    nodes.map((node) => [node.name, node.redis, node.ssh, node.local, node.fence]),
+    [auth?.username, auth?.passwordFrom, auth?.formerPasswordFrom],
+    tls && [tls.caFrom, tls.serverName],
+    [redis.unit, redis.configRewrite],
+    // What a probe reads, and what a start record holds.
+    [managedSettings(spec), wantedEverywhere(spec), redis.config],
     ssh,
     names,
     leaseSecondsOf(spec),
     failover.killAfterSeconds,
-    snapshotPlaces,
+    // Where the controller preserves snapshots.
+    [divergedData?.sidecarPort, backup?.to],
   ]);
 }
 

@@ -161,8 +161,9 @@ export class Controller {
   async stop(why: 'exit' | 'termEnded' = 'exit'): Promise<void> {
     await this.#queue.close();
     if (this.#options.isElected !== true) await this.#recordPromotions();
-    this.#tasks?.stop();
+    this.#groups.abortAll();
     if (why === 'exit') await this.#retirement.beforeExit(this.#timers);
+    else for (const key of this.#options.store.keys()) this.#options.notifier?.forget(key);
     await this.#options.store.stop();
     this.#owners.stop();
     this.#groups.releaseAll();
@@ -234,7 +235,8 @@ export class Controller {
     held.problem = stored.problem;
     held.passes += 1;
     const pass = held.passes;
-    const { nodes, observer, slow, failing, programs, drills, backups } = held;
+    const { nodes, observer, slow, failing } = held;
+    const { programs, drills, backups, restores, contents, snapshots } = held.watches;
     const tracker = this.#trackerOf(key);
     const { wall } = tracker;
     let isSkipped = false;
@@ -258,8 +260,8 @@ export class Controller {
     const dependencies = {
       ...reach,
       comparisons: (seen: Observation, overrides: Overrides) => ({
-        ...held.contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
-        ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides, wall }, seen),
+        ...contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
+        ...snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides, wall }, seen),
       }),
       fences: (seen: Observation) => held.fences.take(nodes, seen),
       logins: (seen: Observation) => held.logins.take(nodes, seen, stored.status.transition !== undefined),
@@ -268,7 +270,7 @@ export class Controller {
         ...programs.take(group, nodes, stored.status),
         ...drills.take(group.spec, stored.status, nodes, wall),
         ...backups.take(group, stored.status, nodes, wall),
-        ...held.restores.take(group, stored.status.restores?.open?.supplied ? {} : stored.status, nodes),
+        ...restores.take(group, stored.status.restores?.open?.supplied ? {} : stored.status, nodes),
         ...reported(notifier?.take({ ...stored, group })),
       }),
       problem: problem ?? invalid(stored),
@@ -369,14 +371,9 @@ export class Controller {
     const { store, clock, tell } = this.#options;
     const rejected = store.rejected(key);
     if (rejected === undefined) {
-      this.#options.notifier?.forget(key);
-      this.#retirement.forget(key);
-      this.#owners.forget(key);
       if (store.handOver === undefined) await this.#retirement.leave(key);
-      this.#groups.release(key);
+      this.#release(key);
       this.#queue.forget(key);
-      this.#recorders.delete(key);
-      this.#walls.delete(key);
       tell({ kind: 'gone', key });
       store.handOver?.(key);
       return;
@@ -407,6 +404,11 @@ export class Controller {
       this.#queue.addAfter(key, retireAgainMs);
       return;
     }
+    this.#release(key);
+    this.#options.tell({ kind: 'retired', key, unreached });
+  }
+
+  #release(key: string): void {
     this.#retirement.forget(key);
     this.#owners.forget(key);
     this.#queue.setFailing(key, false);
@@ -414,7 +416,6 @@ export class Controller {
     this.#walls.delete(key);
     this.#groups.release(key);
     this.#options.notifier?.forget(key);
-    this.#options.tell({ kind: 'retired', key, unreached });
   }
 }
 

@@ -3,6 +3,7 @@ import { isStalled } from '../../../reconcilers/facts/replication/replication-li
 import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
+import { Jobs, type Lifetime } from './watches/jobs.ts';
 
 /** How long (ms) a successful probe counts. */
 const freshMs = 1_500;
@@ -15,35 +16,28 @@ const apartMs = 500;
  */
 export class PathProbes {
   readonly #clock: Clock;
-  /** By node. Infinite while a probe runs. */
-  readonly #dueAt = new Map<string, number>();
-  readonly #reached = new Map<string, { readonly peer: Endpoint; readonly at: number }>();
+  readonly #probes: Jobs<{ readonly peer: Endpoint; readonly at: number }>;
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
+  constructor(lifetime: Lifetime) {
+    this.#clock = lifetime.clock;
+    this.#probes = new Jobs(lifetime);
   }
 
   /** The looks, with what the hosts have answered since the last ones. */
   take(nodes: readonly GroupNode[], looks: readonly NodeObservation[]): readonly NodeObservation[] {
     return looks.map((look) => {
-      const reached = this.#reached.get(look.name);
-      this.#reached.delete(look.name);
+      const probe = this.#probes.of(look.name);
+      const reached = probe.collect();
       const peer = stalledPeer(look.redis, looks);
       if (peer === undefined) return look;
       const isSame = reached?.peer.host === peer.host && reached.peer.port === peer.port;
       if (isSame && this.#clock.now() - reached.at <= freshMs) return { ...look, reachesPrimary: true };
-      const node = nodes.find(({ name }) => name === look.name);
-      if (node !== undefined) void this.#probe(node, peer);
+      const host = nodes.find(({ name }) => name === look.name)?.host;
+      probe.every(apartMs, async () =>
+        (await host?.reaches?.(peer)) ? { peer, at: this.#clock.now() } : undefined,
+      );
       return look;
     });
-  }
-
-  async #probe({ name, host }: GroupNode, peer: Endpoint): Promise<void> {
-    const begunAt = this.#clock.now();
-    if (begunAt < (this.#dueAt.get(name) ?? begunAt)) return;
-    this.#dueAt.set(name, Number.POSITIVE_INFINITY);
-    if (await host?.reaches?.(peer)) this.#reached.set(name, { peer, at: this.#clock.now() });
-    this.#dueAt.set(name, begunAt + apartMs);
   }
 }
 

@@ -22,6 +22,7 @@ export function taskRunnerFor(
     store,
     clock,
     onEnd,
+    signalOf: (key) => groups.signalOf(key),
     onFault: (key, cause) => tell({ kind: 'fault', key, cause }),
     perform: (task, { key, group, status, commandOptions }, control) => {
       if (task.kind === 'sync' && specSource !== undefined) return specSource.sync(task);
@@ -45,7 +46,7 @@ export function taskRunnerFor(
         return work().finally(() => {
           for (const { pulled } of groups.get(key)?.nodes.values() ?? []) void pulled?.refresh?.();
         });
-      const backups = task.kind === 'backup' ? groups.get(key)?.backups : undefined;
+      const backups = task.kind === 'backup' ? groups.get(key)?.watches.backups : undefined;
       return backups?.manual(work as () => Promise<BackupResult>) ?? work();
     },
   });

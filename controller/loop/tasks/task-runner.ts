@@ -37,6 +37,8 @@ export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | un
 interface RunnerOptions {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly clock: Pick<Clock, 'now' | 'wallAheadMs'>;
+  /** Ends with the group or the term. */
+  readonly signalOf: (key: string) => AbortSignal;
   readonly perform: (
     task: Task,
     stored: StoredGroup,
@@ -75,7 +77,7 @@ export class TaskRunner {
     const { store } = this.#options;
     const stored = store.get(key);
     const runs = stored === undefined ? new Map<string, Run>() : this.#wanted(stored);
-    for (const [id, run] of this.#runs.get(key) ?? []) if (!runs.has(id)) run.stopper.abort(cancelled());
+    for (const [id, run] of this.#runs.get(key) ?? []) if (!runs.has(id)) run.stopper.abort();
     if (runs.size === 0) this.#runs.delete(key);
     else this.#runs.set(key, runs);
     if (stored === undefined) return;
@@ -91,11 +93,6 @@ export class TaskRunner {
       if (outcome.kind !== 'done') return;
     }
     for (const run of runs.values()) if (!run.isStarted) void this.#start(run, stored);
-  }
-
-  stop(): void {
-    for (const runs of this.#runs.values())
-      for (const { stopper } of runs.values()) stopper.abort(cancelled());
   }
 
   #wanted({ key, group, status }: StoredGroup): ReadonlyMap<string, Run> {
@@ -149,9 +146,9 @@ export class TaskRunner {
   }
 
   async #start(run: Run, stored: StoredGroup): Promise<void> {
-    const { perform, onEnd, onFault } = this.#options;
+    const { perform, onEnd, onFault, signalOf } = this.#options;
     const { request, stopper } = run;
-    const { signal } = stopper;
+    const signal = AbortSignal.any([signalOf(stored.key), stopper.signal]);
     run.isStarted = true;
     const limitMs = timeLimitMs(request);
     const late = new UnderstudyError(
@@ -160,7 +157,9 @@ export class TaskRunner {
     );
     const timer = setTimeout(() => stopper.abort(late), limitMs);
     const aborted = new Promise((_resolve, reject) =>
-      signal.addEventListener('abort', () => reject(signal.reason)),
+      signal.addEventListener('abort', () => reject(signal.reason === late ? late : cancelled()), {
+        once: true,
+      }),
     );
     const say = (step: string): void => {
       if (run.entry.endTime === undefined) run.entry = { ...run.entry, progress: step.slice(0, 200) };
@@ -175,6 +174,8 @@ export class TaskRunner {
       }
     }
     clearTimeout(timer);
+    // The group's signal keeps this one in memory until it is aborted.
+    stopper.abort();
     onEnd(stored.key);
   }
 

@@ -28,7 +28,7 @@ export const comparedSettings: readonly string[] = [
 ];
 
 /** Our settings come first, and win over the spec's. */
-function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
+export function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
   const defaults = lastingValues(overrides.filter(({ isDefaultFor }) => isDefaultFor?.(spec)));
   // safeguard: imposed-settings
   return { ...ownSettings, ...defaults, ...spec.redis.config, ...ownSettings };

@@ -1,4 +1,5 @@
 /** The controller saves to the start record of a real server, whose config file is a template that stays as it is. */
+
 import assert from 'node:assert/strict';
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -15,6 +16,7 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
 import { group, verdict } from '../../deploy/node-script/node-stage.ts';
+import { endless } from '../../support/fakes/lifetime.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 import { HookedNode } from './hooked-node.ts';
@@ -128,7 +130,7 @@ for (const [name, lines, own] of [
     const node = connect(t, machine);
     const withFiles = { ...node, host: { ...node.host, roleAtStart } } as GroupNode;
     const [files, redis] = [
-      new ConfigFileRoles({ now: Date.now, sleep: async () => undefined }),
+      new ConfigFileRoles(endless({ now: Date.now, sleep: async () => undefined })),
       await node.redis.observe(),
     ];
     const observed = () => files.take(withFiles, { redis }).ownKeepalive;

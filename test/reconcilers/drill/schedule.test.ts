@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { DrillWatch } from '../../../controller/loop/pass/watches/drill-watch.ts';
 import { dueAt } from '../../../crd/spec/schedule-spec.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { endless } from '../../support/fakes/lifetime.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { simClock } from '../../support/world/sim-ports.ts';
 
@@ -26,7 +27,7 @@ test('a schedule over a year: half past two is local time, and a missed hour is 
   const group = new SimGroup(['a', 'b']);
   const { world } = group;
   world.now = Date.UTC(2027, 0, 1);
-  let watch = new DrillWatch(simClock(world));
+  let watch = new DrillWatch(endless(simClock(world)));
   group.programs = () => watch.take(group.spec, group.status, new Map(), agreedWall);
   assert.ok(await group.settle());
   group.edit({ drill });
@@ -42,7 +43,7 @@ test('a schedule over a year: half past two is local time, and a missed hour is 
     else {
       world.advance((awayMinutes + 1) * minute);
       group.restart();
-      watch = new DrillWatch(simClock(world));
+      watch = new DrillWatch(endless(simClock(world)));
       await pass(group, 4);
     }
     const { last } = group.status.drills ?? {};
@@ -64,7 +65,7 @@ test('a schedule over a year: half past two is local time, and a missed hour is 
 
 test('after two periods without a good drill somebody is told', async () => {
   const group = new SimGroup(['a', 'b']);
-  const watch = new DrillWatch(simClock(group.world));
+  const watch = new DrillWatch(endless(simClock(group.world)));
   group.world.now = Date.UTC(2027, 0, 1);
   group.programs = () => watch.take(group.spec, group.status, new Map(), agreedWall);
   group.edit({ drill });

@@ -5,6 +5,7 @@ import { HeartbeatWatch } from '../../../controller/loop/pass/watches/program-wa
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { HeartbeatView } from '../../../reconcilers/facts/observation.ts';
+import { endless } from '../../support/fakes/lifetime.ts';
 import { SimBots } from '../../support/world/sim-bots.ts';
 import { units } from '../../support/world/sim-group.ts';
 
@@ -58,10 +59,13 @@ for (const state of ['finished', 'pending'])
   test(`a ${state} read of the previous source does not count for an edited heartbeat`, async () => {
     const withKey = (key: string) =>
       ({ spec: new SimBots(undefined, { redis: { key } }).group.spec }) as FailoverGroup;
-    const watch = new HeartbeatWatch({ now: () => 0, sleep: () => settled() }, async (_, { heartbeat }) => ({
-      kind: 'done',
-      value: heartbeat?.redis?.key === 'alive' ? { ageSeconds: 0 } : {},
-    }));
+    const watch = new HeartbeatWatch(
+      endless({ now: () => 0, sleep: () => settled() }),
+      async (_, { heartbeat }) => ({
+        kind: 'done',
+        value: heartbeat?.redis?.key === 'alive' ? { ageSeconds: 0 } : {},
+      }),
+    );
     const primary = {} as GroupNode;
     watch.take(withKey('alive'), primary);
     if (state === 'finished') await settled();

@@ -5,6 +5,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { blocker } from '../../../reconcilers/requests/exclusions.ts';
+import { endless } from '../../support/fakes/lifetime.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { simClock } from '../../support/world/sim-ports.ts';
 import { type Fate, type Kind, RequestStage } from './request-stage.ts';
@@ -140,7 +141,9 @@ for (const running of cases) {
     const { group } = (await during(t, running)).stage;
     const spec = { ...group.spec, backup: { schedule: '* * * * *', timeZone: 'UTC' } };
     const status = { ...group.status, backups: { ...group.status.backups, since: isoTime(0) } };
-    const watch = new BackupWatch(simClock(group.world), { read: () => assert.fail('no secret is needed') });
+    const watch = new BackupWatch(endless(simClock(group.world)), {
+      read: () => assert.fail('no secret is needed'),
+    });
     const seen = watch.take(
       { metadata: { name: 'sim' }, spec } as FailoverGroup,
       status,

@@ -44,6 +44,7 @@ export class RequestStage {
   readonly #tasks: { readonly endsAt: number; readonly end: (value: unknown) => void }[] = [];
   #backupAt = Number.NEGATIVE_INFINITY;
   #requests = 0;
+  readonly #ending = new AbortController();
 
   private constructor(stage: RolloutStage) {
     const { group } = stage;
@@ -68,6 +69,7 @@ export class RequestStage {
         },
       },
       perform: () => new Promise((end) => this.#tasks.push({ endsAt: world.now + workMs, end })),
+      signalOf: () => this.#ending.signal,
       onEnd: () => undefined,
       onFault: (_key, cause) => {
         throw cause;
@@ -105,7 +107,7 @@ export class RequestStage {
   }
 
   stop(): void {
-    this.#runner.stop();
+    this.#ending.abort();
   }
 
   /** Submits a request, and returns a function that reads its fate. */

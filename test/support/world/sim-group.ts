@@ -19,6 +19,7 @@ import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
 import { traitsOf } from '../../../reconcilers/reasons.ts';
 import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
+import { endless } from '../fakes/lifetime.ts';
 import { simAddress, simAddressUnit } from '../node/held-address.ts';
 import { toldOffset } from '../node/history.ts';
 import { comparedContent } from './compared-content.ts';
@@ -91,7 +92,7 @@ export class SimGroup {
     this.world = new World(names, units);
     this.spec = simSpec(names, leaseSeconds);
     this.#observer = this.#newObserver();
-    this.#fences = new FenceWatch(simClock(this.world));
+    this.#fences = new FenceWatch(endless(simClock(this.world)));
   }
 
   get preserved(): World['preserved'] {
@@ -148,7 +149,7 @@ export class SimGroup {
     this.#sessions = noSessions();
     this.#tracker = this.#newTracker();
     this.#observer = this.#newObserver();
-    this.#fences = new FenceWatch(simClock(this.world));
+    this.#fences = new FenceWatch(endless(simClock(this.world)));
     this.meddling.killAfter = undefined;
   }
 

@@ -143,7 +143,9 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   // The controller subtracts these times from each other, so a step of the wall clock must not show in them.
   const clock = monotonicClock();
   const report = (): void => update({ supplier: { time: isoTime(clock.now()), job: take() } });
-  const watch: RestoreWatch = new RestoreWatch(storedBackups(access.secrets), report);
+  const ending = new AbortController();
+  const lifetime = { clock, signal: ending.signal, wake: report };
+  const watch: RestoreWatch = new RestoreWatch(lifetime, storedBackups(access.secrets));
   const timer = setInterval(report, heartbeatMs);
   return {
     follow(status: Status): void {
@@ -153,7 +155,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
     close(): void {
       clearInterval(timer);
       // No other process continues the work of this one.
-      watch.close(restoreEnded);
+      ending.abort(restoreEnded);
       closeNodes(nodes);
     },
   };

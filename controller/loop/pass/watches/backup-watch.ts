@@ -16,6 +16,7 @@ import { type Clock, wallNow } from '../../../ports/clock.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
 import { Calendar } from '../calendar.ts';
+import { Job, type Lifetime } from './jobs.ts';
 
 /** How long (ms) a backup waits for a drill that may be due at the same minute. */
 const drillFirstMs = 20_000;
@@ -33,6 +34,7 @@ interface Source {
   readonly group: FailoverGroup;
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly secrets: Pick<SecretsPort, 'read'>;
+  readonly signal: AbortSignal;
 }
 
 /** Makes the backups of the schedule, beside the looks. */
@@ -43,14 +45,17 @@ export class BackupWatch {
   #last: BackupReport | undefined;
   /** When the running backup of the schedule began. */
   #since: string | undefined;
+  readonly #scheduled: Job<void>;
+  #nodes: Source['nodes'] | undefined;
   #pending = 0;
   #queue: Promise<unknown> = Promise.resolve();
   #hasCheckedStore = false;
 
-  constructor(clock: Clock, secrets: Pick<SecretsPort, 'read'> | undefined) {
-    this.#clock = clock;
+  constructor(lifetime: Lifetime, secrets: Pick<SecretsPort, 'read'> | undefined) {
+    this.#clock = lifetime.clock;
+    this.#scheduled = new Job(lifetime);
     this.#secrets = secrets;
-    this.#calendar = new Calendar(clock);
+    this.#calendar = new Calendar(lifetime.clock);
   }
 
   take(
@@ -59,6 +64,7 @@ export class BackupWatch {
     nodes: ReadonlyMap<string, GroupNode>,
     wall: Wall,
   ): Pick<Observation, 'backup' | 'backupDue' | 'backupSince'> {
+    this.#nodes = nodes;
     const { backups, currentPrimary } = status;
     const { schedule, timeZone } = group.spec.backup ?? {};
     if (schedule === undefined || timeZone === undefined) return this.#last ? { backup: this.#last } : {};
@@ -80,12 +86,17 @@ export class BackupWatch {
     if (secrets !== undefined && this.#pending === 0) {
       const failure =
         this.#hasCheckedStore || backups?.last?.problem === undefined ? undefined : backups.last;
-      if (isDue && isCalm) {
-        // Set at once, so that this very pass accepts no request that the backup excludes.
-        const time = stamp(wall, clocks.now);
-        this.#since = time;
-        void this.#inTurn(() => this.#run({ group, nodes, secrets }, status, time));
-      } else if (failure !== undefined) void this.#inTurn(() => this.#findNewer(failure, { group, secrets }));
+      if (isDue && isCalm)
+        this.#scheduled.every(0, (signal) => {
+          // Set at once, so that this very pass accepts no request that the backup excludes.
+          const time = stamp(wall, clocks.now);
+          this.#since = time;
+          return this.#inTurn(() => this.#run({ group, nodes, secrets, signal }, status, time));
+        });
+      else if (failure !== undefined)
+        this.#scheduled.once((signal) =>
+          this.#inTurn(() => this.#findNewer(failure, { group, secrets, signal })),
+        );
       this.#hasCheckedStore = true;
     }
     return {
@@ -116,11 +127,8 @@ export class BackupWatch {
   }
 
   /** The operator may have answered a failure with a manual backup while no controller ran. */
-  async #findNewer(
-    failure: { readonly time: string },
-    { group, secrets }: Omit<Source, 'nodes'>,
-  ): Promise<void> {
-    const found = await knownBackups({ group, secrets }).catch(() => undefined);
+  async #findNewer(failure: { readonly time: string }, source: Omit<Source, 'nodes'>): Promise<void> {
+    const found = await knownBackups(source).catch(() => undefined);
     const newest = found?.backups.find(
       (one) =>
         isGood(one) && one.before === undefined && Date.parse(one.time) <= wallNow(this.#clock) + 1_000,
@@ -129,12 +137,13 @@ export class BackupWatch {
       this.#last = reportOf(newest);
   }
 
-  async #run({ group, nodes, secrets }: Source, status: Status, time: string): Promise<void> {
+  async #run({ group, nodes, secrets, signal }: Source, status: Status, time: string): Promise<void> {
     const terms = {
       group: group.metadata.name,
       nodes: nodes.values(),
       keep: group.spec.backup?.keep,
       spared: neededBackups(status),
+      signal,
     };
     let stored: Pick<BackupReport, 'id'> = {};
     const onStored = (id: string): void => {
@@ -144,7 +153,9 @@ export class BackupWatch {
       const made = await inStore({ group, secrets }, (store) => takeBackup({ ...terms, store, onStored }));
       this.#last = reportOf({ ...made, time });
     } catch (cause) {
-      this.#last = { time, ...stored, problem: cause instanceof Error ? cause.message : 'It failed.' };
+      const problem = cause instanceof Error ? cause.message : 'It failed.';
+      // A reconnect may have closed the connection before the copy began. The backup then stays due.
+      if (nodes === this.#nodes || stored.id !== undefined) this.#last = { time, ...stored, problem };
     }
     this.#since = undefined;
   }

@@ -4,6 +4,7 @@ import type { ContentComparison, ContentResult } from '../../../../reconcilers/l
 import type { Ledger } from '../../../../reconcilers/lineage/history.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { InSyncProbes } from './in-sync-probes.ts';
+import { Jobs, type Lifetime } from './jobs.ts';
 
 /** A disconnected or promoted replica and its primary, whose histories do not show how their data relates. */
 export interface Pair {
@@ -16,22 +17,22 @@ export interface Pair {
   readonly isPromoted?: boolean;
 }
 
-interface Job {
-  readonly pair: Pair;
-  readonly abort: AbortController;
+interface Compared {
+  readonly nodes: ReadonlyMap<string, GroupNode>;
   /** The primary's count of changes when the job began. */
   readonly changes: number | undefined;
-  result: ContentResult;
+  readonly result: ContentResult;
 }
 
 /** Compares the content of such pairs in the background. No pass waits for it. */
 export class ContentWatch {
   readonly #onResult: () => void;
-  readonly #jobs = new Map<string, Job>();
+  readonly #jobs: Jobs<Compared>;
   readonly #inSync = new InSyncProbes();
 
-  constructor(onResult: () => void) {
-    this.#onResult = onResult;
+  constructor(lifetime: Lifetime) {
+    this.#onResult = lifetime.wake;
+    this.#jobs = new Jobs(lifetime);
   }
 
   /** A result outlasts a probe that one of the two has missed, but is reported only for the pair that it was made for. */
@@ -44,49 +45,31 @@ export class ContentWatch {
     const comparisons: ContentComparison[] = [];
     for (const node of seen.nodes) {
       const pair = pairOf(node, { seen, nodes, ledger });
-      const known = this.#jobs.get(node.name);
-      const isSame =
-        known !== undefined &&
-        JSON.stringify(known.pair) === JSON.stringify(pair) &&
-        !isOutdated(known, seen);
-      // A comparison may have failed because one of the two was away.
-      if (!isSame && (pair !== undefined || known?.result.state !== 'different')) this.#end(node.name);
-      const job = isSame ? known : pair && this.#begin(pair, nodes, seen);
-      if (job !== undefined)
-        comparisons.push({ ...job.result, replica: node.name, primary: job.pair.primary });
+      if (isOutdated(this.#jobs.resultOf(node.name), pair, { seen, nodes })) this.#jobs.cancel(node.name);
+      if (pair === undefined) continue;
+      const result = this.#compare(pair, nodes, seen);
+      if (result !== undefined) comparisons.push({ ...result, replica: node.name, primary: pair.primary });
     }
     return comparisons.length === 0 ? {} : { comparisons };
   }
 
-  close(): void {
-    for (const replica of [...this.#jobs.keys()]) this.#end(replica);
-  }
-
-  #end(replica: string): void {
-    this.#jobs.get(replica)?.abort.abort();
-    this.#jobs.delete(replica);
-  }
-
-  #begin(pair: Pair, nodes: ReadonlyMap<string, GroupNode>, seen: Observation): Job | undefined {
+  #compare(pair: Pair, nodes: ReadonlyMap<string, GroupNode>, seen: Observation): ContentResult | undefined {
     const { compareWith, hasSameAppends } = nodes.get(pair.replica) ?? {};
     const primary = nodes.get(pair.primary);
     if (compareWith === undefined || primary === undefined) return undefined;
-    const changes = changesOf(pair.primary, seen);
-    const job: Job = { pair, changes, abort: new AbortController(), result: { state: 'running' } };
-    const { signal } = job.abort;
-    const finish = (result: ContentResult): void => {
-      job.result = result;
+    const job = this.#jobs.of(pair.replica, JSON.stringify(pair));
+    job.once(async (signal) => {
+      const compareKeys = (): Promise<ContentResult> => compareWith(primary, { ...pair, signal });
+      const since = this.#inSync.since(pair, seen);
+      const comparing =
+        since && hasSameAppends
+          ? proveOrCompare(() => hasSameAppends(primary, since), compareKeys)
+          : compareKeys();
+      const result = await comparing.catch((): ContentResult => ({ state: 'failed' }));
       if (!signal.aborted) this.#onResult();
-    };
-    const compareKeys = (): Promise<ContentResult> => compareWith(primary, { ...pair, signal });
-    const since = this.#inSync.since(pair, seen);
-    const result =
-      since && hasSameAppends
-        ? proveOrCompare(() => hasSameAppends(primary, since), compareKeys)
-        : compareKeys();
-    result.then(finish, () => finish({ state: 'failed' }));
-    this.#jobs.set(pair.replica, job);
-    return job;
+      return { result, nodes, changes: changesOf(pair.primary, seen) };
+    });
+    return job.result?.result ?? { state: 'running' };
   }
 }
 
@@ -105,10 +88,18 @@ function changesOf(node: string, seen: Observation): number | undefined {
   return redis?.state === 'answers' ? redis.unsavedChanges : undefined;
 }
 
-/** Between two primaries, a write counts whenever it comes. */
-function isOutdated({ pair, result, changes }: Job, seen: Observation): boolean {
-  const wasUnchanged = result.state === 'different' && result.isPrimaryUnchanged;
-  return pair.isPromoted === true && wasUnchanged && changes !== changesOf(pair.primary, seen);
+function isOutdated(
+  known: Compared | undefined,
+  pair: Pair | undefined,
+  { seen, nodes }: Omit<Surroundings, 'ledger'>,
+): boolean {
+  // A comparison may have failed because one of the two was away, or over the previous connections.
+  if (known === undefined || pair === undefined)
+    return pair === undefined && known?.result.state !== 'different';
+  const { result, changes } = known;
+  if (result.state !== 'different') return result.state !== 'equal' && known.nodes !== nodes;
+  // Between two primaries, a write counts whenever it comes.
+  return pair.isPromoted === true && result.isPrimaryUnchanged && changes !== changesOf(pair.primary, seen);
 }
 
 interface Surroundings {

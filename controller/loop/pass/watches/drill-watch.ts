@@ -7,17 +7,19 @@ import type { ClientPort } from '../../../ports/client.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { Calendar } from '../calendar.ts';
+import { Job, type Lifetime } from './jobs.ts';
 
 /** Knows when a drill is due, and has a client of its own write while one is under way. */
 export class DrillWatch {
-  readonly #clock: Clock;
+  readonly #lifetime: Lifetime;
   readonly #calendar: Calendar;
-  #client: DrillClient | undefined;
+  /** The start time of the open drill. */
+  #open: string | undefined;
   #probe: DrillProbe | undefined;
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
-    this.#calendar = new Calendar(clock);
+  constructor(lifetime: Lifetime) {
+    this.#lifetime = lifetime;
+    this.#calendar = new Calendar(lifetime.clock);
   }
 
   take(
@@ -36,20 +38,16 @@ export class DrillWatch {
   }
 
   #follow(open: Drill | undefined, nodes: ReadonlyMap<string, GroupNode>): void {
-    const startTime = open?.startTime;
-    const client = this.#client;
-    if (client?.startTime === startTime) return;
-    this.#client = undefined;
-    if (client !== undefined)
-      void client.end().then((probe) => {
-        this.#probe = probe;
-      });
-    if (open !== undefined)
-      this.#client = new DrillClient(
-        { startTime: open.startTime, isLate: open.step !== 'Watch' },
-        nodes.values(),
-        this.#clock,
-      );
+    if (open?.startTime === this.#open) return;
+    this.#open = open?.startTime;
+    if (open === undefined) return;
+    new Job<void>(this.#lifetime).once(async (signal) => {
+      const clients = [...nodes.values()].flatMap(({ client }) => client?.() ?? []);
+      const isOver = (): boolean => signal.aborted || this.#open !== open.startTime;
+      const written = await writeUntil(isOver, open, clients, this.#lifetime.clock);
+      if (!signal.aborted) this.#probe = await probeOf(open, written, clients);
+      for (const client of clients) client.close();
+    });
   }
 }
 
@@ -60,90 +58,76 @@ const noRight = /^(NOPERM|NOAUTH)/;
 /** So many keys are looked for at once. */
 const portion = 1_000;
 
-/** Writes as a program of the group does, and follows the primary, until the drill is over. */
-class DrillClient {
-  readonly startTime: string;
-  readonly #clients: readonly ClientPort[];
-  readonly #clock: Clock;
-  readonly #acked: string[] = [];
-  readonly #done: Promise<void>;
-  #isOver = false;
-  #gapMs = 0;
-  #problem: string | undefined;
-  readonly #isLate: boolean;
+type Written = { readonly acked: readonly string[]; readonly gapMs: number } | { readonly problem: string };
 
-  /** `isLate`: the controller was restarted, so this client has not seen the beginning. */
-  constructor(
-    { startTime, isLate }: { readonly startTime: string; readonly isLate: boolean },
-    nodes: Iterable<GroupNode>,
-    clock: Clock,
-  ) {
-    this.startTime = startTime;
-    this.#isLate = isLate;
-    this.#clients = [...nodes].flatMap(({ client }) => client?.() ?? []);
-    this.#clock = clock;
-    this.#done = this.#write();
+/** Writes as a program of the group does, and follows the primary. */
+async function writeUntil(
+  isOver: () => boolean,
+  { startTime }: Drill,
+  clients: readonly ClientPort[],
+  clock: Clock,
+): Promise<Written> {
+  if (clients.length === 0) return { problem: 'There is no way to write to these nodes.' };
+  const acked: string[] = [];
+  let at = 0;
+  let gapMs = 0;
+  let lastAck: number | undefined;
+  for (let count = 0; !isOver(); count += 1) {
+    const key = `understudy:drill:${startTime}:${count}`;
+    const answer = await clients[at]?.write(key);
+    const now = clock.now();
+    if (answer === 'done') {
+      gapMs = Math.max(gapMs, now - (lastAck ?? now));
+      lastAck = now;
+      acked.push(key);
+    } else {
+      // As a program does that knows all nodes: it asks the next one.
+      at = (at + 1) % clients.length;
+      if (typeof answer === 'object' && noRight.test(answer.refusal))
+        return { problem: `Its user may not write keys: ${answer.refusal}` };
+    }
+    await clock.sleep(restMs);
   }
+  return acked.length === 0 ? { problem: 'No node took a write.' } : { acked, gapMs };
+}
 
-  /** Ends it, and looks whether all that was acknowledged is there. */
-  async end(): Promise<DrillProbe> {
-    this.#isOver = true;
-    await this.#done;
-    const lost = this.#problem === undefined ? await this.#missing() : undefined;
-    for (const client of this.#clients) client.close();
-    const { startTime } = this;
-    if (this.#problem !== undefined) return { startTime, clientProblem: this.#problem };
-    if (this.#isLate)
-      return {
-        startTime,
-        clientProblem: 'The controller was restarted during the drill, so its client did not see all of it.',
-      };
+/** `step` is the one in which the client began to write. */
+async function probeOf(
+  { startTime, step }: Drill,
+  written: Written,
+  clients: readonly ClientPort[],
+): Promise<DrillProbe> {
+  if ('problem' in written) return { startTime, clientProblem: written.problem };
+  if (step !== 'Watch')
     return {
       startTime,
-      writes: this.#acked.length,
-      clientGapSeconds: Math.round(this.#gapMs) / 1000,
-      ...(lost === undefined ? {} : { lostWrites: lost }),
+      clientProblem: 'The controller was restarted during the drill, so its client did not see all of it.',
     };
-  }
+  const lost = await missing(startTime, written.acked, clients);
+  return {
+    startTime,
+    writes: written.acked.length,
+    clientGapSeconds: Math.round(written.gapMs) / 1000,
+    ...(lost === undefined ? {} : { lostWrites: lost }),
+  };
+}
 
-  async #write(): Promise<void> {
-    let at = 0;
-    let lastAck: number | undefined;
-    for (let count = 0; !this.#isOver && this.#clients.length > 0; count += 1) {
-      const key = `understudy:drill:${this.startTime}:${count}`;
-      const answer = await this.#clients[at]?.write(key);
-      const now = this.#clock.now();
-      if (answer === 'done') {
-        this.#gapMs = Math.max(this.#gapMs, now - (lastAck ?? now));
-        lastAck = now;
-        this.#acked.push(key);
-      } else {
-        // As a program does that knows all nodes: it asks the next one.
-        at = (at + 1) % this.#clients.length;
-        if (typeof answer === 'object' && noRight.test(answer.refusal)) {
-          this.#problem = `Its user may not write keys: ${answer.refusal}`;
-          return;
-        }
-      }
-      await this.#clock.sleep(restMs);
+/** How many acknowledged writes the primary lacks; undefined: no node can tell. */
+async function missing(
+  startTime: string,
+  acked: readonly string[],
+  clients: readonly ClientPort[],
+): Promise<number | undefined> {
+  for (const client of clients) {
+    // The primary is the node that takes a write.
+    if ((await client.write(`understudy:drill:${startTime}:end`)) !== 'done') continue;
+    let found = 0;
+    for (let from = 0; from < acked.length; from += portion) {
+      const some = await client.count(acked.slice(from, from + portion));
+      if (some === undefined) return undefined;
+      found += some;
     }
-    if (this.#clients.length === 0) this.#problem = 'There is no way to write to these nodes.';
-    else if (this.#acked.length === 0) this.#problem = 'No node took a write.';
+    return acked.length - found;
   }
-
-  /** How many acknowledged writes the primary lacks; undefined: no node can tell. */
-  async #missing(): Promise<number | undefined> {
-    for (const client of this.#clients) {
-      // The primary is the node that takes a write.
-      if ((await client.write(`understudy:drill:${this.startTime}:end`)) !== 'done') continue;
-      let found = 0;
-      for (let from = 0; from < this.#acked.length; from += portion) {
-        const some = await client.count(this.#acked.slice(from, from + portion));
-        if (some === undefined) return undefined;
-        found += some;
-      }
-      return this.#acked.length - found;
-    }
-    return undefined;
-  }
+  return undefined;
 }

@@ -3,6 +3,7 @@ import { powerOf } from '../../../../reconcilers/fencing/fence-answers.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { FencePort } from '../../../ports/fence.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
+import { Jobs, type Lifetime } from './jobs.ts';
 
 /** The time (ms) between two questions. It doubles from the shortest to the longest while nothing changes. */
 const shortestMs = 1_000;
@@ -13,13 +14,11 @@ const signOfMachine = ({ redis, host }: NodeObservation): string =>
   host.state === 'answers' ? host.state : `${redis.state} ${host.state}`;
 
 interface Watched {
-  isAsking: boolean;
-  askedAt: number;
   /** How long (ms) its last answer took. */
   tookMs: number;
   /** When (ms) its answer last changed. */
   changedAt: number;
-  power?: string;
+  power: string;
   /** No probe has carried it yet. */
   answer?: FenceAnswer | undefined;
 }
@@ -30,12 +29,13 @@ interface Watched {
  */
 export class FenceWatch {
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #watched = new Map<string, Watched>();
+  readonly #monitors: Jobs<Watched>;
   /** Which machines answered the last probe, and since when (ms). A container that has moved comes back with a wrong fence. */
   #nodes = { picture: '', since: 0 };
 
-  constructor(clock: Pick<Clock, 'now'>) {
-    this.#clock = clock;
+  constructor(lifetime: Lifetime) {
+    this.#clock = lifetime.clock;
+    this.#monitors = new Jobs(lifetime);
   }
 
   /** The answers that have come before this probe began. Asks again where it is time. */
@@ -47,38 +47,33 @@ export class FenceWatch {
     if (picture !== this.#nodes.picture) this.#nodes = { picture, since: now };
     const fences: Record<string, FenceAnswer> = {};
     for (const { name, fence } of fenced) {
-      const never = Number.NEGATIVE_INFINITY;
-      const watched = this.#watched.get(name) ?? {
-        isAsking: false,
-        askedAt: never,
-        tookMs: 0,
-        changedAt: never,
-      };
-      this.#watched.set(name, watched);
-      if (watched.answer !== undefined && watched.answer.answeredAt <= (seen.begunAt ?? now)) {
+      const monitor = this.#monitors.of(name);
+      const watched = monitor.result;
+      if (watched?.answer !== undefined && watched.answer.answeredAt <= (seen.begunAt ?? now)) {
         fences[name] = watched.answer;
         watched.answer = undefined;
       }
-      if (fence !== undefined && this.#isDue(watched, now)) void this.#ask(fence, watched);
+      if (fence !== undefined && watched?.answer === undefined)
+        monitor.every(watched ? this.#periodMs(watched, monitor.startedAt) : 0, () =>
+          this.#ask(fence, watched),
+        );
     }
     return Object.keys(fences).length === 0 ? {} : { fences };
   }
 
-  #isDue({ isAsking, answer, askedAt, tookMs, changedAt }: Watched, now: number): boolean {
+  #periodMs({ tookMs, changedAt }: Watched, askedAt: number): number {
     const calmMs = askedAt - Math.max(changedAt, this.#nodes.since);
     // Probes time out on an overloaded machine, and an agent that ran all the time would add to that.
-    const pauseMs = Math.min(longestMs, Math.max(shortestMs, calmMs, 3 * tookMs));
-    return !isAsking && answer === undefined && now - askedAt >= pauseMs;
+    return Math.min(longestMs, Math.max(shortestMs, calmMs, 3 * tookMs));
   }
 
-  async #ask(fence: FencePort, watched: Watched): Promise<void> {
+  async #ask(fence: FencePort, last: Watched | undefined): Promise<Watched> {
     const askedAt = this.#clock.now();
-    Object.assign(watched, { isAsking: true, askedAt });
     const outcome = await fence.isOff('routine');
     const answeredAt = this.#clock.now();
     const power = powerOf(outcome);
-    const changedAt = power === watched.power ? watched.changedAt : answeredAt;
+    const changedAt = power === last?.power ? last.changedAt : answeredAt;
     const answer = { outcome, askedAt, answeredAt };
-    Object.assign(watched, { isAsking: false, tookMs: answeredAt - askedAt, power, changedAt, answer });
+    return { tookMs: answeredAt - askedAt, power, changedAt, answer };
   }
 }

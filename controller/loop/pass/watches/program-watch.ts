@@ -11,6 +11,7 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { ReadHeartbeat } from '../../../ports/heartbeat.ts';
 import type { RehearsalQuestion } from '../../../ports/host.ts';
 import { unreadable } from '../../../ports/sign-of-life.ts';
+import { Jobs, type Lifetime } from './jobs.ts';
 
 /** What a look says about the programs themselves. The sources are slow, so no look waits for them. */
 export type ProgramLook = Pick<
@@ -35,9 +36,9 @@ export class ProgramWatch {
   readonly rehearsals: RehearsalWatch;
 
   /** Without `read`, heartbeats are not read. */
-  constructor(clock: Clock, read?: ReadHeartbeat) {
-    this.#heartbeats = read === undefined ? undefined : new HeartbeatWatch(clock, read);
-    this.rehearsals = new RehearsalWatch(clock);
+  constructor(lifetime: Lifetime, read?: ReadHeartbeat) {
+    this.#heartbeats = read === undefined ? undefined : new HeartbeatWatch(lifetime, read);
+    this.rehearsals = new RehearsalWatch(lifetime);
   }
 
   take(
@@ -63,14 +64,10 @@ const rarestMs = 10_000;
 const awaitedMs = 250;
 const longestProblem = 300;
 
-/** The polling of one source. An edit replaces it, so that a reading of the old source never proves the new one. */
 interface Poll {
-  readonly source: string;
-  askedAt: number;
-  isPending: boolean;
-  view?: HeartbeatView;
+  readonly view: HeartbeatView;
   /** The first reading of the latest stamp. */
-  first?: Beat & { readonly stamp: number };
+  readonly first: (Beat & { readonly stamp: number }) | undefined;
 }
 
 interface Beat {
@@ -79,10 +76,7 @@ interface Beat {
 }
 
 /** A stamp that is as before is no heartbeat, even if a step of the source's clock has changed its age. */
-function steadyBeat(poll: Poll, beat: Beat, stamp: number | undefined): Beat {
-  if (stamp === undefined) return beat;
-  if (poll.first?.stamp !== stamp) poll.first = { ...beat, stamp };
-  const { beatAt, tookMs } = poll.first;
+function steadyBeat({ beatAt, tookMs }: Beat, beat: Beat): Beat {
   // Some sources count in whole seconds.
   return Math.abs(beat.beatAt - beatAt) <= 1_000 + tookMs + beat.tookMs ? beat : { beatAt, tookMs };
 }
@@ -91,10 +85,11 @@ function steadyBeat(poll: Poll, beat: Beat, stamp: number | undefined): Beat {
 export class HeartbeatWatch {
   readonly #clock: Clock;
   readonly #read: ReadHeartbeat;
-  readonly #polls = new Map<string, Poll>();
+  readonly #polls: Jobs<Poll>;
 
-  constructor(clock: Clock, read: ReadHeartbeat) {
-    this.#clock = clock;
+  constructor(lifetime: Lifetime, read: ReadHeartbeat) {
+    this.#clock = lifetime.clock;
+    this.#polls = new Jobs(lifetime);
     this.#read = read;
   }
 
@@ -107,41 +102,30 @@ export class HeartbeatWatch {
         isAwaited ? awaitedMs : rarestMs,
         (heartbeat.staleAfterSeconds * 1000) / asksPerSilence,
       );
-      const poll = this.#pollOf(name, sourceOf(heartbeat));
-      const isDue = this.#clock.now() - poll.askedAt >= periodMs && !poll.isPending;
-      if (isDue && primary !== undefined) void this.#ask(poll, group, unit, primary);
-      return poll.view ?? [];
+      // After an edit, a reading of the old source must not prove the new one.
+      const poll = this.#polls.of(name, sourceOf(heartbeat));
+      if (primary !== undefined)
+        poll.every(periodMs, () => this.#ask(poll.result?.first, group, unit, primary));
+      return poll.result?.view ?? [];
     });
   }
 
-  #pollOf(unit: string, source: string): Poll {
-    const known = this.#polls.get(unit);
-    if (known?.source === source) return known;
-    const poll = { source, askedAt: Number.NEGATIVE_INFINITY, isPending: false };
-    this.#polls.set(unit, poll);
-    return poll;
-  }
-
-  async #ask(poll: Poll, group: FailoverGroup, unit: UnitSpec, primary: GroupNode): Promise<void> {
+  async #ask(first: Poll['first'], group: FailoverGroup, unit: UnitSpec, primary: GroupNode): Promise<Poll> {
     const { name } = unit;
     const askedAt = this.#clock.now();
-    poll.askedAt = askedAt;
-    poll.isPending = true;
     const reply = await this.#read(group, unit, primary).catch((cause: unknown) =>
       unreadable(`${wordsOf(cause)}.`.slice(0, longestProblem)),
     );
-    poll.isPending = false;
     const readAt = this.#clock.now();
-    if (reply.kind !== 'done') {
-      poll.view = { unit: name, readAt, problem: reply.message };
-      return;
-    }
+    if (reply.kind !== 'done') return { first, view: { unit: name, readAt, problem: reply.message } };
     const { ageSeconds, lagSeconds, stamp, ...said } = reply.value;
-    const tookMs = readAt - askedAt;
-    const beat =
-      ageSeconds === undefined ? {} : steadyBeat(poll, { beatAt: readAt - ageSeconds * 1000, tookMs }, stamp);
     const lag = lagSeconds === undefined ? {} : { lagMs: lagSeconds * 1000 };
-    poll.view = { unit: name, readAt, ...beat, ...lag, ...said };
+    const view = { unit: name, readAt, ...lag, ...said };
+    if (ageSeconds === undefined) return { first, view };
+    const beat = { beatAt: readAt - ageSeconds * 1000, tookMs: readAt - askedAt };
+    if (stamp === undefined) return { first, view: { ...view, ...beat } };
+    const ofStamp = first?.stamp === stamp ? first : { ...beat, stamp };
+    return { first: ofStamp, view: { ...view, ...steadyBeat(ofStamp, beat) } };
   }
 }
 
@@ -153,12 +137,12 @@ const askSoonMs = 5_000;
 class RehearsalWatch {
   readonly #clock: Clock;
   readonly #dueAt = new Map<string, number>();
-  readonly #answers = new Map<string, RehearsalView>();
-  readonly #pending = new Set<string>();
+  readonly #questions: Jobs<RehearsalView>;
   #processes = '';
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
+  constructor(lifetime: Lifetime) {
+    this.#clock = lifetime.clock;
+    this.#questions = new Jobs(lifetime);
   }
 
   /** What the hosts have answered since the last look. Asks again when it is time. */
@@ -166,14 +150,13 @@ class RehearsalWatch {
     const asked = questionOf(spec);
     if (asked.checks.length + asked.files.length === 0) return {};
     const now = this.#clock.now();
+    const answers: Record<string, RehearsalView> = {};
     for (const node of nodes) {
-      const isDue = now >= (this.#dueAt.get(node.name) ?? 0) && !this.#pending.has(node.name);
-      if (!isDue || node.host === undefined) continue;
-      this.#dueAt.set(node.name, now + askAgainMs);
-      void this.#ask(node, asked);
+      const question = this.#questions.of(node.name);
+      const answer = question.collect();
+      if (answer !== undefined) answers[node.name] = answer;
+      if (now >= (this.#dueAt.get(node.name) ?? 0)) question.every(0, () => this.#ask(node, asked));
     }
-    const answers = Object.fromEntries(this.#answers);
-    this.#answers.clear();
     return answers;
   }
 
@@ -193,17 +176,13 @@ class RehearsalWatch {
     this.#processes = processes;
   }
 
-  async #ask({ name, host }: GroupNode, asked: RehearsalQuestion): Promise<void> {
-    this.#pending.add(name);
+  async #ask({ name, host }: GroupNode, asked: RehearsalQuestion): Promise<RehearsalView | undefined> {
+    this.#dueAt.set(name, this.#clock.now() + askAgainMs);
     const reply = await host?.rehearsal?.(asked).catch(() => undefined);
-    this.#pending.delete(name);
-    if (reply === undefined || reply.kind === 'unknown') return;
-    if (reply.kind === 'refused') {
-      this.#answers.set(name, { problem: reply.message });
-      return;
-    }
-    this.#answers.set(name, reply.value);
+    if (reply === undefined || reply.kind === 'unknown') return undefined;
+    if (reply.kind === 'refused') return { problem: reply.message };
     if (reply.value.checks.some(({ state }) => state === 'running' || state === 'failed')) this.begun(name);
+    return reply.value;
   }
 }
 

@@ -7,6 +7,7 @@ import { wordsOf } from '../../../ports/error-code.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { Job, type Lifetime } from './jobs.ts';
 
 /** Loaded on demand: most controllers never restore. */
 export const storedBackups =
@@ -20,13 +21,15 @@ export const storedBackups =
 /** Runs the background work of the recorded step, and stops it when the step changes. A new process starts it again. */
 export class RestoreWatch {
   readonly #work: RestoreWork;
-  readonly #onResult: () => void;
-  #job: { readonly key: string; readonly abort: AbortController; result?: RestoreJob } | undefined;
-  #restore: { readonly request: string; readonly abort: AbortController } | undefined;
+  readonly #lifetime: Lifetime;
+  #step: Job<RestoreJob> | undefined;
+  /** Its signal ends the work that spans several steps. */
+  #restore: Job<void> | undefined;
+  #nodes: ReadonlyMap<string, GroupNode> = new Map();
 
-  constructor(work: RestoreWork, onResult: () => void) {
+  constructor(lifetime: Lifetime, work: RestoreWork) {
+    this.#lifetime = lifetime;
     this.#work = work;
-    this.#onResult = onResult;
   }
 
   take(
@@ -35,38 +38,47 @@ export class RestoreWatch {
     nodes: ReadonlyMap<string, GroupNode>,
   ): Pick<Observation, 'restoreJob'> {
     const restore = status.restores?.open;
-    const key = restore && jobKey(restore);
-    if (key === this.#job?.key)
-      return this.#job?.result === undefined ? {} : { restoreJob: this.#job.result };
-    if (restore?.request === this.#restore?.request) this.#job?.abort.abort();
-    else this.close(restoreEnded);
-    if (restore === undefined || key === undefined) return {};
-    this.#restore ??= { request: restore.request, abort: new AbortController() };
-    const lifetime = this.#restore.abort.signal;
-    this.#job = { key, abort: new AbortController() };
-    const job = this.#job;
-    const { signal } = job.abort;
+    this.#nodes = nodes;
+    if ((restore && jobKey(restore)) !== this.#step?.subject) this.#step?.cancel();
+    if (restore?.request !== this.#restore?.subject) {
+      this.#restore?.cancel(restoreEnded);
+      this.#restore = undefined;
+    }
+    if (restore === undefined) return {};
+    if (this.#step?.signal.aborted === false)
+      return this.#step.result ? { restoreJob: this.#step.result } : {};
+    this.#restore ??= new Job(this.#lifetime, restore.request);
+    this.#step = new Job(this.#lifetime, jobKey(restore));
+    const [step, lifetime] = [this.#step, this.#restore.signal];
     const report = (result: Omit<RestoreJob, 'key'>): void => {
-      job.result = { ...job.result, ...result, key };
-      if (!signal.aborted) this.#onResult();
+      if (step.signal.aborted) return;
+      step.result = { ...step.result, ...result, key: step.subject };
+      // A reconnect may have cut a transfer from a host, so the step starts again.
+      if (result.failure !== undefined && nodes !== this.#nodes) step.cancel();
+      this.#lifetime.wake();
     };
-    this.#work({ group, status, restore, nodes: [...nodes.values()], signal, lifetime, report }).catch(
-      (cause: unknown) => {
-        const isRefused =
-          restore.step === 'Prepare' && cause instanceof UnderstudyError && cause.code === 'BadUsage';
-        const message = wordsOf(cause);
-        report({
-          failure: { kind: isRefused ? 'Refused' : 'Failed', message, inStore: restore.step === 'Prepare' },
-        });
-      },
-    );
+    const lasting = [...nodes.values()].map((node) => following(() => this.#nodes.get(node.name) ?? node));
+    step.once(async (signal) => {
+      try {
+        await this.#work({ group, status, restore, nodes: lasting, signal, lifetime, report });
+      } catch (cause) {
+        const inStore = restore.step === 'Prepare';
+        const isRefused = inStore && cause instanceof UnderstudyError && cause.code === 'BadUsage';
+        report({ failure: { kind: isRefused ? 'Refused' : 'Failed', message: wordsOf(cause), inStore } });
+      }
+    });
     return {};
   }
+}
 
-  close(reason?: typeof restoreEnded): void {
-    this.#job?.abort.abort();
-    this.#restore?.abort.abort(reason);
-    this.#job = undefined;
-    this.#restore = undefined;
-  }
+/** A node that is probed and copied over its present connection, also after a reconnect. */
+function following(present: () => GroupNode): GroupNode {
+  const node = present();
+  const { snapshot } = node;
+  const get = (_: unknown, name: keyof GroupNode['redis']) => present().redis[name]?.bind(present().redis);
+  return {
+    ...node,
+    redis: new Proxy(node.redis, { get }),
+    ...(snapshot && { snapshot: (range) => (present().snapshot ?? snapshot)(range) }),
+  };
 }

@@ -13,9 +13,10 @@ import type { Overrides } from '../../../../reconcilers/facts/situation.ts';
 import type { Wall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
 import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
-import { type Clock, wallNow } from '../../../ports/clock.ts';
+import { wallNow } from '../../../ports/clock.ts';
 import { wordsOf } from '../../../ports/error-code.ts';
 import { type GroupNode, holderOf } from '../../../ports/group-nodes.ts';
+import { Job, type Lifetime } from './jobs.ts';
 
 const [firstBackoffMs, longestBackoffMs] = [1_000, 3_600_000];
 
@@ -48,14 +49,14 @@ export interface WatchedGroup {
  * as redundant. No pass waits for it.
  */
 export class SnapshotWatch {
-  readonly #clock: Pick<Clock, 'now' | 'wallAheadMs'>;
-  readonly #onResult: (news?: SnapshotNews) => void;
+  readonly #lifetime: Lifetime;
+  readonly #onNews: (news: SnapshotNews) => void;
   #attempts: Attempts[] = [];
-  #running: { readonly of: Attempts; readonly basis: string; readonly abort: AbortController } | undefined;
+  #running: { readonly of: Attempts; readonly job: Job<void> } | undefined;
 
-  constructor(clock: Pick<Clock, 'now' | 'wallAheadMs'>, onResult: (news?: SnapshotNews) => void) {
-    this.#clock = clock;
-    this.#onResult = onResult;
+  constructor(lifetime: Lifetime, onNews: (news: SnapshotNews) => void) {
+    this.#lifetime = lifetime;
+    this.#onNews = onNews;
   }
 
   take(group: WatchedGroup, seen: Observation): Pick<Observation, 'snapshotReports'> {
@@ -74,16 +75,17 @@ export class SnapshotWatch {
     };
   }
 
-  close(): void {
-    this.#running?.abort.abort();
+  /** New connections may succeed where the previous ones failed. */
+  forgetAttempts(): void {
+    this.#attempts = this.#attempts.filter((known) => known === this.#running?.of);
   }
 
   #mayCompare({ spec, status, wall }: WatchedGroup): boolean {
-    return !spec.paused && mayStart({ status, now: this.#clock.now(), wall }, 'compareSnapshots');
+    return !spec.paused && mayStart({ status, now: this.#lifetime.clock.now(), wall }, 'compareSnapshots');
   }
 
   #restoredAt(group: WatchedGroup): number {
-    return lastRestoreAt({ ...group, now: this.#clock.now() });
+    return lastRestoreAt({ ...group, now: this.#lifetime.clock.now() });
   }
 
   #basisOf(group: WatchedGroup, { runId, replicationId }: PrimaryView): string {
@@ -93,9 +95,10 @@ export class SnapshotWatch {
   /** A probe that the primary has missed does not end a long comparison. */
   #abortIfOutdated(group: WatchedGroup, seen: Observation): void {
     const primary = primaryIn(group.status, seen);
-    const isSamePrimary = primary === undefined || this.#basisOf(group, primary) === this.#running?.basis;
+    const isSamePrimary =
+      primary === undefined || this.#basisOf(group, primary) === this.#running?.job.subject;
     const isListed = this.#attempts.some((known) => known === this.#running?.of);
-    if (!this.#mayCompare(group) || !isSamePrimary || !isListed) this.close();
+    if (!this.#mayCompare(group) || !isSamePrimary || !isListed) this.#running?.job.cancel();
   }
 
   #startNext(group: WatchedGroup, seen: Observation): void {
@@ -108,13 +111,13 @@ export class SnapshotWatch {
       if (!isToCompare(snapshot, this.#restoredAt(group), group.wall) || snapshot.pruning === true) continue;
       if (!isAvailable(snapshot, view, seen)) continue;
       const of = this.#attemptsOf(snapshot);
-      if (this.#running !== undefined || this.#clock.now() < of.dueAt) continue;
+      if (this.#running !== undefined || this.#lifetime.clock.now() < of.dueAt) continue;
       const nodes = [...group.nodes.values()];
       if (of.proof?.basis !== basis)
         this.#run(of, basis, async (signal) => {
           const found = await compareSnapshot({ snapshot, nodes, primaryRunId: view.runId, signal });
           signal.throwIfAborted();
-          of.proof = { content: { ...found, time: isoTime(wallNow(this.#clock)) }, basis };
+          of.proof = { content: { ...found, time: isoTime(wallNow(this.#lifetime.clock)) }, basis };
           return undefined;
         });
       // Only the result of this very comparison allows the deletion, and only once it is on record.
@@ -136,20 +139,21 @@ export class SnapshotWatch {
   }
 
   #run(of: Attempts, basis: string, work: (signal: AbortSignal) => Promise<SnapshotNews | undefined>): void {
-    const abort = new AbortController();
-    this.#running = { of, basis, abort };
-    void work(abort.signal)
-      .catch((cause: unknown) => {
+    const job = new Job<void>(this.#lifetime, basis);
+    this.#running = { of, job };
+    job.once(async (signal) => {
+      const news = await work(signal).catch((cause: unknown) => {
         // The primary may lose data before the next try, so a deletion that failed needs a new proof.
         of.proof = undefined;
         of.failures += 1;
-        of.dueAt = this.#clock.now() + backoffMs(of.failures, firstBackoffMs, longestBackoffMs);
+        of.dueAt = this.#lifetime.clock.now() + backoffMs(of.failures, firstBackoffMs, longestBackoffMs);
         return { id: keptId(of), problem: wordsOf(cause) };
-      })
-      .then((news) => {
-        this.#running = undefined;
-        if (!abort.signal.aborted || news?.problem === undefined) this.#onResult(news);
       });
+      this.#running = undefined;
+      if (signal.aborted && news?.problem !== undefined) return;
+      if (news !== undefined) this.#onNews(news);
+      this.#lifetime.wake();
+    });
   }
 }
 

@@ -8,6 +8,7 @@ import { HeartbeatWatch } from '../../../../controller/loop/pass/watches/program
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { type HeartbeatMemory, heartbeatAfter } from '../../../../reconcilers/facts/programs/heartbeat.ts';
+import { endless } from '../../../support/fakes/lifetime.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { wrongWallClock, yearMs } from '../../../support/wall-clock.ts';
 
@@ -19,7 +20,7 @@ for (const [way, stepMs] of Object.entries({ forwards: yearMs, backwards: -yearM
     let [now, errorMs] = [0, 0];
     let known: HeartbeatMemory | undefined;
     const watch = new HeartbeatWatch(
-      { now: () => now, sleep: () => assert.fail('nothing waits') },
+      endless({ now: () => now, sleep: () => assert.fail('nothing waits') }),
       async () => touched(path),
     );
     const readLater = async () => {

@@ -5,6 +5,7 @@ import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { RoleAtStart } from '../../../../controller/ports/host.ts';
 import type { GuardView } from '../../../../reconcilers/facts/replication/resync-guard.ts';
 import type { Declaration } from '../../../../reconcilers/plan/settings/config-rewrite.ts';
+import { endless } from '../../../support/fakes/lifetime.ts';
 import { serverView } from '../../../support/world/server-view.ts';
 
 const redis = {
@@ -35,7 +36,7 @@ const answered = () => new Promise((resolve) => setImmediate(resolve));
 
 test('a host is asked once a minute, and its answer goes with one look', async () => {
   let now = 0;
-  const roles = new ConfigFileRoles({ now: () => now, sleep: async () => undefined });
+  const roles = new ConfigFileRoles(endless({ now: () => now, sleep: async () => undefined }));
   const { node, asked } = nodeWith({ file: '/etc/redis/redis.conf', replicaOf: '10.0.0.2 6379' });
   assert.deepEqual(roles.take(node, { redis }), {});
   await answered();
@@ -50,7 +51,7 @@ test('a host is asked once a minute, and its answer goes with one look', async (
 });
 
 test('a silent Redis is not asked about, and a host that cannot say is left alone', async () => {
-  const roles = new ConfigFileRoles({ now: () => 0, sleep: async () => undefined });
+  const roles = new ConfigFileRoles(endless({ now: () => 0, sleep: async () => undefined }));
   const { node, asked } = nodeWith(undefined);
   roles.take(node, { redis: { state: 'silent' } });
   assert.deepEqual(asked, []);
@@ -76,7 +77,7 @@ function declaring(...kinds: Declaration['kind'][]): RoleAtStart {
 /** The guard in one probe per second, and the host's questions meanwhile. */
 async function probes(seconds: number, start: RoleAtStart, view = guarded()) {
   let now = 0;
-  const roles = new ConfigFileRoles({ now: () => now, sleep: async () => undefined });
+  const roles = new ConfigFileRoles(endless({ now: () => now, sleep: async () => undefined }));
   const { node, asked } = nodeWith(start);
   const guards: (GuardView | undefined)[] = [];
   for (; now < seconds * 1000; now += 1000) {

@@ -6,6 +6,7 @@ import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import type { ContentResult } from '../../../../reconcilers/lineage/content.ts';
 import { primaryView, replicaOf } from '../../../reconcilers/group-of.ts';
+import { endless } from '../../../support/fakes/lifetime.ts';
 
 const restarted = primaryView({ runId: 'second', replicationId: 'id-2', offset: 0 });
 const disconnected = replicaOf('a', { link: 'down' });
@@ -19,7 +20,7 @@ function watched() {
   };
   const nodeOf = (name: string) => ({ name, endpoint: { host: name, port: 6379 }, compareWith }) as GroupNode;
   const nodes = new Map(['a', 'b'].map((name) => [name, nodeOf(name)]));
-  const watch = new ContentWatch(() => undefined);
+  const watch = new ContentWatch(endless());
   const stateAt = async (a: RedisView, b: RedisView) => {
     await setImmediate();
     const seen = Object.entries({ a, b }).map(([name, redis]) => ({

@@ -6,13 +6,14 @@ import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { Endpoint } from '../../../../controller/ports/redis-node.ts';
 import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import { primaryView, replicaOf } from '../../../reconcilers/group-of.ts';
+import { endless } from '../../../support/fakes/lifetime.ts';
 
 const stalled = replicaOf('a', { lastIoSeconds: 9, offset: 1 });
 
 /** `look` lets some time pass, and says whether b is reported to reach its primary. */
 function stage(reply: Promise<boolean>) {
   let now = 0;
-  const probes = new PathProbes({ now: () => now, sleep: async () => undefined });
+  const probes = new PathProbes(endless({ now: () => now, sleep: async () => undefined }));
   const asked: string[] = [];
   const reaches = ({ host }: Endpoint): Promise<boolean> => {
     asked.push(host);

@@ -9,6 +9,7 @@ import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { machine, openSwitchover, primaryView, replicaOf } from '../../../reconcilers/group-of.ts';
+import { endless } from '../../../support/fakes/lifetime.ts';
 
 const snapshot: PreservedSnapshot = { node: 'b', path: '/b.rdb', bytes: 90, epoch: 3 };
 const pending = { ...snapshot, pendingUntil: isoTime(300_000) };
@@ -38,7 +39,7 @@ function watched(removal: Outcome = { kind: 'done' }) {
   };
   const nodeOf = (name: string) => ({ name, compareSnapshot, host: { removeCopy } }) as unknown as GroupNode;
   const nodes = new Map(['a', 'b'].map((name) => [name, nodeOf(name)]));
-  const watch = new SnapshotWatch(clock, () => undefined);
+  const watch = new SnapshotWatch(endless(clock), () => undefined);
   const probe = async ({ status, a = primaryView(), b = replicaOf('a'), paused = false }: Probe = {}) => {
     await setImmediate();
     const seen = Object.entries({ a, b }).map(([name, redis]) => ({ name, redis, host: machine('stopped') }));

@@ -40,6 +40,7 @@ class Stage {
         },
       },
       perform: (_task, _stored, { signal }) => new Promise((finish) => this.started.push({ finish, signal })),
+      signalOf: () => new AbortController().signal,
       onEnd: () => undefined,
       onFault: (_key, cause) => assert.ifError(cause),
     });

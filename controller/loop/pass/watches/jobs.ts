@@ -1,0 +1,84 @@
+import type { Clock } from '../../../ports/clock.ts';
+
+/** What all background work of one group shares. */
+export interface Lifetime {
+  readonly clock: Clock;
+  /** Aborted when the group is no longer managed or the term ends, and never by a reconnect. */
+  readonly signal: AbortSignal;
+  /** Asks for a pass. */
+  readonly wake: () => void;
+}
+
+/** It must not reject, and must release what it has opened once `signal` is aborted. */
+type Work<Result> = (signal: AbortSignal) => Promise<Result | undefined>;
+
+/** Work that a pass starts and does not wait for. It has no timer and never overlaps itself. A later pass reads its result. */
+export class Job<Result> {
+  readonly #clock: Clock;
+  readonly #cancelled = new AbortController();
+  readonly signal: AbortSignal;
+  readonly subject: string;
+  startedAt: number = Number.NEGATIVE_INFINITY;
+  isRunning = false;
+  result: Result | undefined;
+
+  constructor({ clock, signal }: Lifetime, subject = '') {
+    this.#clock = clock;
+    this.signal = AbortSignal.any([signal, this.#cancelled.signal]);
+    this.subject = subject;
+  }
+
+  /** Starts the work, unless the last run is still going or began less than `periodMs` ago. */
+  every(periodMs: number, work: Work<Result>): void {
+    const now = this.#clock.now();
+    if (this.signal.aborted || this.isRunning || now - this.startedAt < periodMs) return;
+    this.startedAt = now;
+    this.isRunning = true;
+    void work(this.signal).then((result) => {
+      this.isRunning = false;
+      this.result = result ?? this.result;
+    });
+  }
+
+  once(work: Work<Result>): void {
+    this.every(Number.POSITIVE_INFINITY, work);
+  }
+
+  /** Hands a result to one pass only. */
+  collect(): Result | undefined {
+    const { result } = this;
+    this.result = undefined;
+    return result;
+  }
+
+  cancel(reason?: unknown): void {
+    this.#cancelled.abort(reason);
+  }
+}
+
+/** A job for each node or unit. */
+export class Jobs<Result> {
+  readonly #lifetime: Lifetime;
+  readonly #jobs = new Map<string, Job<Result>>();
+
+  constructor(lifetime: Lifetime) {
+    this.#lifetime = lifetime;
+  }
+
+  /** Another `subject` replaces the job, so that a result never counts for something that it was not made for. */
+  of(name: string, subject = ''): Job<Result> {
+    if (this.#jobs.get(name)?.subject !== subject) this.cancel(name);
+    const job = this.#jobs.get(name) ?? new Job(this.#lifetime, subject);
+    this.#jobs.set(name, job);
+    return job;
+  }
+
+  resultOf(name: string): Result | undefined {
+    return this.#jobs.get(name)?.result;
+  }
+
+  cancel(name: string): void {
+    this.#jobs.get(name)?.cancel();
+    this.#jobs.delete(name);
+  }
+}
