@@ -105,15 +105,37 @@ export class Secret {
   }
 }
 
+/** How long (ms) an unused secret stays masked after it was last seen. Longer than any task that may still hold it. */
+const unusedMs = 86_400_000;
+
+const withParts = (secret: string): string[] => [secret.trim(), ...secretsIn(secret.trim())];
+const withDecoded = (secrets: readonly string[]): string[] =>
+  secrets.flatMap((one) => [one, unescapeUrl(one)]);
+
 /** Removes secrets from text that leaves the process: those that it was told of, and those that their form gives away. */
 export class Masker {
-  readonly #known = new Set<string>();
+  readonly #known = new Map<string, { readonly holders: Set<object>; usedAt: number }>();
+  readonly #now: () => number;
   #remove: ((text: string) => string) | undefined;
 
-  /** Adds a secret that was read, and its secret parts, such as the password of a URL. */
-  add(secret: Secret): void {
-    const value = secret.reveal().trim();
-    this.#add([value, ...secretsIn(value)]);
+  constructor(now: () => number = () => performance.now()) {
+    this.#now = now;
+  }
+
+  /** Adds a secret that was read, and its secret parts, such as the password of a URL. Without a holder it stays for good. */
+  add(secret: Secret, holder: object = this): void {
+    this.#add(withParts(secret.reveal()), holder);
+  }
+
+  /** Releases the holder's other secrets, and forgets those that have long been unused. */
+  keepOnly(holder: object, inUse: readonly string[]): void {
+    const kept = new Set(withDecoded(inUse.flatMap(withParts)));
+    for (const [secret, use] of this.#known) {
+      if (!kept.has(secret) && use.holders.delete(holder)) use.usedAt = this.#now();
+      if (use.holders.size > 0 || this.#now() - use.usedAt < unusedMs) continue;
+      this.#known.delete(secret);
+      this.#remove = undefined;
+    }
   }
 
   /** Adds the secret parts of a command line, and a literal where a `--…-from` file belongs. */
@@ -121,14 +143,20 @@ export class Masker {
     const words = args.flatMap((arg) => /^(--[a-z-]+)=(.*)$/s.exec(arg)?.slice(1) ?? arg);
     const isLiteral = (word: string, at: number): boolean =>
       /^--[a-z-]+-from$/.test(words[at - 1] ?? '') && !/^\.{0,2}\/|\.[a-z]+$/.test(word) && !existsSync(word);
-    this.#add([...words.flatMap(secretsIn), ...words.filter(isLiteral)]);
+    this.#add([...words.flatMap(secretsIn), ...words.filter(isLiteral)], this);
   }
 
   /** A JSON document is masked string by string, so it stays valid. */
   mask(text: string): string {
-    this.#remove ??= remover([...this.#known]);
+    this.#remove ??= remover([...this.#known.keys()]);
     const remove = this.#remove;
-    const maskString = (one: string): string => maskText(remove(one));
+    const maskString = (one: string): string => {
+      const safe = remove(one);
+      if (safe !== one)
+        for (const [secret, use] of this.#known)
+          if (use.holders.size === 0 && remover([secret])(one) !== one) use.usedAt = this.#now();
+      return maskText(safe);
+    };
     try {
       const document: unknown = text.startsWith('{"') ? JSON.parse(text) : undefined;
       if (document === undefined) return maskString(text);
@@ -139,10 +167,12 @@ export class Masker {
     }
   }
 
-  #add(secrets: readonly string[]): void {
+  #add(secrets: readonly string[], holder: object): void {
     const { size } = this.#known;
-    for (const secret of secrets.flatMap((one) => [one, unescapeUrl(one)]).filter(isDistinctive))
-      this.#known.add(secret);
+    for (const secret of withDecoded(secrets).filter(isDistinctive)) {
+      const holders = this.#known.get(secret)?.holders ?? new Set();
+      this.#known.set(secret, { holders: holders.add(holder), usedAt: this.#now() });
+    }
     if (this.#known.size > size) this.#remove = undefined;
   }
 }

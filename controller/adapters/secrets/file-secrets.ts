@@ -1,6 +1,7 @@
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import { resolve } from 'node:path';
 import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
+import { secretSourcesIn } from '../../../crd/spec/secret-source.ts';
 import { attempt } from '../../ports/error-code.ts';
 import { Secret } from '../../ports/secret.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.ts';
@@ -39,8 +40,8 @@ export class FileSecrets implements SecretsPort {
 
   async read(source: SecretSource, place: SecretPlace): Promise<SecretValue> {
     const current = await resolveSecret(source, place, this.#surroundings);
-    this.#surroundings.masker?.add(current);
     const file = this.pathOf(source);
+    this.#surroundings.masker?.add(current, file === undefined ? undefined : this);
     const value = file === undefined ? { current } : this.#valueOf(file, current, place);
     if (place.passwordOf === undefined) return value;
     const former = await this.#passwords.remember(place.passwordOf, value.current.reveal(), file);
@@ -68,10 +69,26 @@ export class FileSecrets implements SecretsPort {
     this.#listener = listener;
   }
 
+  /** Forgets all other groups, and stops watching the files that none of these names. */
+  keepOnly(groups: readonly FailoverGroup[]): void {
+    const { folder, masker } = this.#surroundings;
+    const sources = groups.flatMap(({ spec }) => secretSourcesIn(spec));
+    const named = new Set(sources.map(([, { file = '' }]) => resolve(folder, file)));
+    for (const [file, { stop }] of this.#watched) {
+      if (named.has(file)) continue;
+      stop();
+      this.#watched.delete(file);
+    }
+    const passwords = this.#passwords.keepOnly(groups);
+    masker?.keepOnly(this, [
+      ...passwords,
+      ...[...this.#watched.values()].map(({ secret }) => secret.lastRead),
+    ]);
+  }
+
   close(): void {
     this.#listener = () => undefined;
-    for (const { stop } of this.#watched.values()) stop();
-    this.#watched.clear();
+    this.keepOnly([]);
   }
 
   #valueOf(file: string, read: Secret, { isPassword = false, passwordOf }: SecretPlace): SecretValue {

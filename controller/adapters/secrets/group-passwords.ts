@@ -64,9 +64,11 @@ export class GroupPasswords {
     return passwords.slice(1);
   }
 
-  /** Forgets the groups that are not among these, each named NAMESPACE/NAME. */
-  keepOnly(names: ReadonlySet<string>): void {
+  /** Forgets the groups that are not among these, and returns the passwords that remain. */
+  keepOnly(groups: readonly FailoverGroup[]): string[] {
+    const names = new Set(groups.map(nameOf));
     for (const name of this.#entries.keys()) if (!names.has(name)) this.#entries.delete(name);
+    return [...this.#entries.values()].flatMap(({ passwords }) => passwords);
   }
 
   #keptBySource(sourceFile: string): readonly string[] {

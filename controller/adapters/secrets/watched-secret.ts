@@ -12,6 +12,8 @@ export class WatchedSecret {
   #isSpoilt = false;
   /** How many changes were noticed. */
   changes = 0;
+  /** What its readers hold, even if the source has changed since. */
+  lastRead = '';
 
   /** `inUse`: the password as the servers knew it last. It stays if `value` differs from it only in outer white space. */
   constructor(value: string | undefined, isPassword: boolean, inUse?: string) {
@@ -27,6 +29,7 @@ export class WatchedSecret {
 
   /** The value to use for a secret that was just read. */
   valueFor(read: Secret): SecretValue {
+    this.lastRead = read.reveal();
     const isRespelled = this.#isSame(read.reveal()) && read.reveal() !== this.#value;
     const respell = (accepted: Secret): void => {
       if (this.#isSame(accepted.reveal())) this.#value = accepted.reveal();

@@ -7,6 +7,7 @@ import { type LogFormat, type LogLevel, stderrLog } from '../../adapters/log/log
 import { Notifier } from '../../adapters/notify/notifier.ts';
 import { FileSecrets } from '../../adapters/secrets/file-secrets.ts';
 import { passwordFindings } from '../../adapters/secrets/redis-secrets.ts';
+import { sweepSecrets } from '../../adapters/secrets/sweep-secrets.ts';
 import { type ClaimedPath, claimPath } from '../../adapters/stores/file/exclusive.ts';
 import { FileStore, skippedFileFindings } from '../../adapters/stores/file/file-store.ts';
 import { KeptText } from '../../adapters/stores/file/group-file.ts';
@@ -124,6 +125,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     detail: `${path}: ${store.keys().join(', ') || 'no group yet'}; state in ${dirs.current}`,
   });
   void follower?.run();
+  sweepSecrets(secrets, store);
   void keepProbingRoutes(directory, secrets, ending.signal);
   await ended;
   await follower?.stop();

@@ -87,7 +87,7 @@ export interface ConnectedGroup {
   /** The document behind the connections, and the part of it that they depend on. */
   group: FailoverGroup;
   readonly wiring: string;
-  readonly secretsVersion: string;
+  secretsVersion: string | undefined;
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly observer: Observer;
   readonly slow: SlowActions;
@@ -204,6 +204,8 @@ export class ConnectedGroups {
       known.group = group;
       return known;
     }
+    // The previous document's secrets are no longer watched, so they are read again if the edit is undone.
+    if (known !== undefined) known.secretsVersion = undefined;
     refuseSharedHosts(key, group, [...this.#held, ...this.#connecting, ...this.#seniors(key, stored)]);
     this.#connecting.set(key, { group });
     const nodes = await this.#options.connect(group, stored.status);
@@ -223,7 +225,7 @@ export class ConnectedGroups {
       failing: new FailingActions(probeMs),
       fences: new FenceWatch(lifetime),
       logins: new LoginWatch({
-        clock,
+        ...lifetime,
         probeMs,
         phase: phaseOf(key),
         all: () => [...this.#held.values()].map(({ logins }) => logins),

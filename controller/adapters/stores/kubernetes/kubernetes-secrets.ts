@@ -1,4 +1,5 @@
 import type { FailoverGroup, SecretSource } from '../../../../crd/failover-group.ts';
+import { secretSourcesIn } from '../../../../crd/spec/secret-source.ts';
 import { type Masker, Secret } from '../../../ports/secret.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -58,7 +59,7 @@ export class KubernetesSecrets implements SecretsPort {
     if (value === undefined) throw unavailable(`${place} has no key "${secret.key}". Add it.`);
     const origin = `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`;
     const read = watched.valueFor(new SavedSecret(usable(value, origin, at)));
-    this.#masker?.add(read.current);
+    this.#masker?.add(read.current, this);
     const { passwordOf: group } = at;
     if (group === undefined) return read;
     const current = read.current.reveal();
@@ -95,13 +96,18 @@ export class KubernetesSecrets implements SecretsPort {
     this.#listener = listener;
   }
 
-  /** Forgets all groups but those with these keys, and ends the watch of each namespace that has none of them. */
-  keepOnly(keys: readonly string[]): void {
-    const namespaceOf = (key: string): string => key.slice(0, key.indexOf('/'));
-    const needed = new Set(keys.map(namespaceOf));
-    this.#seen.keepOnly(new Set(keys));
-    for (const place of this.#watched.keys())
-      if (!needed.has(namespaceOf(place))) this.#watched.delete(place);
+  /** Forgets all other groups and their secrets, and ends the watch of each namespace that has none of these. */
+  keepOnly(groups: readonly FailoverGroup[]): void {
+    const needed = new Set(groups.map(({ metadata }) => metadata.namespace));
+    const placesOf = ({ spec, metadata }: FailoverGroup): string[] =>
+      secretSourcesIn(spec).map(([, { secret }]) => `${metadata.namespace}/${secret?.name}/${secret?.key}`);
+    const named = new Set(groups.flatMap(placesOf));
+    for (const place of this.#watched.keys()) if (!named.has(place)) this.#watched.delete(place);
+    const passwords = this.#seen.keepOnly(groups);
+    this.#masker?.keepOnly(this, [
+      ...passwords,
+      ...[...this.#watched.values()].map(({ lastRead }) => lastRead),
+    ]);
     for (const [namespace, { reflector }] of this.#namespaces) {
       if (needed.has(namespace)) continue;
       this.#namespaces.delete(namespace);

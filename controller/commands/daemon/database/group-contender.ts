@@ -127,6 +127,7 @@ export class GroupContender {
       const group = this.#options.store.get(this.#key)?.group;
       if (group !== undefined && (group.spec !== spec || performance.now() - checkedAt > secretsMs)) {
         [spec, checkedAt] = [group.spec, performance.now()];
+        this.#secrets.keepOnly([group]);
         const found = { node: await this.#ownNode(), ...(await secretReport(group)) };
         this.#member = { ...this.#member, ...found };
       }

@@ -4,6 +4,7 @@ import { nodeElectionTimes } from '../../../adapters/leadership/succession.ts';
 import { stderrLog } from '../../../adapters/log/log.ts';
 import { connectionWarning } from '../../../adapters/postgres/connection-string.ts';
 import { FileSecrets } from '../../../adapters/secrets/file-secrets.ts';
+import { sweepSecrets } from '../../../adapters/secrets/sweep-secrets.ts';
 import { Database, type DatabaseFault } from '../../../adapters/stores/postgres/database.ts';
 import { groupNamesIn, locationOf } from '../../../adapters/stores/postgres/group-rows.ts';
 import { Mirror } from '../../../adapters/stores/postgres/mirror.ts';
@@ -145,6 +146,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
   });
   void follower?.run();
+  sweepSecrets(secrets, store);
   void keepProbingRoutes(directory, secrets, ending.signal);
   await ended;
   ending.abort();

@@ -1,5 +1,6 @@
 import type { Term } from '../../../adapters/leadership/election.ts';
 import type { Log } from '../../../adapters/log/log.ts';
+import { sweepSecrets } from '../../../adapters/secrets/sweep-secrets.ts';
 import type { ApiFault } from '../../../adapters/stores/kubernetes/api-fault.ts';
 import { clusterDomain } from '../../../adapters/stores/kubernetes/cluster-domain.ts';
 import { EventRecorder } from '../../../adapters/stores/kubernetes/events/event-recorder.ts';
@@ -47,8 +48,6 @@ export interface ReplicaTerms {
 
 /** How long (ms) to wait at the end for unsent Events. */
 const flushMs = 1_000;
-/** How often (ms) the Secrets of deleted groups are let go. */
-const sweepMs = 60_000;
 
 /**
  * One replica of the controller in a cluster. Its mirrors last as long as the process, so that a standby is warm.
@@ -85,7 +84,7 @@ export class Replica {
     this.store = new KubernetesStore(access, namespace, onFault, selector);
     metrics.mirror('failovergroups', this.store);
     this.secrets = new KubernetesSecrets(access, note('secrets'), terms.log.masker);
-    this.#sweep = setInterval(() => this.secrets.keepOnly(this.store.keys()), sweepMs).unref();
+    this.#sweep = sweepSecrets(this.secrets, this.store);
     this.#recorder = new EventRecorder(access, {
       component: 'understudy',
       instance: terms.identity,

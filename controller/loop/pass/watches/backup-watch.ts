@@ -150,7 +150,9 @@ export class BackupWatch {
       stored = { id };
     };
     try {
-      const made = await inStore({ group, secrets }, (store) => takeBackup({ ...terms, store, onStored }));
+      const made = await inStore({ group, secrets, signal }, (store) =>
+        takeBackup({ ...terms, store, onStored }),
+      );
       this.#last = reportOf({ ...made, time });
     } catch (cause) {
       const problem = cause instanceof Error ? cause.message : 'It failed.';

@@ -1,7 +1,8 @@
 import type { FailedLogins, Observation, Validity } from '../../../../reconcilers/facts/observation.ts';
 import { isExpiring } from '../../../../reconcilers/findings/certificate.ts';
-import { type Clock, wallNow } from '../../../ports/clock.ts';
+import { wallNow } from '../../../ports/clock.ts';
 import type { GroupNode, NewLogin } from '../../../ports/group-nodes.ts';
+import { Job, type Lifetime } from './jobs.ts';
 
 /** The pause before the next attempt, in probe intervals of at most a second. */
 export const loginPauses = {
@@ -25,7 +26,8 @@ type Fault = NonNullable<FailedLogins[Part]>;
 /** The attempts of one login. The groups that use it share them. */
 interface Attempts {
   readonly id: string | undefined;
-  isUnderway?: boolean;
+  /** Of the group that made the last attempt. */
+  job?: Job<void>;
   /** When (ms) the last finished attempt began. */
   triedAt: number;
   failures: number;
@@ -34,8 +36,7 @@ interface Attempts {
   wasExpired?: boolean;
 }
 
-interface Terms {
-  readonly clock: Pick<Clock, 'now' | 'wallAheadMs'>;
+interface Terms extends Lifetime {
   readonly probeMs: number;
   /** From 0 to 1. It spreads the attempts of groups that were connected together. */
   readonly phase: number;
@@ -78,8 +79,10 @@ export class LoginWatch {
         const attempts = this.#attemptsOf(login, seen);
         const certificate = 'certificate' in view ? view.certificate : undefined;
         const isExpired = certificate !== undefined && certificate.to <= wallNow(this.#terms.clock);
-        if (!isChanging && this.#isDue(attempts, certificate, isExpired))
-          void this.#attempt(login, attempts, isExpired);
+        if (!isChanging && this.#isDue(attempts, certificate, isExpired)) {
+          attempts.job = new Job(this.#terms);
+          attempts.job.once(() => this.#attempt(login, attempts, isExpired));
+        }
         // An expired certificate is no passing fault.
         const fault = attempts.failures >= confirmingFailures || isExpired ? attempts.fault : undefined;
         if (fault !== undefined)
@@ -100,7 +103,7 @@ export class LoginWatch {
   #isDue(attempts: Attempts, certificate: Validity | undefined, isExpired: boolean): boolean {
     const { clock, probeMs, phase } = this.#terms;
     const now = clock.now();
-    if (attempts.isUnderway === true) return false;
+    if (attempts.job?.isRunning === true) return false;
     if (isExpired && attempts.wasExpired !== true) return true;
     const pause =
       attempts.fault === undefined
@@ -124,10 +127,8 @@ export class LoginWatch {
 
   async #attempt(login: NewLogin<Fault>, attempts: Attempts, wasExpired: boolean): Promise<void> {
     const triedAt = this.#terms.clock.now();
-    attempts.isUnderway = true;
     const fault = await login.attempt();
     Object.assign(attempts, {
-      isUnderway: false,
       triedAt,
       fault,
       wasExpired,

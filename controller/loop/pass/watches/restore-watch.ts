@@ -78,7 +78,7 @@ function following(present: () => GroupNode): GroupNode {
   const get = (_: unknown, name: keyof GroupNode['redis']) => present().redis[name]?.bind(present().redis);
   return {
     ...node,
-    redis: new Proxy(node.redis, { get }),
+    redis: new Proxy<GroupNode['redis']>(node.redis, { get }),
     ...(snapshot && { snapshot: (range) => (present().snapshot ?? snapshot)(range) }),
   };
 }

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { dataName } from '../../../../controller/adapters/backup/manifest.ts';
 import { Calendar } from '../../../../controller/loop/pass/calendar.ts';
 import { BackupWatch } from '../../../../controller/loop/pass/watches/backup-watch.ts';
+import type { Clock } from '../../../../controller/ports/clock.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { overdueSince } from '../../../../reconcilers/facts/schedule-in-force.ts';
 import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';

@@ -5,6 +5,7 @@ import { LoginWatch } from '../../../../controller/loop/pass/watches/login-watch
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { FailedLogins } from '../../../../reconcilers/facts/observation.ts';
 import { machine, primaryView } from '../../../reconcilers/group-of.ts';
+import { endless } from '../../../support/fakes/lifetime.ts';
 
 const refusal = { state: 'unusable', detail: 'refused', refusesKey: true } as const;
 
@@ -22,7 +23,7 @@ class Groups {
       this.attempts.push(this.now / 1000);
       return this.fault;
     };
-    const terms = { clock: { now: () => this.now }, probeMs: 1_000, phase: 0 };
+    const terms = { ...endless({ now: () => this.now }), probeMs: 1_000, phase: 0 };
     this.#all = keys.map((id) => ({
       watch: new LoginWatch({ ...terms, all: () => this.#all.map(({ watch }) => watch) }),
       node: { name: 'a', newLogins: { host: { id, attempt } } } as GroupNode,

@@ -6,6 +6,7 @@ import type {
   KubeAccess,
 } from '../../../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import { KubernetesSecrets } from '../../../../../controller/adapters/stores/kubernetes/kubernetes-secrets.ts';
+import type { FailoverGroup } from '../../../../../crd/failover-group.ts';
 import { until } from '../../../../support/redis/until.ts';
 
 const source = { secret: { name: 'redis', key: 'password' } };
@@ -75,7 +76,7 @@ test('a namespace is watched only while it has a group, and read afresh when it 
   t.after(() => secrets.close());
   for (const namespace of ['kept', 'left']) await secrets.read(source, at(namespace));
   await until('both are watched', async () => vault.watches.size === 2);
-  secrets.keepOnly(['kept/redis']);
+  secrets.keepOnly([{ metadata: { namespace: 'kept', name: 'redis' }, spec: {} } as FailoverGroup]);
   assert.deepEqual(
     [...vault.watches].flatMap(([namespace, { aborted }]) => (aborted ? [] : namespace)),
     ['kept'],

@@ -1,0 +1,14 @@
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import type { StorePort } from '../../ports/store.ts';
+
+/** How often (ms) the secrets that no group names are let go. */
+const sweepMs = 60_000;
+
+/** The timer does not keep the process alive. */
+export function sweepSecrets(
+  secrets: { keepOnly(groups: readonly FailoverGroup[]): void },
+  store: Pick<StorePort, 'keys' | 'get'>,
+): NodeJS.Timeout {
+  const sweep = (): void => secrets.keepOnly(store.keys().flatMap((key) => store.get(key)?.group ?? []));
+  return setInterval(sweep, sweepMs).unref();
+}
