@@ -73,7 +73,7 @@ interface CertificateFiles {
 }
 
 /** Resolves with a certificate and the authorities that its clients trust, in PEM. */
-type ReadPem = () => Promise<readonly [certificates: string, authorities?: string]>;
+type ReadPem = () => Promise<readonly [certificates: string, authorities?: string | undefined]>;
 
 /** Reports a certificate that the controller presents, on its ports or in a restore, and that is about to expire. */
 export function certificateFindings(
