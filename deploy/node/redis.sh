@@ -56,10 +56,9 @@ stop_redis() { # UNIT
 }
 
 # A replaced primary that turns the controller away. Done once the stop has begun, since Redis accepts no write from then on.
-# The controller repeats this for as long as Redis replies.
 stop_replaced() { # UNIT
-  local shown pids at
+  local shown
   look_at_redis "$1" || unknown 'systemd does not answer'
   case $shown in *=not-found*) refuse UnknownUnit "$1 is not known to systemd here" ;; esac
-  if is_our_stop; then end_failed_stop false || :; else stop_in_order "$1" controller; fi
+  stop_in_order "$1" controller
 }

@@ -42,18 +42,27 @@ function isReplaced({ status }: GroupFacts, node: NodeFacts, primary: NodeFacts)
   return !hasRejoined(memory, recorded) && isAttached === false;
 }
 
-/** Its host decides whether that stop has failed (deploy/node/watchdog/last-resort.sh). An older script would begin it anew. */
-const repliesWhileStopping = ({ redis, host }: NodeFacts): boolean =>
-  turnsControllerAway(redis) &&
-  host.state === 'answers' &&
-  host.isOutdated !== true &&
-  processEvidence(host) === 'stopping';
-
 /** One that has started closed accepts no write, so it is left running. */
 export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Effect[] {
   // safeguard: stop-replaced
   return othersThan(group.nodes, primary)
-    .filter((node) => runsAndTurnsAway(node) || repliesWhileStopping(node))
-    .filter((node) => node.memory.restartsAs !== 'closed' && isReplaced(group, node, primary))
+    .filter((node) => runsAndTurnsAway(node) && node.memory.restartsAs !== 'closed')
+    .filter((node) => isReplaced(group, node, primary))
     .map(({ name }) => ({ kind: 'stopReplaced', node: name }));
+}
+
+/** Longer (ms) than a stop waits for replicas (redis.conf: shutdown-timeout). */
+const stopWaitsMs = 15_000;
+
+/** A Redis that saves is silent. One that still replies has given up its stop because the save failed, and is killed. */
+export function failedStops(group: GroupFacts, primary: NodeFacts): Effect[] {
+  const hasGivenUp = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
+    turnsControllerAway(redis) &&
+    processEvidence(host) === 'stopping' &&
+    group.now - (redisProcess?.since ?? group.now) >= stopWaitsMs;
+  return othersThan(group.nodes, primary)
+    .filter(
+      (node) => hasGivenUp(node) && node.memory.restartsAs !== 'closed' && isReplaced(group, node, primary),
+    )
+    .map(({ name }) => ({ kind: 'fence', node: name, method: 'stopRedis' }));
 }

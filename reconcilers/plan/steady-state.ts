@@ -19,7 +19,7 @@ import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
 import { warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
 import { assignments, redisStarts } from './redis-starts.ts';
-import { replacedPrimaryStops } from './replaced-primary.ts';
+import { failedStops, replacedPrimaryStops } from './replaced-primary.ts';
 import { backupRetries, saveRetries } from './retries.ts';
 import { temporaryChanges } from './settings/apply-overrides.ts';
 import { unsavedWrites } from './settings/config-files.ts';
@@ -105,6 +105,8 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
       ...saves.actions,
       ...temporary.actions,
       ...resync.actions,
+      // Last, because nothing follows a fence that has failed.
+      ...failedStops(group, primary),
     ],
     notFollowing: replicas.notFollowing,
     ...(repairs.length === 0 ? {} : { repairs }),

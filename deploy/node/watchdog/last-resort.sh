@@ -40,7 +40,7 @@ stop_redis_unless() { # ATTEMPT
   look_at_redis "$unit"
   case $shown in
     *=active*) ;;
-    *=deactivating*) end_failed_stop refuse_writes; return ;;
+    *=deactivating*) end_failed_stop; return ;;
     '') unit_processes "$unit" || return 1 ;;
     *) return 1 ;;
   esac
@@ -65,20 +65,16 @@ stop_in_order() { # UNIT BY; after look_at_redis
 
 # A Redis that cannot save gives up its stop, and accepts writes again. One that is silent or has its temporary file may
 # still be saving the only copy of some writes. Fails unless Redis has been closed after all.
-end_failed_stop() { # ATTEMPT to close it; after look_at_redis
-  local pids at left
-  is_our_stop || return 1
+end_failed_stop() { # after look_at_redis
+  local by pids at left
+  find_stopped_redis && { read -r at <"$run/stopped-at"; } 2>/dev/null && is_number "$at" || return 1
+  case $shown$newline in *"MainPID=$pids$newline"*) ;; *) return 1 ;; esac
   time_until $((at + stop_limit))
   [ $left -le 0 ] || return 1
-  "$1"
+  refuse_writes
   case $? in 0) return 0 ;; 124) return 1 ;; esac
   [ ! -d "/proc/$pids/cwd/." ] || [ -e "/proc/$pids/cwd/temp-$pids.rdb" ] || signal_processes KILL
   return 1
-}
-is_our_stop() { # after look_at_redis: $pids, and $at, when the stop began
-  case $shown in *=deactivating*) ;; *) return 1 ;; esac
-  { read -r _ pids <"$run/stopped-redis" && read -r at <"$run/stopped-at"; } 2>/dev/null && is_number "$at" || return 1
-  case $shown$newline in *"MainPID=$pids$newline"*) ;; *) return 1 ;; esac
 }
 
 # Fails unless the watchdog has stopped Redis.

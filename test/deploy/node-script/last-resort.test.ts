@@ -10,7 +10,7 @@ import { leakClients } from '../../support/redis/leaked-clients.ts';
 import { until } from '../../support/redis/until.ts';
 import { type DormantNode, dormantNode, redisUnit } from './dormant-node.ts';
 import { group, shells, verdict } from './node-stage.ts';
-import { patiently, run, unit, uptime } from './resting-node.ts';
+import { patiently, run, unit } from './resting-node.ts';
 
 const fence = 'min-replicas-to-write';
 
@@ -202,23 +202,6 @@ describe('a Redis that turns the watchdog and its waker away', { concurrency: 4 
     await assertSpared(node);
     await node.replica.kill();
     await node.exited();
-  });
-
-  it("is killed by the controller's repeated stop only once the first has had its time", async (t) => {
-    const { stage, primary, client, setting, exited } = await dormantNode(t);
-    const file = join((await setting('dir')) ?? '', (await setting('dbfilename')) ?? '');
-    const stop = async () => verdict(await stage.run(['stop-replaced', group, '4', redisUnit]));
-    await client.call('CONFIG', 'SET', 'save', '3600 1000000');
-    await rm(file, { force: true });
-    await mkdir(file);
-    assert.equal(await stop(), 'done');
-    await until('its save has failed', async () => /can't exit/.test(primary.log), patiently);
-    await stage.unit(redisUnit, 'deactivating', { MainPID: String(primary.pid) });
-    await stage.put(`${run}/stopped-at`, `${Math.round((await uptime()) + 600) * 100}\n`);
-    assert.deepEqual([await stop(), await client.ping()], ['done', 'PONG']);
-    await stage.put(`${run}/stopped-at`, '0\n');
-    assert.equal(await stop(), 'done');
-    await exited();
   });
 
   it('is not stopped on a node that runs no program and has no start record', async (t) => {

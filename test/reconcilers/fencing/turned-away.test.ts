@@ -8,14 +8,14 @@ import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { cannotBeClosed } from '../../../reconcilers/fencing/lease.ts';
 import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { noteLook } from '../../../reconcilers/note-look.ts';
-import { replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
+import { failedStops, replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
 import { ofAnotherNode } from '../../../reconcilers/transition/progress.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { endProcess, isShut, takesWrites } from '../../support/node/server.ts';
 import { killWatchdogUnit, restartWatchdog } from '../../support/node/watchdog.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
-import { ago, groupOf, machine, type NodeTerms, primaryView } from '../group-of.ts';
+import { ago, groupOf, machine, type NodeTerms, now, primaryView } from '../group-of.ts';
 
 async function watchedGroup({ stopsRedis = true, hasHook = true } = {}): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b'], 15);
@@ -296,17 +296,15 @@ for (const [what, isStopped, nodes, history = [failover]] of stops)
     assert.deepEqual(replacedPrimaryStops(group, nodeOf(group, 'ct100')), expected);
   });
 
-test('the stop of a replaced primary is repeated while it replies, but not while it saves or with an older script', () => {
-  const stops = (redis: NodeTerms['redis'] = { state: 'silent' }, script = {}): number => {
-    const host = machine('stopped', { redisUnit: plainUnit('redis-server.service', 'stopping'), ...script });
-    const group = groupOf({
-      nodes: { ct101: { ...wrongPassword, redis, host } },
-      status: { history: [failover] },
-    });
-    return replacedPrimaryStops(group, nodeOf(group, 'ct100')).length;
+test('a replaced primary that still replies long after its stop is killed, and one that saves is not', () => {
+  const kills = (redis: NodeTerms['redis'] = { state: 'silent' }, seconds = 20): number => {
+    const host = machine('stopped', { redisUnit: plainUnit('redis-server.service', 'stopping') });
+    const memory = { redisProcess: { says: 'stopping', since: now - seconds * 1000 } } as const;
+    const nodes = { ct101: { ...wrongPassword, redis, host, memory } };
+    const group = groupOf({ nodes, status: { history: [failover] } });
+    return failedStops(group, nodeOf(group, 'ct100')).length;
   };
-  const { redis } = wrongPassword;
-  assert.deepEqual([stops(redis), stops(), stops(redis, { isOutdated: true })], [1, 0, 0]);
+  assert.deepEqual([kills(wrongPassword.redis), kills(wrongPassword.redis, 5), kills()], [1, 0, 0]);
 });
 
 test("after any node has rejected the credentials, no promotion counts on the watchdog's stop of Redis", () => {
