@@ -143,7 +143,12 @@ const works: Record<string, (stage: Stage, t: TestContext) => Promise<unknown>> 
 
 const endings: Record<string, (stage: Stage) => unknown> = {
   'the term': ({ controller }) => controller.stop('termEnded'),
-  'a deleted group': ({ group }) => rmSync(group.file),
+  async 'a deleted group'({ group, store }) {
+    rmSync(group.file);
+    await until('the store notices', async () => store.keys().length === 0);
+    // Its poll timer belongs to the process. The controller keeps running.
+    await store.stop();
+  },
 };
 
 for (const [work, begin] of Object.entries(works))
