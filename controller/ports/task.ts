@@ -4,6 +4,9 @@ import type { Status } from '../../crd/status.ts';
 import type { GroupNode } from './group-nodes.ts';
 import type { SecretsPort } from './secrets.ts';
 
+/** Runs one piece of work at a time. Work that is aborted while it waits leaves the queue. */
+export type SerialQueue = <T>(work: () => Promise<T>, signal?: AbortSignal) => Promise<T>;
+
 /** What a task may use. The controller provides it, or the command when no controller takes the request. */
 export interface TaskContext {
   readonly group: FailoverGroup;
@@ -12,6 +15,8 @@ export interface TaskContext {
   latestStatus?(): Status | undefined;
   readonly commandOptions?: readonly string[] | undefined;
   readonly secrets: Pick<SecretsPort, 'read'>;
+  /** The controller's test loads of backups. A command makes only one. */
+  readonly loads?: SerialQueue;
   readonly runBy: 'controller' | 'command';
   /** The task's own connections, without a claim. They are closed when it ends. Throws UnderstudyError. */
   connect(): Promise<readonly GroupNode[]>;

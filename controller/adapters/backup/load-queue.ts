@@ -1,24 +1,21 @@
 /** The test loads of one process run one at a time, since each takes as much memory as its data. */
 import { addAbortListener } from 'node:events';
-import { keyspaceOf } from './server-facts.ts';
-import { type Dataset, type LoadOptions, withTemporaryServer } from './temporary-server.ts';
+import type { SerialQueue } from '../../ports/task.ts';
 
 /** A load that gets no data for so long (ms) is given up, so that a hung store does not hold the queue. */
 const stallMs = 10_000;
 
-let queue: Promise<unknown> = Promise.resolve();
-
-/** Returns the number of keys by database. An aborted load leaves the queue immediately. */
-export async function testLoad(data: Dataset, options: LoadOptions): Promise<ReadonlyMap<number, number>> {
-  const earlier = queue;
-  const load = unlessAborted(earlier, options.signal).then(() =>
-    withTemporaryServer({ ...data, open: () => untilStalled(data.open()) }, keyspaceOf, options),
-  );
-  queue = load.catch(() => earlier);
-  return load;
+export function serialQueue(): SerialQueue {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work, signal) => {
+    const earlier = last;
+    const result = unlessAborted(earlier, signal).then(work);
+    last = result.catch(() => earlier);
+    return result;
+  };
 }
 
-async function* untilStalled(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+export async function* untilStalled(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const chunks = content[Symbol.asyncIterator]();
   const stall = new AbortController();
   const giveUp = (): void => stall.abort(new Error(`the store sent no data for ${stallMs / 1000} s`));

@@ -23,7 +23,7 @@ export interface BackupResult {
 
 /** The work of `understudy backup`. Throws UnderstudyError. */
 export async function manualBackup(
-  context: Pick<TaskContext, 'group' | 'status' | 'secrets' | 'connect' | 'say' | 'signal'>,
+  context: Pick<TaskContext, 'group' | 'status' | 'secrets' | 'connect' | 'say' | 'signal' | 'loads'>,
   { from, to }: BackupChoice,
 ): Promise<BackupResult> {
   const { group, secrets, signal } = context;
@@ -36,6 +36,7 @@ export async function manualBackup(
       spared: neededBackups(context.status),
       say: (step) => context.say(step),
       warn: (warning) => warnings.push(warning),
+      loads: context.loads,
       store,
       from,
       signal,

@@ -6,6 +6,7 @@ import type { ServerView } from '../../../reconcilers/facts/observation.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RdbStream } from '../../ports/rdb-stream.ts';
+import type { SerialQueue } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
 import { backupsIn, readBackup, removeOld } from './backups.ts';
@@ -43,6 +44,7 @@ export interface BackupTerms {
   readonly warn?: (warning: string) => void;
   /** Called before retention, which may still fail. */
   readonly onStored?: (id: string) => void;
+  readonly loads?: SerialQueue | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -80,7 +82,7 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
     bytes,
     sha256,
     ...(before === undefined ? {} : { before }),
-    ...(await verify({ memoryBytes, open }, summary, { isUrgent, signal })),
+    ...(await verify({ memoryBytes, open }, summary, { isUrgent, loads: terms.loads, signal })),
   };
   await store.write(files.manifest, oneChunk(manifestText(manifest)));
   const backup = { ...manifest, id };

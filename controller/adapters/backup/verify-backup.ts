@@ -1,15 +1,18 @@
+import type { SerialQueue } from '../../ports/task.ts';
 import { byteCount } from './chunks.ts';
 import { Damaged, failureAt } from './failures.ts';
-import { testLoad } from './load-queue.ts';
+import { serialQueue, untilStalled } from './load-queue.ts';
 import type { Manifest } from './manifest.ts';
 import type { RdbSummary } from './rdb/read-rdb.ts';
-import type { Dataset } from './temporary-server.ts';
+import { keyspaceOf } from './server-facts.ts';
+import { type Dataset, withTemporaryServer } from './temporary-server.ts';
 
 type Verdict = Pick<Manifest, 'keys' | 'problem' | 'damaged' | 'notLoaded'>;
 
 interface Options {
   /** The programs are stopped for this backup, so loading it would add to their downtime. */
   readonly isUrgent: boolean;
+  readonly loads: SerialQueue | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -20,17 +23,19 @@ interface Options {
 export async function verify(
   stored: Dataset,
   { keys, databases }: RdbSummary,
-  { isUrgent, signal }: Options,
+  { isUrgent, loads = serialQueue(), signal }: Options,
 ): Promise<Verdict> {
   let isReadBack = false;
   async function* open(): AsyncGenerator<Buffer> {
     yield* stored.open();
     isReadBack = true;
   }
+  const load = (): Promise<ReadonlyMap<number, number>> =>
+    withTemporaryServer({ ...stored, open: () => untilStalled(open()) }, keyspaceOf, { databases, signal });
   try {
     const loaded = isUrgent
       ? 'It was made during a restore.'
-      : await testLoad({ ...stored, open }, { databases, signal }).catch((cause: unknown) => {
+      : await loads(load, signal).catch((cause: unknown) => {
           if (cause instanceof Damaged) throw cause;
           return failureAt('It cannot be loaded', cause).message;
         });

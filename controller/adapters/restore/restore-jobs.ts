@@ -100,6 +100,7 @@ async function whyTooSmall({ name, redis }: GroupNode, bytes: number): Promise<s
 }
 
 const undoTerms = (job: Job) => ({
+  loads: job.loads,
   group: job.group.metadata.name,
   primary: nodeOf(job, job.restore.original.node),
   signal: job.signal,

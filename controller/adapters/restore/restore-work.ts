@@ -3,6 +3,7 @@ import type { Restore } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { RestoreJob } from '../../../reconcilers/facts/replication/restoring.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { SerialQueue } from '../../ports/task.ts';
 
 /** The reason with which `lifetime` is aborted once status shows the restore as over. */
 export const restoreEnded = 'restoreEnded';
@@ -16,6 +17,7 @@ export interface RestoreContext {
   readonly signal: AbortSignal;
   /** The same for all steps of a restore in one process. Aborted when the restore is over, or this process gives it up. */
   readonly lifetime: AbortSignal;
+  readonly loads?: SerialQueue | undefined;
   readonly report: (result: Omit<RestoreJob, 'key'>) => void;
 }
 

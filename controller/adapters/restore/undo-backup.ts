@@ -10,7 +10,7 @@ import { type BackupTerms, takeBackup } from '../backup/take-backup.ts';
 import { canLoad } from '../backup/temporary-server.ts';
 import { Tail } from './tail.ts';
 
-interface Terms extends Pick<BackupTerms, 'group' | 'store' | 'signal'> {
+interface Terms extends Pick<BackupTerms, 'group' | 'store' | 'signal' | 'loads'> {
   readonly primary: GroupNode;
   /** The backup that is about to be restored. */
   readonly before: string;

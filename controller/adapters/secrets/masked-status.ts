@@ -1,5 +1,5 @@
 import { mapStrings } from '../../../crd/mask.ts';
-import { type Situation } from '../../../reconcilers/facts/situation.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
 import { Masker } from '../../ports/secret.ts';

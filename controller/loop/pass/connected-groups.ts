@@ -9,6 +9,7 @@ import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
 import { unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
 import type { Rest } from '../../../reconcilers/rest/skip-pass.ts';
+import { serialQueue } from '../../adapters/backup/load-queue.ts';
 import type { RestoreWork } from '../../adapters/restore/restore-work.ts';
 import { readRedisSecrets } from '../../adapters/secrets/redis-secrets.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
@@ -18,6 +19,7 @@ import type { ReadHeartbeat } from '../../ports/heartbeat.ts';
 import type { NotifierPort } from '../../ports/notifier.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
+import type { SerialQueue } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ConfigFileRoles } from './config-file-roles.ts';
 import { FailingActions } from './failing-actions.ts';
@@ -117,6 +119,7 @@ const rereadMs = 5_000;
 
 /** The groups that this controller is connected to. A change of what the connections depend on makes new ones. */
 export class ConnectedGroups {
+  readonly loads: SerialQueue = serialQueue();
   readonly #options: ConnectedGroupsOptions;
   readonly #held = new Map<string, ConnectedGroup>();
   readonly #lifetimes = new Map<string, AbortController>();
@@ -233,8 +236,8 @@ export class ConnectedGroups {
       watches: known?.watches ?? {
         programs: new ProgramWatch(lifetime, readHeartbeat),
         drills: new DrillWatch(lifetime),
-        backups: new BackupWatch(lifetime, secrets),
-        restores: new RestoreWatch(lifetime, this.#options.restoreWork ?? storedBackups(secrets)),
+        backups: new BackupWatch(lifetime, secrets, this.loads),
+        restores: new RestoreWatch(lifetime, this.#options.restoreWork ?? storedBackups(secrets, this.loads)),
         contents: new ContentWatch(lifetime),
         snapshots: new SnapshotWatch(lifetime, (news) => this.#options.onSnapshot?.(key, news)),
       },

@@ -39,6 +39,7 @@ export function taskRunnerFor(
           latestStatus,
           commandOptions,
           secrets,
+          loads: groups.loads,
           runBy: 'controller',
           ...control,
         });

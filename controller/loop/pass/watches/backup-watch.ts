@@ -9,12 +9,14 @@ import { isBackupRetryOpen } from '../../../../reconcilers/plan/retries.ts';
 import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
 import { knownBackups } from '../../../adapters/backup/find-copy.ts';
 import { inStore } from '../../../adapters/backup/in-store.ts';
+import { serialQueue } from '../../../adapters/backup/load-queue.ts';
 import { type Backup, isGood } from '../../../adapters/backup/manifest.ts';
 import { takeBackup } from '../../../adapters/backup/take-backup.ts';
 import { isClosedByRestore } from '../../../adapters/backup/undo.ts';
 import { type Clock, wallNow } from '../../../ports/clock.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
+import type { SerialQueue } from '../../../ports/task.ts';
 import { Calendar } from '../calendar.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
@@ -48,10 +50,12 @@ export class BackupWatch {
   readonly #scheduled: Job<void>;
   #nodes: Source['nodes'] | undefined;
   #pending = 0;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue: SerialQueue = serialQueue();
+  readonly #loads: SerialQueue | undefined;
   #hasCheckedStore = false;
 
-  constructor(lifetime: Lifetime, secrets: Pick<SecretsPort, 'read'> | undefined) {
+  constructor(lifetime: Lifetime, secrets: Pick<SecretsPort, 'read'> | undefined, loads?: SerialQueue) {
+    this.#loads = loads;
     this.#clock = lifetime.clock;
     this.#scheduled = new Job(lifetime);
     this.#secrets = secrets;
@@ -119,11 +123,9 @@ export class BackupWatch {
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     this.#pending += 1;
-    const result = this.#queue.then(work).finally(() => {
+    return this.#queue(work).finally(() => {
       this.#pending -= 1;
     });
-    this.#queue = result.catch(() => undefined);
-    return result;
   }
 
   /** The operator may have answered a failure with a manual backup while no controller ran. */
@@ -151,7 +153,7 @@ export class BackupWatch {
     };
     try {
       const made = await inStore({ group, secrets, signal }, (store) =>
-        takeBackup({ ...terms, store, onStored }),
+        takeBackup({ ...terms, store, onStored, loads: this.#loads }),
       );
       this.#last = reportOf({ ...made, time });
     } catch (cause) {

@@ -6,16 +6,17 @@ import { type RestoreWork, restoreEnded } from '../../../adapters/restore/restor
 import { wordsOf } from '../../../ports/error-code.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
+import type { SerialQueue } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
 /** Loaded on demand: most controllers never restore. */
 export const storedBackups =
-  (secrets: Pick<SecretsPort, 'read'> | undefined): RestoreWork =>
+  (secrets: Pick<SecretsPort, 'read'> | undefined, loads?: SerialQueue): RestoreWork =>
   async (job) => {
     if (secrets === undefined) throw new UnderstudyError('NotSupported', 'This controller has no backups.');
     const { runRestoreJob } = await import('../../../adapters/restore/restore-jobs.ts');
-    return runRestoreJob({ ...job, secrets });
+    return runRestoreJob({ ...job, secrets, loads });
   };
 
 /** Runs the background work of the recorded step, and stops it when the step changes. A new process starts it again. */
@@ -79,6 +80,6 @@ function following(present: () => GroupNode): GroupNode {
   return {
     ...node,
     redis: new Proxy<GroupNode['redis']>(node.redis, { get }),
-    ...(snapshot && { snapshot: (range) => (present().snapshot ?? snapshot)(range) }),
+    ...(snapshot && { snapshot: (range, signal) => (present().snapshot ?? snapshot)(range, signal) }),
   };
 }

@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { inStore } from '../../../../controller/adapters/backup/in-store.ts';
+import { serialQueue } from '../../../../controller/adapters/backup/load-queue.ts';
 import { type Backup, isGood } from '../../../../controller/adapters/backup/manifest.ts';
 import { takeBackup } from '../../../../controller/adapters/backup/take-backup.ts';
 import type { SecretsPort } from '../../../../controller/ports/secrets.ts';
@@ -12,6 +13,8 @@ import { backupSpec } from '../../../../crd/spec/backup-spec.ts';
 import { until } from '../../../support/redis/until.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { BackupStage, setEnv } from './backup-stage.ts';
+
+const loads = serialQueue();
 
 /** A backup to a folder of its own. Its first read-back waits for `release`. */
 function heldBackup(t: TestContext, { group, secrets, nodes }: BackupStage, signal?: AbortSignal) {
@@ -32,7 +35,7 @@ function heldBackup(t: TestContext, { group, secrets, nodes }: BackupStage, sign
     const say = (step: string): void => {
       if (step.startsWith('reading it back')) stored.resolve();
     };
-    return takeBackup({ group: 'real', nodes, store, say, signal });
+    return takeBackup({ group: 'real', nodes, store, say, signal, loads });
   });
   return {
     done,
@@ -65,7 +68,9 @@ test('a store that hangs during its load loses its turn, and its backup is still
   const stage = await BackupStage.start(t);
   const hung = heldBackup(t, stage);
   await hung.reading;
-  assert.equal((await stage.backUp()).backup.notLoaded, undefined);
+  const next = heldBackup(t, stage);
+  next.release();
+  assert.equal((await next.done).notLoaded, undefined);
   const backup = await hung.done;
   assert.ok(isGood(backup));
   assert.match(backup.notLoaded ?? '', /sent no data/);
