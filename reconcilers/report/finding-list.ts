@@ -1,9 +1,8 @@
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { unitsOn } from '../facts/observation.ts';
-import { unitsToRun } from '../facts/programs/held-units.ts';
+import { isHeld, unitsToRun } from '../facts/programs/held-units.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
-import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { backedUpWrites } from '../findings/backed-up-writes.ts';
 import { withCauses } from '../findings/causes.ts';
@@ -27,7 +26,7 @@ import { scriptFindings } from '../findings/script-writes.ts';
 import { setbackFindings } from '../findings/setbacks.ts';
 import { withheldSettings } from '../findings/settings.ts';
 import { unguardedUnits } from '../findings/unguarded-units.ts';
-import { unitsFinding } from '../plan/programs/unit-placement.ts';
+import { unitFault, unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
 import { leftOverSettings } from '../plan/settings/removed-settings.ts';
 import { switchedOff } from '../plan/switched-off.ts';
@@ -178,11 +177,7 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
     isSetUpOtherwise({ group }) ??
     (fault.reason === Reason.UnitsStopping ? slowStop(group, fault) : { ...fault, subject: name });
   const others = unitsOn(host).flatMap((unit) => {
-    if (unit.runsOnce !== true && unit.result !== 'watchdog' && !isCrashLooping(primary, unit.name))
-      return [];
-    const node = { ...primary, host: { ...host, units: [unit] }, activeUnits: [] };
-    const spec = { ...group.spec, units: [{ name: unit.name }] };
-    const finding = unitsFinding({ ...group, nodes: [node], spec }, node);
+    const finding = isHeld(group, unit.name) ? undefined : unitFault(primary, unit);
     return finding === undefined ? [] : { ...finding, subject: `${name}/${unit.name}` };
   });
   // UnitsNotRunning names all the programs that do not run, and any other reason only the first.

@@ -6,7 +6,7 @@ import { firstAmong } from '../../checklist.ts';
 import { joined, say } from '../../facts/advice.ts';
 import { howToUndrain, isVacated } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
-import { isBehindGate, isUnitDown, withoutLeftovers } from '../../facts/observation.ts';
+import { isBehindGate, isUnitDown, type UnitView, withoutLeftovers } from '../../facts/observation.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
 import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
 import { isCrashLooping, unitLog } from '../../facts/programs/unit-failures.ts';
@@ -92,7 +92,7 @@ export function startBeside(
     return [{ kind: 'startUnits', node: node.name, units: batch, proofs }];
   });
   if (held.length === 0) return { actions, ...blocked };
-  const loop = starts?.refusal === undefined ? crashLoop(group, node) : undefined;
+  const loop = starts?.refusal === undefined ? crashLoop(unitsToRun(group), node) : undefined;
   return { actions, blocked: { ...(loop ?? doNotStay(node, held, starts?.refusal)), retryInMs } };
 }
 
@@ -139,11 +139,24 @@ function cannotBeKeptRunning(node: string, unit: string): Finding {
   return { reason: Reason.UnitRunsOnce, message };
 }
 
-function crashLoop(group: Pick<GroupFacts, 'spec' | 'held'>, node: NodeFacts): Finding | undefined {
-  const names = unitsToRun(group).filter((name) => isCrashLooping(node, name));
+function crashLoop(units: readonly string[], node: NodeFacts): Finding | undefined {
+  const names = units.filter((name) => isCrashLooping(node, name));
   if (names.length === 0) return undefined;
   const advice = say`${names.join(', ')} on ${node.name} ${forCount(names.length, 'keeps', 'keep')} ending soon after each start. ${unitLog(node, names[0] ?? '')}`;
   return { reason: Reason.UnitsNotRunning, ...advice };
+}
+
+const endedByWatchdog = (node: NodeFacts, unit: string): Finding => ({
+  reason: Reason.ProgramHung,
+  ...say`${unit} hung on ${node.name}: it did not answer systemd's watchdog, which ended it. It is started again. ${unitLog(node, unit)}`,
+});
+
+/** What is wrong with one program itself, whatever the others do. */
+export function unitFault(node: NodeFacts, { name, runsOnce, result }: UnitView): Finding | undefined {
+  const loop = crashLoop([name], node);
+  if (isResting(node.memory, name)) return loop;
+  if (runsOnce === true) return cannotBeKeptRunning(node.name, name);
+  return loop ?? (result === 'watchdog' ? endedByWatchdog(node, name) : undefined);
 }
 
 /** Why the units do not all run beside the primary, or nothing. */
@@ -170,14 +183,10 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
   const once = units.find(({ runsOnce }) => runsOnce === true);
   if (once !== undefined) return cannotBeKeptRunning(name, once.name);
-  const unsteady = crashLoop(group, node) ?? stillStopping(node, group);
+  const unsteady = crashLoop(unitsToRun(group), node) ?? stillStopping(node, group);
   if (unsteady !== undefined) return unsteady;
   const stuck = units.find(({ result }) => result === 'watchdog');
-  if (stuck !== undefined)
-    return {
-      reason: Reason.ProgramHung,
-      ...say`${stuck.name} hung on ${name}: it did not answer systemd's watchdog, which ended it. It is started again. ${unitLog(node, stuck.name)}`,
-    };
+  if (stuck !== undefined) return endedByWatchdog(node, stuck.name);
   const waiting = units.filter((unit) => unit.state === 'starting' || unit.state === 'stopping');
   if (waiting.length > 0)
     return {
