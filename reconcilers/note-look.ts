@@ -61,14 +61,14 @@ export function noteLook(probed: GroupFacts): Memory {
 
 /** What is kept of each program's signs of life. Absent in a group without heartbeats. */
 function heartbeatsNow(
-  { spec, heartbeats, memory, absences, nodes: all }: GroupFacts,
+  { spec, reports, memory, absences, nodes: all }: GroupFacts,
   primary: string | undefined,
 ): Pick<Memory, 'heartbeats'> {
   const nodes = spec.nodes.map(({ name }) => name);
   const beside = all.find(({ name }) => name === primary);
   const noted = spec.units.flatMap(({ name, heartbeat }) => {
     const before = memory.heartbeats?.[name];
-    const view = heartbeats.find(({ unit }) => unit === name);
+    const view = reports.heartbeats?.find(({ unit }) => unit === name);
     if (heartbeat === undefined) return [];
     const hindrance =
       heartbeat.redis === undefined ? view?.hindrance : beside && whyKeyIsStuck(beside, before?.readAt ?? 0);

@@ -6,7 +6,6 @@ import type { Finding } from '../reasons.ts';
 import type { InForce } from './in-force.ts';
 import type { FenceMemory, NodeMemory, Progress } from './memory.ts';
 import type {
-  HeartbeatView,
   HostView,
   Observation,
   PrimaryView,
@@ -95,12 +94,8 @@ export interface GroupFacts
   readonly drained: readonly InForce[];
   /** What hosts have just said about their checks and files, by node. */
   readonly rehearsals: Readonly<Record<string, RehearsalView>>;
-  readonly pods?: Observation['pods'];
-  readonly restoreJob: Observation['restoreJob'];
   /** What the controller's other parts report. */
   readonly reports: Omit<Observation, 'nodes'>;
-  /** What the sources of the programs' heartbeats said last. */
-  readonly heartbeats: readonly HeartbeatView[];
   readonly problem: Finding | undefined;
   readonly commandOptions: readonly string[] | undefined;
   /** Why the plan is not carried out, for messages: 'the group is paused'. undefined: it is carried out. */

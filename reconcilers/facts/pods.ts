@@ -31,11 +31,11 @@ export function chartPodOf({ spec, host }: NodeFacts): (PodName & { readonly cla
 }
 
 /** Silence starts over with each new pod, and with any answer: even a refused connection comes from a running machine. */
-export function podAbsenceNow({ pods, now }: GroupFacts, node: NodeFacts): Pick<NodeMemory, 'podAbsence'> {
+export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pick<NodeMemory, 'podAbsence'> {
   const { podAbsence: before, previousView: last } = node.memory;
   if (node.data !== undefined) return before === undefined ? {} : { podAbsence: undefined };
   if (chartPodOf(node) === undefined) return {};
-  const pod = pods?.[node.name];
+  const pod = reports.pods?.[node.name];
   const uid = pod?.state === 'placed' ? pod.uid : undefined;
   const since = before?.uid === uid ? before?.silentSince : undefined;
   const silentSince = node.redis.state === 'silent' ? (since ?? now) : undefined;

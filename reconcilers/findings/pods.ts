@@ -25,13 +25,13 @@ const isUnresolved = ({ redis, isDnsSilent }: NodeFacts): boolean =>
 
 /** The pods' names end in a domain that is not the cluster's. That looks like lost machines, or like a fault of DNS. */
 export function unresolvedNames(group: GroupFacts): Found | undefined {
-  const { nodes, pods, status } = group;
+  const { nodes, reports, status } = group;
   const unresolved = nodes.filter(isUnresolved);
   if (unresolved.length === 0) return undefined;
   const reason = Reason.PodNameUnresolved;
   const recorded = status.findings?.find((one) => one.reason === reason);
   const advice =
-    pods === undefined
+    reports.pods === undefined
       ? recorded
       : (otherDomain(group, unresolved) ?? doubtfulDomain(group, recorded !== undefined));
   if (advice === undefined) return undefined;
@@ -42,9 +42,9 @@ export function unresolvedNames(group: GroupFacts): Found | undefined {
 
 const whereToSet = "the chart's value clusterDomain, or the end of each host in spec.nodes";
 
-function otherDomain({ pods }: GroupFacts, unresolved: readonly NodeFacts[]): string | undefined {
+function otherDomain({ reports }: GroupFacts, unresolved: readonly NodeFacts[]): string | undefined {
   for (const { name, spec } of unresolved) {
-    const [named, actual] = [domainIn(spec?.redis.host ?? ''), pods?.[name]?.clusterDomain];
+    const [named, actual] = [domainIn(spec?.redis.host ?? ''), reports.pods?.[name]?.clusterDomain];
     if (named !== undefined && actual !== undefined && named !== actual)
       return `The pods' host names do not resolve: they end in ${named}, but the cluster's DNS domain is ${actual}. Set ${whereToSet}, to ${actual}.`;
   }
@@ -52,9 +52,9 @@ function otherDomain({ pods }: GroupFacts, unresolved: readonly NodeFacts[]): st
 }
 
 /** A controller that does not know the cluster's domain waits until DNS must have learnt of a pod with an address. */
-function doubtfulDomain({ nodes, pods, now }: GroupFacts, isOnRecord: boolean): Advice | undefined {
+function doubtfulDomain({ nodes, reports, now }: GroupFacts, isOnRecord: boolean): Advice | undefined {
   const listed = nodes.find(({ name, memory }) => {
-    const place = pods?.[name];
+    const place = reports.pods?.[name];
     const isDue = isOnRecord || now - (memory.podAbsence?.silentSince ?? now) >= silentMs;
     return place?.state === 'placed' && place.clusterDomain === undefined && isDue;
   });
@@ -70,8 +70,8 @@ export function podLoss(group: GroupFacts, node: NodeFacts): Pick<Fault, 'machin
   const since = node.memory.podAbsence?.silentSince;
   if (since === undefined || node.isDrained) return undefined;
   const recorded = faultOn(group.status, node.name, Reason.PodLost);
-  if (group.pods === undefined) return recorded;
-  const place = group.pods[node.name];
+  if (group.reports.pods === undefined) return recorded;
+  const place = group.reports.pods[node.name];
   if (place?.state === 'absent')
     return recorded !== undefined || group.now - since >= absentMs ? {} : undefined;
   // A pod that Kubernetes finds ready is only out of the controller's reach.
@@ -109,16 +109,16 @@ const machineSteps = (pod: string, machine: string): Advice =>
   say`The pod ${pod} on the Kubernetes node ${machine} stays unreachable. If that node is lost, Kubernetes does not replace the pod by itself.\nOnly if the machine is powered off, release its pods and volumes: ${outOfService(machine)}\nA network volume then follows the new pod. Remove the taint before the machine returns.`;
 
 function sharedMachines(group: GroupFacts): Finding | undefined {
-  const { pods, nodes, now } = group;
+  const { reports, nodes, now } = group;
   const reason = Reason.PodsShareNode;
   const recorded = group.status.findings?.find((one) => one.reason === reason);
   // A pod that restarts usually returns to its node.
   const isRestarting = ({ name, memory }: NodeFacts): boolean =>
-    pods?.[name]?.state === 'absent' && now - (memory.redisDownSince ?? now) < absentMs;
-  if (recorded !== undefined && (pods === undefined || nodes.some(isRestarting)))
+    reports.pods?.[name]?.state === 'absent' && now - (memory.redisDownSince ?? now) < absentMs;
+  if (recorded !== undefined && (reports.pods === undefined || nodes.some(isRestarting)))
     return { reason, message: recorded.message };
-  if (pods === undefined) return undefined;
-  const placed = Object.entries(pods).flatMap(([name, pod]) =>
+  if (reports.pods === undefined) return undefined;
+  const placed = Object.entries(reports.pods).flatMap(([name, pod]) =>
     pod.state === 'placed' && pod.machine !== undefined ? [{ name, machine: pod.machine }] : [],
   );
   const facts = [...Map.groupBy(placed, ({ machine }) => machine)]

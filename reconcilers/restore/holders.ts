@@ -22,7 +22,7 @@ export const membersOf = ({ nodes }: GroupFacts, { members }: Restore): NodeFact
 const supplierMs = 30_000;
 
 export function jobOf(
-  { restoreJob, overrides, now, wall }: GroupFacts,
+  { reports: { restoreJob }, overrides, now, wall }: GroupFacts,
   restore: Restore,
 ): RestoreJob | undefined {
   const key = jobKey(restore);

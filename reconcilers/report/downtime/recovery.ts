@@ -12,7 +12,7 @@ import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 /** Writes work and the programs run. The outage ends with the last heartbeat that is due, or else with their start. */
 export function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
   const { unitRuns, run } = primary.memory;
-  const { memory, heartbeats, now, wall } = pass;
+  const { memory, reports, now, wall } = pass;
   const began = instantOf(wall, outage.startTime);
   const resumed = instantOf(wall, outage.writesResumeTime ?? outage.startTime);
   // A new controller has not seen the start that its predecessor recorded.
@@ -43,7 +43,7 @@ export function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outa
     // A source that failed with the writes gets its time to answer from their return.
     const goodAt = Math.max(known?.goodAt ?? now, resumed);
     if (isUnreadable({ goodAt }, heartbeat, now)) return [];
-    const view = heartbeats.find(({ unit }) => unit === name);
+    const view = reports.heartbeats?.find(({ unit }) => unit === name);
     // A key without a timestamp outlives the program that wrote it.
     const isLeftOver = heartbeat.redis !== undefined && view !== undefined && view.beatAt === view.readAt;
     if (isLeftOver && outage.unitsStartTime === undefined && startOf(name) >= began) return [];

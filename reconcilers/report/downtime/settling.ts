@@ -64,7 +64,7 @@ function isAwaited({ verdict }: Reported, node: NodeFacts): boolean {
 }
 
 function secondsFor({ group, before }: Reported, node: NodeFacts): number {
-  const { status, pods } = group;
+  const { status, reports } = group;
   if (isMovingData(group, node) || status.restores?.open !== undefined) return dataSeconds;
   const recorded = before.nodes?.find(({ name }) => name === node.name);
   const isExpected =
@@ -72,13 +72,13 @@ function secondsFor({ group, before }: Reported, node: NodeFacts): number {
     // Such as turning TLS on, after which no node answers until it has restarted.
     (recorded.reachable && isNewSpec(before, status)) ||
     node.isLeaving ||
-    pods?.[node.name]?.state === 'absent' ||
+    reports.pods?.[node.name]?.state === 'absent' ||
     (status.transition !== undefined && isPlanned(status.transition));
   return isExpected ? startSeconds : recoverySeconds;
 }
 
-function needOfPod({ pods }: GroupFacts, { name, data, redis }: NodeFacts): Need[] {
-  const pod = pods?.[name];
+function needOfPod({ reports }: GroupFacts, { name, data, redis }: NodeFacts): Need[] {
+  const pod = reports.pods?.[name];
   const lacksRedis =
     pod?.state === 'placed' && !pod.isReady && data === undefined && redis.state !== 'loading';
   return lacksRedis ? [{ subject: `${name}/redis`, seconds: processSeconds }] : [];
