@@ -76,7 +76,8 @@ export function reconcile(situation: Situation): Decision {
   const changed = withStatus(group, plan.opened ?? statusAfter(situation, { group, verdict, plan }));
   const outcome = withSnapshotQuestion(changed, { verdict, plan, asked: situation.overrides });
   const ordered = withMemory(group, fencesAfter(group, plan.actions, situation.status));
-  const planned = { group: withRepetitions(ordered, plan, outcome), verdict, plan, outcome };
+  const counted = withMemory(ordered, repetitionsAfter(ordered, plan, epochOf(outcome)));
+  const planned = { group: counted, verdict, plan, outcome };
   return decision(situation, planned, report(situation, planned));
 }
 
@@ -95,11 +96,6 @@ function gatherFacts(situation: Situation): GroupFacts {
 
 const advanceRecordedWork = (facts: GroupFacts): GroupFacts =>
   recordedWork.reduce((group, step) => withStatus(group, step(group)), facts);
-
-function withRepetitions(group: GroupFacts, plan: Plan, outcome: Status): GroupFacts {
-  const memory = repetitionsAfter(group, plan, epochOf(outcome));
-  return memory === group.memory ? group : { ...group, memory };
-}
 
 function report(situation: Situation, { group, verdict, plan, outcome }: Planned): Status {
   const after = withStatus(group, outcome);

@@ -20,7 +20,7 @@ export const drillSpec = z.strictObject({
     .describe('Time limit. A drill that exceeds it fails, and stops at a safe point.'),
 });
 
-const drillSteps = ['Watch', 'Strike', 'TakeOver', 'Restore', 'Return'] as const;
+export const drillSteps = ['Watch', 'Strike', 'TakeOver', 'Restore', 'Return'] as const;
 export type DrillStep = (typeof drillSteps)[number];
 
 const seconds = z.number().min(0).describe('How long it took');

@@ -1,4 +1,4 @@
-import type { PrimaryView, ServerView } from './observation.ts';
+import { acknowledging, type PrimaryView, type ServerView } from './observation.ts';
 
 /** An isolated primary refuses writes after this long (redis.conf: min-replicas-max-lag). */
 export const maxLagSeconds = 3;
@@ -66,3 +66,7 @@ export const refusesAlone = (view: PrimaryView): boolean => isAtLeast('fenced', 
 
 /** Whether its watchdog, its start or the controller has closed it. */
 export const refusesAll = (view: PrimaryView): boolean => isAtLeast('closedByWatchdog', view);
+
+/** A primary that refuses writes now, since too few replicas acknowledge them. */
+export const isFenced = (view: ServerView | undefined): boolean =>
+  view?.role === 'primary' && acknowledging(view, maxLagSeconds) < requiredReplicas(view);

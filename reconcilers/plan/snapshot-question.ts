@@ -33,7 +33,7 @@ export function isGivenUp(group: GroupFacts, node: string, primary: string): boo
   return (group.overrides.acceptDataOf?.epoch ?? 0) >= question.epoch;
 }
 
-interface Decided {
+export interface Decided {
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
   /** Everything in the operator's annotations, including expired answers. */

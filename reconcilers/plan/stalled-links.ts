@@ -1,4 +1,5 @@
 import type { EffectOf } from '../action.ts';
+import { isFull } from '../facts/clients/turned-away.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { fastestPace } from '../facts/last-seen.ts';
@@ -6,13 +7,9 @@ import type { PrimaryView } from '../facts/observation.ts';
 import { isStalled, lagBytes } from '../facts/replication/replication-link.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { mayRunCommands } from '../facts/replication/server-abilities.ts';
+import type { Plan } from './plan.ts';
 
 type Reconnect = EffectOf<'reconnectReplica'>;
-
-interface StalledLinks {
-  readonly actions: readonly Reconnect[];
-  readonly retryInMs?: number;
-}
 
 /** The backlog must have room for this many seconds of further writes, and for at least this share of its size. */
 const spareSeconds = 3;
@@ -24,7 +21,7 @@ const healedCheckMs = 250;
  * After a partition, TCP's retransmission backoff keeps a replication link idle for up to as long again. A new connection
  * resumes at once. The old one buffers more than the backlog does, so it is closed only when a partial resync can follow.
  */
-export function reconnectStalled(group: GroupFacts, primary: NodeFacts): StalledLinks {
+export function reconnectStalled(group: GroupFacts, primary: NodeFacts): Plan {
   const resumable = group.nodes.flatMap((node) => {
     const action = reconnection(group, node, primary);
     return action === undefined ? [] : [{ action, isHealed: node.reachesPrimary }];
@@ -61,6 +58,4 @@ export function couldReconnect(node: NodeFacts, source: NodeFacts): boolean {
 }
 
 /** A primary that cannot save answers a replica's handshake with MISCONF. */
-function acceptsReplica({ diskFailing, clients = 0, replicas, config }: PrimaryView): boolean {
-  return !diskFailing && clients + replicas.length < Number(config.maxclients ?? Number.POSITIVE_INFINITY);
-}
+const acceptsReplica = (primary: PrimaryView): boolean => !primary.diskFailing && !isFull(primary);

@@ -22,7 +22,7 @@ import { isStale } from './stale-primary.ts';
  * A failover that is due now. Without `to` it is checked in advance, for FailoverReady. Without `from` as well: no primary is
  * known.
  */
-interface Failover {
+export interface Failover {
   readonly group: GroupFacts;
   readonly from: NodeFacts | undefined;
   readonly to?: NodeFacts;

@@ -20,7 +20,7 @@ import { isSameFinding } from '../findings/reported.ts';
 import { whyNotWritten } from '../findings/settings.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { tooSmallFor, whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
-import { passingGuards, policyGuards } from '../primary/guards.ts';
+import { type Failover, passingGuards, policyGuards } from '../primary/guards.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { doesNotListen, isSetUpOtherwise, isTaken } from './address-findings.ts';
 import { besideStandby, lostStandby, type Place, unfenced } from './fencing-readiness.ts';
@@ -28,19 +28,12 @@ import { afterReconnect, loginFindings } from './login-findings.ts';
 import { whyNotRehearsed } from './rehearsal-findings.ts';
 import { whyNotWarm } from './warm-findings.ts';
 
-/** A failover away from the present primary, checked in advance. */
-interface Rehearsal {
-  readonly group: GroupFacts;
-  /** undefined: none is known. */
-  readonly from: NodeFacts | undefined;
-}
-
 type Checks<Input> = (input: Input) => Finding | readonly Finding[] | undefined;
 
 /** Runs a check on some nodes. Each is the default subject of its findings. */
 const on =
   (isChosen: (isPrimary: boolean) => boolean) =>
-  (check: Checks<Place & Rehearsal>): Checks<Rehearsal> =>
+  (check: Checks<Place & Failover>): Checks<Failover> =>
   ({ group, from }) => {
     let all: Finding[] | undefined;
     for (const node of group.nodes) {
@@ -65,7 +58,7 @@ const eachUnit =
       return finding === undefined ? [] : { subject: `${node.name}/${unit.name}`, ...finding };
     });
 
-const isPaused: Check<Rehearsal> = ({ group }) =>
+const isPaused: Check<Failover> = ({ group }) =>
   group.spec.paused
     ? {
         reason: Reason.Paused,
@@ -73,7 +66,7 @@ const isPaused: Check<Rehearsal> = ({ group }) =>
       }
     : undefined;
 
-const somebodyTakesOver: Checks<Rehearsal> = ({ group, from }) => {
+const somebodyTakesOver: Checks<Failover> = ({ group, from }) => {
   if (from === undefined) return { reason: Reason.NoPrimaryKnown, message: 'No primary is known.' };
   const findings = othersThan(group.nodes, from).map((node) => {
     const finding =
@@ -245,7 +238,7 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
 };
 
 /** A login that fails is an obstacle if there would be a further one without the connection that hides it. */
-const hiddenByConnections: Checks<Rehearsal> = ({ group, from }) => {
+const hiddenByConnections: Checks<Failover> = ({ group, from }) => {
   const { failedLogins, ...reports } = group.reports;
   if (failedLogins === undefined) return undefined;
   // A primary that cannot be used is never judged dead (primary/analysis.ts).
@@ -258,7 +251,7 @@ const hiddenByConnections: Checks<Rehearsal> = ({ group, from }) => {
 };
 
 /** In order of importance. */
-const checks: readonly Checks<Rehearsal>[] = [
+const checks: readonly Checks<Failover>[] = [
   isPaused,
   ...policyGuards,
   somebodyTakesOver,

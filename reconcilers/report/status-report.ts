@@ -24,7 +24,6 @@ import { integrityOnRecord } from '../facts/replication/integrity.ts';
 import { addressesOnRecord } from '../facts/replication/node-addresses.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts';
-import type { Overrides } from '../facts/situation.ts';
 import { fencesOnRecord } from '../fencing/fence-orders.ts';
 import { effectiveLease } from '../fencing/lease.ts';
 import { currentFences } from '../fencing/proofs.ts';
@@ -36,8 +35,8 @@ import { turnsAwayAfterRestart } from '../plan/replaced-primary.ts';
 import { unsavedNodes } from '../plan/settings/config-files.ts';
 import { passwordRotation } from '../plan/settings/password-rotation.ts';
 import { settingsOnRecord } from '../plan/settings/removed-settings.ts';
+import type { Decided } from '../plan/snapshot-question.ts';
 import { withPruningMarks } from '../plan/snapshot-retention.ts';
-import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { whyUnverified } from '../primary/stale-primary.ts';
 import { endedCommands, expiredOverrides } from '../requests/expired-overrides.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
@@ -46,13 +45,6 @@ import { conditionsOf } from './conditions.ts';
 import { hungOnRecord, unitExits, workingHeartbeats } from './hung-units.ts';
 import { neededMembers } from './needed-nodes.ts';
 import { primarySight } from './primary-sight.ts';
-
-interface Decided {
-  readonly verdict: PrimaryVerdict;
-  readonly plan: Plan;
-  /** Everything in the operator's annotations, including expired answers. */
-  readonly asked: Overrides;
-}
 
 /** Status as it should read now: the record, with everything that this pass found and plans. */
 export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decided): Status {

@@ -1,9 +1,9 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
-import { maxLagSeconds, requiredReplicas } from '../facts/closed-to-writes.ts';
+import { isFenced } from '../facts/closed-to-writes.ts';
 import { nodeAt } from '../facts/derive.ts';
-import { acknowledging, type NodeObservation, type ServerView } from '../facts/observation.ts';
+import type { NodeObservation, ServerView } from '../facts/observation.ts';
 import { hears } from '../facts/replication/replication-link.ts';
 import { Reason } from '../reasons.ts';
 import { recordedRival } from '../report/unconnected.ts';
@@ -48,7 +48,7 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
       isPortClosed:
         (dropsConnections(redis) ? recorded?.reason : (redis?.state ?? recorded?.reason)) === 'refused',
       isForeign: hasForeignAddress({ spec, status, probe }, name),
-      isFenced: view !== undefined && lacksReplicas(view),
+      isFenced: isFenced(view),
       view,
       recorded,
     };
@@ -76,9 +76,4 @@ function hasForeignAddress({ spec, status, probe }: Knowledge, node: string): bo
     nodeAt(redis, spec) === node &&
     hears(redis, spec.failover);
   return probe.some(({ name, redis }) => name === node && 'isForeign' in redis) && !probe.some(hearsIt);
-}
-
-function lacksReplicas(view: ServerView): boolean {
-  if (view.role !== 'primary') return false;
-  return acknowledging(view, maxLagSeconds) < requiredReplicas(view);
 }

@@ -1,4 +1,4 @@
-import type { DrillKind, DrillStep } from '../../crd/spec/drill-spec.ts';
+import { type DrillKind, type DrillStep, drillSteps } from '../../crd/spec/drill-spec.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
 
@@ -8,13 +8,11 @@ import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
  * way is done (drill/drill-progress.ts). What it wants done is a request for a primary (primary/request.ts) or a strike
  * (plan/plan-for.ts); everything else is what the controller does anyway.
  */
-const withFailover: readonly DrillStep[] = ['Watch', 'Strike', 'TakeOver', 'Restore', 'Return'];
-
 export const stepsOf: Readonly<Record<DrillKind, readonly DrillStep[]>> = {
   switchover: ['Watch', 'TakeOver', 'Return'],
-  'kill-redis': withFailover,
+  'kill-redis': drillSteps,
   'kill-programs': ['Watch', 'Strike', 'Restore'],
-  'power-off': withFailover,
+  'power-off': drillSteps,
 };
 
 /** Whether a change of primary was made by a drill, on purpose. */

@@ -10,7 +10,7 @@ import { hasUnitEnded } from '../process-evidence.ts';
 export const turnsControllerAway = (redis: RedisView): boolean =>
   redis.state === 'unauthorised' || (redis.state === 'unusable' && redis.sameServerAs === undefined);
 
-function isFull(view: ServerView): boolean {
+export function isFull(view: ServerView): boolean {
   const replicas = view.role === 'primary' ? view.replicas.length : 0;
   return (view.clients ?? 0) + replicas >= Number(view.config.maxclients ?? Number.POSITIVE_INFINITY);
 }

@@ -2,11 +2,11 @@
 
 import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import { maxLagSeconds, requiredReplicas } from '../../facts/closed-to-writes.ts';
+import { isFenced } from '../../facts/closed-to-writes.ts';
 import { conditionOf } from '../../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import type { Memory } from '../../facts/memory.ts';
-import { acknowledging, isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts';
+import { isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts';
 import { processEvidence } from '../../facts/process-evidence.ts';
 import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
@@ -54,9 +54,6 @@ const hasGap = (pass: Pass, heardAt = Number.NEGATIVE_INFINITY, probedAt = pass.
 export const isHostBack = (pass: Pass, node: string): boolean =>
   isBack(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
 
-export const isFenced = ({ primary }: NodeFacts): boolean =>
-  primary !== undefined && acknowledging(primary, maxLagSeconds) < requiredReplicas(primary);
-
 /** The primary may be serving its clients in these states, although the controller cannot use it. */
 const unproven: readonly string[] = [
   Reason.PrimaryNotAnswering,
@@ -79,7 +76,7 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
     return lost(analysis.reason);
   // The controller lifts a write fence sooner than a trial write can show it.
   const isFirstAnswer = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
-  if (isFenced(primary) && (isFirstAnswer || lacksWrites(pass.before.outage)))
+  if (isFenced(primary.data) && (isFirstAnswer || lacksWrites(pass.before.outage)))
     return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
   const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefSeconds);
   if (block === undefined) return undefined;

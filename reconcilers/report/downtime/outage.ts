@@ -1,7 +1,7 @@
 import { mapStrings } from '../../../crd/mask.ts';
 import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import { hasTooFewReplicas } from '../../facts/closed-to-writes.ts';
+import { hasTooFewReplicas, isFenced } from '../../facts/closed-to-writes.ts';
 import { isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
 import { withInternal } from '../../facts/internal.ts';
@@ -16,7 +16,6 @@ import { stoppedSeconds } from '../change-lines.ts';
 import {
   type Fault,
   isBack,
-  isFenced,
   isHostBack,
   lacksWrites,
   lastAliveAt,
@@ -82,7 +81,8 @@ function amendedOutage(pass: Pass): Outage | undefined {
   if (!isKnown) outage = withStop(pass, outage, { ...stop, since, atLeast: true });
   else if (since < instantOf(wall, writesStopTime) - slackMs && outage.earlierStopSeconds === undefined)
     outage = { ...outage, writesStopTime: stamp(wall, since) };
-  const isOverUnseen = lacksWrites(outage) && (!isKnown || isBack(pass)) && node.primary && !isFenced(node);
+  const isOverUnseen =
+    lacksWrites(outage) && (!isKnown || isBack(pass)) && node.primary && !isFenced(node.data);
   return isOverUnseen ? resumedUnseen(pass, outage, stop.until) : outage;
 }
 
