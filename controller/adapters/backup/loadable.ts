@@ -1,5 +1,4 @@
 import { plural } from '../../../crd/text/plural.ts';
-import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { failureAt } from './failures.ts';
 import type { RdbSummary } from './rdb/read-rdb.ts';
@@ -34,19 +33,9 @@ function whyTooOld({ flavor, version, writer }: RdbSummary, server: string): str
   return `runs ${server}, but RDB version ${version} needs ${flavor} ${first} or later`;
 }
 
-const probes = 10;
-
-/** One timeout says nothing about the node. */
-async function patientView({ redis }: GroupNode): Promise<RedisView> {
-  for (let probe = 1; ; probe += 1) {
-    const view = await redis.observe();
-    if (view.state !== 'silent' || probe === probes) return view;
-  }
-}
-
 /** Why the node would reject this RDB file. Throws UnderstudyError. */
 export async function whyNotLoadable(summary: RdbSummary, node: GroupNode): Promise<string | undefined> {
-  const view = await patientView(node);
+  const view = await node.redis.observe();
   if (view.state !== 'answers') return `Redis on ${node.name} is unavailable.`;
   const tooOld = view.version === undefined ? undefined : whyTooOld(summary, view.version);
   if (tooOld !== undefined) return `${node.name} ${tooOld}.`;

@@ -13,6 +13,7 @@ import { whyNotLoadable } from '../../../../controller/adapters/backup/loadable.
 import { type Backup, isGood } from '../../../../controller/adapters/backup/manifest.ts';
 import { inspectRdb, type RdbSummary } from '../../../../controller/adapters/backup/rdb/read-rdb.ts';
 import { takeBackup } from '../../../../controller/adapters/backup/take-backup.ts';
+import { patientNode } from '../../../../controller/adapters/restore/restore-jobs.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import { propertyRuns } from '../../../properties/property-runs.ts';
 import { putRedisOnPath } from '../../../support/redis/redis-binary.ts';
@@ -93,7 +94,10 @@ test('a node is checked for the version, databases and modules that a file needs
   await stage.backUp();
   const summary = await inspectRdb((await stage.latest()).open());
   const why = async (change: Partial<RdbSummary>): Promise<string> =>
-    (await whyNotLoadable({ ...summary, ...change }, stage.nodes[1] as GroupNode)) ?? 'loadable';
+    (await whyNotLoadable(
+      { ...summary, ...change },
+      patientNode(stage.nodes[1] as GroupNode, new AbortController().signal),
+    )) ?? 'loadable';
   assert.equal(await why({}), 'loadable');
   t.mock.method((stage.nodes[1] as GroupNode).redis, 'observe', async () => ({ state: 'silent' }), {
     times: 2,
