@@ -116,3 +116,15 @@ export function closeNode({ redis, host, pulled, fence }: GroupNode): void {
   pulled?.close();
   fence?.close();
 }
+
+/** Reads settings over a connection of its own. One that the server does not know is undefined. Rejects if it cannot ask. */
+export async function settingsOf(
+  node: Pick<GroupNode, 'direct'>,
+  names: readonly string[],
+): Promise<(string | undefined)[]> {
+  const client = node.direct?.();
+  if (client === undefined) throw new Error('no access to its settings');
+  const asked = names.map((name) => client.callBuffer('CONFIG', 'GET', name) as Promise<Buffer[]>);
+  const pairs = await Promise.all(asked).finally(() => client.disconnect());
+  return pairs.map(([, value]) => value?.toString());
+}

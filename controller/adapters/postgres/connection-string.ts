@@ -1,6 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { type ConnectionOptions, checkServerIdentity, type SecureVersion } from 'node:tls';
 import { attempt, codeOf } from '../../ports/error-code.ts';
+import { splitAt } from '../../ports/files/split-at.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { flawOf } from './keywords.ts';
 import { type ConnectionParameters, protectionOf, requestedSslMode } from './protection.ts';
@@ -126,11 +127,6 @@ function fromUri(text: string): readonly Entry[] {
     decoded(name),
     decoded(name === 'options' ? value.replaceAll('+', ' ') : value),
   ]);
-}
-
-function splitAt(text: string, separator: string): Entry {
-  const at = text.indexOf(separator);
-  return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
 }
 
 /** A % that starts no escape stands for itself. */

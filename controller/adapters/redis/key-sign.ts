@@ -1,6 +1,6 @@
 import type { Reply } from '../../ports/redis-node.ts';
 import { type SignOfLife, unreadable } from '../../ports/sign-of-life.ts';
-import { type Answer, list } from './answers.ts';
+import { type Answer, errorOf, list } from './answers.ts';
 
 /** A key of a type without a text, such as a hash, exists all the same. */
 const otherType = /^WRONGTYPE/;
@@ -14,9 +14,7 @@ const firstInMs = 1e11;
 export function signInKey([time, exists, held]: readonly Answer[]): Reply<SignOfLife> {
   const refusal = [time, exists].find((answer) => answer === undefined || 'error' in answer);
   if (time === undefined || exists === undefined || held === undefined || refusal !== undefined)
-    return unreadable(
-      `Redis refuses to read the key: ${refusal === undefined ? 'no answer' : textOfError(refusal)}`,
-    );
+    return unreadable(`Redis refuses to read the key: ${errorOf(refusal) || 'no answer'}`);
   if ('value' in exists && Number(exists.value) === 0) return { kind: 'done', value: {} };
   if ('error' in held)
     return otherType.test(held.error) ? justNow : unreadable(`Redis refuses to read the key: ${held.error}`);
@@ -25,8 +23,6 @@ export function signInKey([time, exists, held]: readonly Answer[]): Reply<SignOf
   const [seconds = 0, microseconds = 0] = list(time).map(Number);
   return { kind: 'done', value: { ageSeconds: seconds + microseconds / 1e6 - at, stamp: at } };
 }
-
-const textOfError = (answer: Answer): string => ('error' in answer ? answer.error : 'no answer');
 
 /** The time (s) that a value holds; undefined: it holds something else. */
 function timeIn(text: string): number | undefined {

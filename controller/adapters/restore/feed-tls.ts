@@ -6,7 +6,7 @@ import { duplexPair } from 'node:stream';
 import { connect, createSecureContext, type SecureContextOptions, TLSSocket } from 'node:tls';
 import type { RestoreFailure } from '../../../crd/requests/restore-request.ts';
 import { codeOf, wordsOf } from '../../ports/error-code.ts';
-import type { GroupNode } from '../../ports/group-nodes.ts';
+import { type GroupNode, settingsOf } from '../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { answersPlainly } from '../redis/transport/port-checks.ts';
@@ -49,7 +49,7 @@ export async function feedTls(
 ): Promise<SecureContextOptions | undefined> {
   const { tls, config } = terms.group.spec.redis;
   if (tls === undefined) return undefined;
-  const speaksTls = await settingsOf(node, 'tls-replication').then(
+  const speaksTls = await settingsOf(node, ['tls-replication']).then(
     ([value]) => value === 'yes',
     () => config['tls-replication'] !== 'no',
   );
@@ -89,7 +89,7 @@ async function localIdentity(terms: Terms, ca: SecureContextOptions['ca']): Prom
     if (route === undefined || (route.local !== route.remote && !isLoopback(route.remote))) continue;
     try {
       const names = ['dir', 'tls-cert-file', 'tls-key-file', 'tls-key-file-pass'];
-      const [dir = '', certFile = '', keyFile = '', passphrase] = await settingsOf(node, ...names);
+      const [dir = '', certFile = '', keyFile = '', passphrase = ''] = await settingsOf(node, names);
       const [cert, key] = [await pemIn(resolve(dir, certFile)), await pemIn(resolve(dir, keyFile))];
       return await verified({ cert, key, passphrase, ca });
     } catch (cause) {
@@ -107,17 +107,6 @@ async function localIdentity(terms: Terms, ca: SecureContextOptions['ca']): Prom
 async function pemIn(file: string): Promise<Buffer> {
   const found = await stat(file);
   return found.isFile() && found.size <= maxPemBytes ? readFile(file) : Buffer.alloc(0);
-}
-
-async function settingsOf({ direct }: GroupNode, ...names: readonly string[]): Promise<string[]> {
-  const client = direct?.();
-  try {
-    // Redis 6.2 takes one name at a time.
-    const replies = await Promise.all(names.map((name) => client?.callBuffer('CONFIG', 'GET', name)));
-    return replies.map((reply) => String((reply as Buffer[])[1] ?? ''));
-  } finally {
-    client?.disconnect();
-  }
 }
 
 /** Rejects unless a handshake in memory passes a replica's checks: the key, the chain, the dates and the purpose, but no name. */

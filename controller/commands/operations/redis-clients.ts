@@ -2,6 +2,7 @@ import { serviceOf } from '../../../reconcilers/adopt/programs.ts';
 import { remoteText } from '../../adapters/hosts/ssh/remote-text.ts';
 import { isGuardUser } from '../../adapters/redis/guard/guard-users.ts';
 import type { DirectClient } from '../../ports/direct-client.ts';
+import { splitAt } from '../../ports/files/split-at.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
 /** A program that is connected to the Redis of a node, or was refused there. */
@@ -21,9 +22,7 @@ type Fields = Readonly<Record<string, string>>;
 
 /** CLIENT LIST and ACL LOG describe a client alike: `id=7 addr=10.0.0.1:4242 name= age=12 … user=default`. */
 const fieldsOf = (line: string): Fields =>
-  Object.fromEntries(
-    line.split(' ').map((word) => [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)]),
-  );
+  Object.fromEntries(line.split(' ').map((word) => splitAt(word, '=')));
 
 /** Replicas and controllers, this command too, are no programs. */
 const isProgram = ({ flags = '', name = '', user }: Fields): boolean =>

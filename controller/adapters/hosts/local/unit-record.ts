@@ -1,4 +1,5 @@
 import { renameSync, writeFileSync } from 'node:fs';
+import { splitAt } from '../../../ports/files/split-at.ts';
 import { readOrAbsent } from '../../files/stamp.ts';
 import type { ProcessId } from './process-stat.ts';
 
@@ -32,7 +33,7 @@ export interface UnitRecord {
 export function readRecord(path: string): UnitRecord | undefined {
   const text = readOrAbsent(path);
   if (text === undefined) return undefined;
-  const fields = new Map(text.split('\n').map((line) => splitAt(line)));
+  const fields = new Map(text.split('\n').map((line) => splitAt(line, '=')));
   const phase = phases.find((known) => known === fields.get('phase'));
   const supervisor = processOf(fields.get('supervisor'));
   if (phase === undefined || supervisor === undefined) return undefined;
@@ -74,11 +75,6 @@ function lastOf(text: string | undefined): Pick<UnitRecord, 'last'> {
   return {
     last: { code: Number(code), ranSeconds: Number(ended) - Number(began), isAsked: asked !== undefined },
   };
-}
-
-function splitAt(line: string): [string, string] {
-  const at = line.indexOf('=');
-  return [line.slice(0, at), line.slice(at + 1)];
 }
 
 function numberOf(text: string | undefined): number | undefined {

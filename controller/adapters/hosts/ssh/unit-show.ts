@@ -1,5 +1,6 @@
 import type { UnitState, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { mayRun } from '../../../../reconcilers/fencing/units-set-up.ts';
+import { splitAt } from '../../../ports/files/split-at.ts';
 import { parseTimeSpan } from '../../time/time-span.ts';
 
 /** ActiveState of systemd (org.freedesktop.systemd1.Unit); what it may be in later versions counts as unsettled. */
@@ -27,7 +28,7 @@ const absent = new Set(['not-found', 'masked', 'bad-setting', 'error', 'stub']);
  * for an alias. `uptime`: seconds since boot at that moment. undefined when the lines are no such thing.
  */
 export function unitView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
-  const values = new Map(lines.map((line) => split(line)));
+  const values = new Map(lines.map((line) => splitAt(line, '=')));
   const [load, active] = [values.get('LoadState'), values.get('ActiveState')];
   if (load === undefined || active === undefined) return undefined;
   const running = (Object.hasOwn(states, active) ? states[active] : undefined) ?? 'stopping';
@@ -76,11 +77,6 @@ function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'tellsReady
 
 const shownValue = (lines: readonly string[], key: string): string | undefined =>
   lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
-
-function split(line: string): [string, string] {
-  const at = line.indexOf('=');
-  return at < 0 ? [line, ''] : [line.slice(0, at), line.slice(at + 1)];
-}
 
 function lifeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'life'> {
   const life = count(values.get('MainPID')) ?? 0;

@@ -10,9 +10,10 @@ import {
   statSync,
   writeSync,
 } from 'node:fs';
+import { type FileHandle, lstat, open, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { attempt } from '../../../ports/error-code.ts';
+import { attempt, codeOf } from '../../../ports/error-code.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
 /** How often to try for the lock: a process that only checks whether it is taken holds it for a moment. */
@@ -85,5 +86,23 @@ async function tryLock(file: number): Promise<boolean> {
     return code === 0;
   } catch (cause) {
     throw new UnderstudyError('NotSupported', 'flock is missing: apt-get install util-linux.', { cause });
+  }
+}
+
+/** A change takes milliseconds, so a file that is older than this was left by a killed process. */
+const staleMs = 5_000;
+
+/** Creates a file that serves as a lock until it is removed or renamed: whoever comes second waits. */
+export async function openExclusively(path: string): Promise<FileHandle> {
+  for (;;) {
+    try {
+      return await open(path, 'wx', 0o600);
+    } catch (error) {
+      if (codeOf(error) !== 'EEXIST') throw error;
+      const held = await lstat(path).catch(() => undefined);
+      if (held !== undefined && Math.abs(Date.now() - held.mtimeMs) > staleMs)
+        await rm(path, { force: true });
+      await delay(10);
+    }
   }
 }

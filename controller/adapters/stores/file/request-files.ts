@@ -1,7 +1,6 @@
 import { constants, existsSync, realpathSync } from 'node:fs';
-import { access, lstat, open, readFile, rm } from 'node:fs/promises';
+import { access, lstat, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { formatProblem } from '../../../../crd/parse.ts';
@@ -11,14 +10,11 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { writeDurably } from '../../files/durable-write.ts';
 import { findStateDir } from './find-state.ts';
 import { readGroupFile } from './group-text.ts';
-import { folderLockName, lockNameOf } from './lock-file.ts';
+import { folderLockName, lockNameOf, openExclusively } from './lock-file.ts';
 import { applyOverlay, mergeOverlays, type Overlay, overlaySchema, withValue } from './request-overlay.ts';
 import { createDefaultStateDir, serversOf, sharesServer } from './state-dir.ts';
 
 const fileSchema = z.object({ servers: z.array(z.string()), requests: overlaySchema });
-
-/** A change takes milliseconds, so a lock that is older than this was left by a killed process. */
-const staleLockMs = 5_000;
 
 /**
  * A group's requests are stored in the state directory, which survives Git, and beside its file, where a user without
@@ -53,20 +49,6 @@ export async function readRequests(
   return { overlay: mergeOverlays(overlays), damaged: overlays.length === 0 ? damaged : undefined };
 }
 
-async function lock(path: string): Promise<void> {
-  for (;;) {
-    try {
-      return await (await open(path, 'wx', 0o600)).close();
-    } catch (error) {
-      if (codeOf(error) !== 'EEXIST') throw error;
-      const held = await lstat(path).catch(() => undefined);
-      if (held !== undefined && Math.abs(Date.now() - held.mtimeMs) > staleLockMs)
-        await rm(path, { force: true });
-      await delay(10);
-    }
-  }
-}
-
 /** Changes the requests under a lock; `change` gives undefined to leave them. Returns the error of each copy not written. */
 export async function updateRequests(
   place: RequestPlace,
@@ -80,7 +62,7 @@ export async function updateRequests(
       try {
         // Resolved, so that the lock is removed from the same folder after a link swap.
         const path = `${realpathSync(dirname(file))}${file.slice(dirname(file).length)}.lock.tmp`;
-        if (!locks.has(path)) await lock(path);
+        if (!locks.has(path)) await (await openExclusively(path)).close();
         locks.add(path);
       } catch (error) {
         errors.set(file, error);

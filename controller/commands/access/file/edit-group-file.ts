@@ -1,10 +1,10 @@
 import type { Stats } from 'node:fs';
-import { type FileHandle, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
+import { type FileHandle, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { parseFailoverGroup } from '../../../../crd/parse.ts';
 import { EditError, setPaused, setSpecPrimary } from '../../../../crd/yaml/edit.ts';
 import { decodeText, editBytes } from '../../../../crd/yaml/encoding.ts';
+import { openExclusively } from '../../../adapters/stores/file/lock-file.ts';
 import { codeOf } from '../../../ports/error-code.ts';
 import type { SpecEdit } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -18,7 +18,7 @@ export async function editGroupFile(file: string, edit: (text: string) => string
   try {
     const target = await realpath(file);
     const temporary = draftOf(target);
-    const draft = await openDraft(temporary).catch(async (cause: unknown) => {
+    const draft = await openExclusively(temporary).catch(async (cause: unknown) => {
       // A folder that cannot be written does no harm when there is nothing to change.
       const text = decodeText(await readFile(target));
       if (edit(text) === text) return undefined;
@@ -38,7 +38,7 @@ const draftOf = (target: string): string => join(dirname(target), `.${basename(t
 /** Keeps commands from editing a file during `work`, unless it is a link into a folder that this user cannot write. */
 export async function withEditLock(file: string, work: () => Promise<void>): Promise<void> {
   const temporary = draftOf(await realpath(file));
-  const draft = await openDraft(temporary).catch(() => undefined);
+  const draft = await openExclusively(temporary).catch(() => undefined);
   try {
     await work();
   } finally {
@@ -83,24 +83,6 @@ async function editInto(
   } finally {
     await draft.close();
     if (!isReplaced) await rm(temporary, { force: true });
-  }
-}
-
-/** An edit takes milliseconds. One that was begun longer ago than this (ms) was killed. */
-const longestEditMs = 5_000;
-
-/** The new file, which no other command has open: whoever comes second waits. */
-async function openDraft(temporary: string): Promise<FileHandle> {
-  for (;;) {
-    try {
-      return await open(temporary, 'wx', 0o600);
-    } catch (cause) {
-      if (codeOf(cause) !== 'EEXIST') throw cause;
-      const begun = await stat(temporary).catch(() => undefined);
-      if (begun !== undefined && Math.abs(Date.now() - begun.mtimeMs) > longestEditMs)
-        await rm(temporary, { force: true });
-      await delay(20);
-    }
   }
 }
 

@@ -18,7 +18,7 @@ import { checkSecrets } from '../../../adapters/notify/secret-checks.ts';
 import { anonymousAccess } from '../../../adapters/redis/probe/anonymous-access.ts';
 import { startupConfig } from '../../../loop/execute/persist.ts';
 import type { ControllerAdvice } from '../../../ports/group-access.ts';
-import type { GroupNode } from '../../../ports/group-nodes.ts';
+import { type GroupNode, settingsOf } from '../../../ports/group-nodes.ts';
 import type { TaskContext } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { accountOf } from '../../../serve/render/conditions.ts';
@@ -147,7 +147,7 @@ async function examined(
   const nowSeconds = Date.now() / 1000;
   const [told, settings, config, configState] = await Promise.all([
     node.host?.examine?.(others.map(({ endpoint }) => endpoint)),
-    settingsOf(node),
+    examinedSettingsOf(node),
     startupConfig(node),
     configStateOf(node, facts),
   ]);
@@ -169,18 +169,11 @@ async function configStateOf(node: GroupNode, { redis }: NodeFacts): Promise<Con
   return { ignoresRequirepass, lacksStartHook, leftovers: await node.host?.configLeftovers?.(file) };
 }
 
-async function settingsOf(node: GroupNode): Promise<Readonly<Record<string, string>>> {
-  const client = node.direct?.();
-  try {
-    const answers = await Promise.all(
-      examinedSettings.map((name) => client?.callBuffer('CONFIG', 'GET', name) as Promise<Buffer[]>),
-    );
-    return Object.fromEntries(answers.map(([name, value]) => [String(name), String(value)]));
-  } catch {
-    return {};
-  } finally {
-    client?.disconnect();
-  }
+async function examinedSettingsOf(node: GroupNode): Promise<Readonly<Record<string, string>>> {
+  const values = await settingsOf(node, examinedSettings).catch(() => []);
+  return Object.fromEntries(
+    values.flatMap((value, at) => (value === undefined ? [] : [[examinedSettings[at], value]])),
+  );
 }
 
 /** Of the programs that should run there and do not. */

@@ -13,6 +13,7 @@ import { NodeScript, type ScriptCall } from '../../../adapters/hosts/ssh/node-sc
 import { connectedPrograms } from '../../../adapters/hosts/ssh/script-reply.ts';
 import { surveyInfo } from '../../../adapters/redis/survey-info.ts';
 import { fastestPingMs } from '../../../adapters/redis/transport/port-checks.ts';
+import { splitAt } from '../../../ports/files/split-at.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { cutOffFrom } from '../doctor/machine-exam.ts';
 import { identityOptions, runOverSsh, sshConfigOf } from './ssh-program.ts';
@@ -49,12 +50,7 @@ class Told {
 
   /** Of lines that name something first. */
   named(word: string): Readonly<Record<string, string>> {
-    return Object.fromEntries(
-      this.all(word).map((line) => {
-        const at = line.indexOf(' ');
-        return [line.slice(0, at), line.slice(at + 1)];
-      }),
-    );
+    return Object.fromEntries(this.all(word).map((line) => splitAt(line, ' ')));
   }
 }
 

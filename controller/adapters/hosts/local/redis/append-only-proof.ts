@@ -3,7 +3,12 @@ import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import type { AofSizes, GroupNode, SinceInSync } from '../../../../ports/group-nodes.ts';
+import {
+  type AofSizes,
+  type GroupNode,
+  type SinceInSync,
+  settingsOf,
+} from '../../../../ports/group-nodes.ts';
 import { emptyBaseBytes } from '../../../redis/probe/info.ts';
 
 type Server = Pick<GroupNode, 'direct'>;
@@ -41,12 +46,8 @@ async function locate(
   sizes: AofSizes,
   time: number,
 ): Promise<{ file: string; position: number }> {
-  const client = server.direct?.();
-  if (client === undefined) throw new Error('no access to its settings');
-  const setting = async (name: string): Promise<string> =>
-    String(((await client.callBuffer('CONFIG', 'GET', name)) as Buffer[])[1]);
-  const settings = Promise.all([setting('dir'), setting('appenddirname'), setting('appendfilename')]);
-  const [dir, folder, name] = await settings.finally(() => client.disconnect());
+  const [dir, folder, name] = await settingsOf(server, ['dir', 'appenddirname', 'appendfilename']);
+  if (dir === undefined || folder === undefined) throw new Error('the AOF has no folder');
   const manifest = join(dir, folder, `${name}.manifest`);
   const parts = /^file (\S+) .*type b.*\nfile (\S+) .*type i.*\n$/.exec(await readFile(manifest, 'utf8'));
   const [, base, increments] = parts ?? [];
