@@ -13,7 +13,7 @@ export interface Wish {
 }
 
 export type KeptEvent =
-  | { readonly kind: 'written'; readonly method: string; readonly milliseconds: number }
+  | { readonly kind: 'written'; readonly method: string }
   /** An object that is not the group's has this name. It is left alone. */
   | { readonly kind: 'taken' }
   /** The object was written under a higher epoch than ours. */
@@ -51,7 +51,6 @@ export class KeptObject {
   readonly #terms: KeeperTerms;
   #live: KubeObject | undefined;
   #wish: Wish | undefined;
-  #dueAt = 0;
   #busy = false;
   /** Begins the work that waits for its turn, at once. */
   #begin: (() => void) | undefined;
@@ -69,7 +68,6 @@ export class KeptObject {
   /** Makes the object as wanted. An urgent write does not wait for its turn. */
   want(wish: Wish, urgent = false): void {
     this.#wish = wish;
-    this.#dueAt = performance.now();
     this.#go(urgent);
   }
 
@@ -77,7 +75,6 @@ export class KeptObject {
   saw(live: KubeObject | undefined): void {
     this.#live = live;
     if (this.#busy) return;
-    this.#dueAt = performance.now();
     this.#later(settleMs);
   }
 
@@ -201,12 +198,10 @@ export class KeptObject {
 
   /** False when the object has changed or gone since the request was decided. */
   async #send(call: ApiCall): Promise<boolean> {
-    const since = this.#dueAt;
     try {
       const answer = await this.#terms.access.call({ ...call, timeoutMs: callMs });
       this.#live = call.method === 'DELETE' ? undefined : answer;
-      const milliseconds = performance.now() - since;
-      this.#terms.tell({ kind: 'written', method: call.method, milliseconds });
+      this.#terms.tell({ kind: 'written', method: call.method });
       return true;
     } catch (cause) {
       if (cause instanceof ApiFault && (cause.code === 'Conflict' || cause.code === 'NotFound')) return false;

@@ -24,7 +24,6 @@ import { idOf, type OwnedMirror } from './owned-mirror.ts';
 export interface Write {
   readonly id: string;
   readonly method: string;
-  readonly milliseconds: number;
 }
 
 /** The parts that the publishers of all groups share. */
@@ -148,8 +147,8 @@ export class PublishedGroup {
       this.#tell(id, objectNews(id, event));
       return;
     }
-    const { method, milliseconds } = event;
-    this.#context.onWrite({ id, method, milliseconds });
+    const { method } = event;
+    this.#context.onWrite({ id, method });
     const names = serviceNames(this.#identity.name);
     const isFirst = method === 'POST' && id === idOf('Service', this.#identity.namespace, names.primary);
     if (isFirst && names.shortened) this.#context.tell(this.#key, nameNews(names));
