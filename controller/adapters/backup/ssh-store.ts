@@ -190,7 +190,5 @@ export async function* download(files: SFTPWrapper, path: string): AsyncGenerato
 
 const open = (files: SFTPWrapper, path: string, flag: 'r' | 'w'): Promise<Buffer> =>
   answered(
-    new Promise((resolve, reject) =>
-      files.open(path, flag, { mode: 0o600 }, (cause, file) => (cause ? reject(cause) : resolve(file))),
-    ),
+    promisify<string, typeof flag, object, Buffer>(files.open.bind(files))(path, flag, { mode: 0o600 }),
   );

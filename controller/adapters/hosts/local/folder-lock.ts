@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import { HostFault } from './host-fault.ts';
@@ -61,11 +62,7 @@ async function claim(address: string): Promise<{ release(): void } | undefined> 
 
 async function untilReleased(address: string, deadline: number): Promise<void> {
   const socket = connect(address);
-  const closed = new Promise<void>((resolve) => {
-    socket.on('error', () => undefined);
-    socket.once('close', () => resolve());
-    socket.resume();
-  });
+  const closed = once(socket.resume(), 'close').catch(() => undefined);
   await new Deadline(deadline - performance.now()).race(closed, undefined);
   socket.destroy();
 }

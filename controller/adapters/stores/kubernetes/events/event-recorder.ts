@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import PQueue from 'p-queue';
 import { Deadline } from '../../../redis/transport/deadline.ts';
 import { ApiFault } from '../api-fault.ts';
 import { type KubeAccess, PatchType } from '../kube-access.ts';
@@ -39,10 +40,9 @@ export class EventRecorder {
   readonly #access: Pick<KubeAccess, 'call'>;
   readonly #terms: Required<RecorderTerms>;
   readonly #series = new Map<string, Series>();
-  readonly #queue: Series[] = [];
+  readonly #queue = new PQueue({ concurrency: 1 });
   /** Each finding is an Event, so one failover and the return of its old primary take about 20. */
   readonly #buckets = new TokenBuckets(75, 10_000);
-  #sending: Promise<void> | undefined;
   #lastName = 0n;
   readonly #ending = new AbortController();
 
@@ -69,15 +69,15 @@ export class EventRecorder {
 
   /** Waits at most that long (ms) until all events are sent; the rest is dropped. */
   async flush(milliseconds: number): Promise<void> {
-    await new Deadline(milliseconds).race(Promise.resolve(this.#sending), undefined);
-    this.#queue.length = 0;
+    await new Deadline(milliseconds).race(this.#queue.onIdle(), undefined);
+    this.#queue.clear();
     this.#ending.abort();
   }
 
   #mayQueue(ref: ObjectRef, now: number): boolean {
     return (
       !this.#ending.signal.aborted &&
-      this.#queue.length < longestQueue &&
+      this.#queue.size < longestQueue &&
       this.#buckets.take(`${ref.namespace}/${ref.name}`, now)
     );
   }
@@ -102,20 +102,12 @@ export class EventRecorder {
   #enqueue(series: Series): void {
     if (series.queued) return;
     series.queued = true;
-    this.#queue.push(series);
-    this.#sending ??= this.#send().finally(() => {
-      this.#sending = undefined;
-    });
-  }
-
-  /** In order, one at a time. */
-  async #send(): Promise<void> {
-    for (let series = this.#queue.shift(); series !== undefined; series = this.#queue.shift()) {
+    void this.#queue.add(async () => {
       series.queued = false;
       await this.#deliver(series);
       // The server may or may not have this Event, so the next message starts a new one.
       if (!series.created) this.#series.delete(series.key);
-    }
+    });
   }
 
   async #deliver(series: Series): Promise<void> {
