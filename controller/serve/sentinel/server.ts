@@ -1,6 +1,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:tls';
+import { keyPattern } from '../../adapters/backup/keys/key-pattern.ts';
 import { requests } from '../../adapters/redis/transport/resp-request.ts';
 import { firstSettled } from '../../adapters/time/first-settled.ts';
 import type { Certificate } from '../../ports/certificate.ts';
@@ -10,7 +11,6 @@ import { limitConnections } from '../clients/connection-limit.ts';
 import { closeGracefully, graceMs, type Listen, listenOn } from '../clients/listening.ts';
 import type { SentinelClient } from './client-command.ts';
 import { answerCommand, isLockedOut, type SentinelDesk } from './commands.ts';
-import { matchesGlob } from './glob.ts';
 import { type MoveNews, moveNews, replicaNews } from './groups.ts';
 import { encodeReply, type Reply } from './resp-reply.ts';
 
@@ -162,7 +162,8 @@ export class SentinelServer {
     for (const client of clients) {
       if (client.channels.has(channel)) this.#send(client, { push: ['message', channel, text] });
       for (const pattern of client.patterns)
-        if (matchesGlob(pattern, channel)) this.#send(client, { push: ['pmessage', pattern, channel, text] });
+        if (keyPattern(pattern)(Buffer.from(channel)))
+          this.#send(client, { push: ['pmessage', pattern, channel, text] });
     }
   }
 

@@ -4,6 +4,7 @@ import { type Entry, RdbReader } from '../rdb/read-rdb.ts';
 import { fromPayload } from '../rdb/stored-value.ts';
 import { keyspaceOf } from '../server-facts.ts';
 import { withTemporaryServer } from '../temporary-server.ts';
+import { keyPattern } from './key-pattern.ts';
 
 interface Progress {
   step(text: string): void;
@@ -111,51 +112,4 @@ async function dumped(redis: Redis, database: number, key: Buffer): Promise<Entr
   if (payload === null) return [];
   const expiresAt = Number(expiry) < 0 ? undefined : BigInt(expiry);
   return [{ ...fromPayload(payload), database, key, expiresAt, memoryBytes: Number(memory) }];
-}
-
-/** `*`, or the test for one byte. */
-type Step = '*' | ((byte: number) => boolean);
-
-const literal = String.raw`\\x[\da-fA-F]{2}|\\.|.`;
-const stepSyntax = new RegExp(String.raw`\[(\^?)((?:\\.|[^\]])*)\]?|${literal}`, 'gs');
-const rangeSyntax = new RegExp(`(${literal})(?:-(${literal}))?`, 'gs');
-
-const byteOf = (text: string): number =>
-  text.length === 4 ? Number.parseInt(text.slice(2), 16) : text.charCodeAt(text.length - 1);
-
-function stepOf([text, negation, members]: RegExpExecArray): Step {
-  if (text === '*') return '*';
-  if (text === '?') return () => true;
-  if (members === undefined) return (byte) => byte === byteOf(text);
-  const ranges = [...members.matchAll(rangeSyntax)].map(([, from = '', to = from]) => [
-    byteOf(from),
-    byteOf(to),
-  ]);
-  return (byte) =>
-    ranges.some((ends) => byte >= Math.min(...ends) && byte <= Math.max(...ends)) !== (negation === '^');
-}
-
-/** Matches bytes as KEYS does. `\xff` stands for that byte, since a command line cannot carry it. */
-export function keyPattern(pattern: string): (key: Buffer) => boolean {
-  const steps = [...Buffer.from(pattern).toString('latin1').matchAll(stepSyntax)].map(stepOf);
-  return (key) => {
-    let next = 0;
-    // A mismatch resumes after the last star, one byte further on.
-    let afterStar = -1;
-    let resumeAt = 0;
-    for (let at = 0; at < key.length; ) {
-      const step = steps[next++];
-      if (step === '*') {
-        if (next === steps.length) return true;
-        afterStar = next;
-        resumeAt = at;
-      } else if (step?.(key[at] as number)) at += 1;
-      else if (afterStar === -1) return false;
-      else {
-        next = afterStar;
-        at = ++resumeAt;
-      }
-    }
-    return steps.slice(next).every((step) => step === '*');
-  };
 }

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { inBlocks } from '../../../../controller/adapters/backup/chunks.ts';
 import type { Copy } from '../../../../controller/adapters/backup/find-copy.ts';
-import { keyPattern } from '../../../../controller/adapters/backup/keys/key-source.ts';
+import { keyPattern } from '../../../../controller/adapters/backup/keys/key-pattern.ts';
 import { Crc64 } from '../../../../controller/adapters/backup/rdb/crc64.ts';
 import { propertyRuns } from '../../../properties/property-runs.ts';
 import { until } from '../../../support/redis/until.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { matchesGlob } from '../../../../controller/serve/sentinel/glob.ts';
+import { keyPattern } from '../../../../controller/adapters/backup/keys/key-pattern.ts';
 
 for (const [pattern, text, fits] of [
   ['+switch-master', '+switch-master', true],
@@ -14,10 +14,10 @@ for (const [pattern, text, fits] of [
   ['[z-a]', 'q', true],
   ['\\*', '*', true],
   ['\\*', 'x', false],
-  ['[', '[', true],
+  ['[', '[', false],
   [`[${'\\a'.repeat(2_000)}`, 'x', false],
   [`${'*a'.repeat(2_000)}b`, `${'a'.repeat(2_000)}c`, false],
 ] as const)
   test(`${pattern.slice(0, 20)} ${fits ? 'fits' : 'does not fit'} ${text.slice(0, 20)}`, () => {
-    assert.equal(matchesGlob(pattern, text), fits);
+    assert.equal(keyPattern(pattern)(Buffer.from(text)), fits);
   });
