@@ -1,3 +1,4 @@
+import { EventEmitter, on } from 'node:events';
 import { readFileSync, watch } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { Status } from '../../../crd/status.ts';
@@ -11,7 +12,7 @@ export type StatusProbe = (status: Status) => boolean;
 /** Follows the status that the controller writes beside the group's file. */
 export class StatusWatch {
   readonly #file: string;
-  readonly #listeners = new Set<(status: Status) => void>();
+  readonly #changes = new EventEmitter().setMaxListeners(0);
   readonly #close: () => void;
   #latest: Status = {};
   #text = '';
@@ -35,27 +36,20 @@ export class StatusWatch {
 
   /** Called with each new status. */
   onChange(listener: (status: Status) => void): void {
-    this.#listeners.add(listener);
+    this.#changes.on('status', listener);
   }
 
   /** Resolves with the first status that passes, the latest included. Rejects when the signal is aborted. */
   async until(passes: StatusProbe, signal: AbortSignal): Promise<Status> {
     signal.throwIfAborted();
-    const { promise, resolve, reject } = Promise.withResolvers<Status>();
-    const look = (status: Status): void => (passes(status) ? resolve(status) : undefined);
-    const aborted = (): void => reject(signal.reason);
-    this.#listeners.add(look);
-    signal.addEventListener('abort', aborted);
-    look(this.#latest);
-    return promise.finally(() => {
-      this.#listeners.delete(look);
-      signal.removeEventListener('abort', aborted);
-    });
+    if (passes(this.#latest)) return this.#latest;
+    for await (const [status] of on(this.#changes, 'status', { signal })) if (passes(status)) return status;
+    throw signal.reason;
   }
 
   close(): void {
     this.#close();
-    this.#listeners.clear();
+    this.#changes.removeAllListeners();
   }
 
   /** Synchronous, because overlapping reads could finish out of order and bring back an older status. */
@@ -64,7 +58,7 @@ export class StatusWatch {
     if (text === '' || text === this.#text) return;
     this.#text = text;
     this.#latest = (JSON.parse(text) as { status: Status }).status;
-    for (const listener of [...this.#listeners]) listener(this.#latest);
+    this.#changes.emit('status', this.#latest);
   }
 }
 
