@@ -85,6 +85,9 @@ const abortable =
       (needsPrimary && isLost
         ? failed(`The primary ${node.name} failed or changed meanwhile.`)
         : undefined) ??
+      (needsPrimary && nodeOf(group, restore.to).isDrained
+        ? failed(`${restore.to} was drained meanwhile, so it cannot become the primary.`)
+        : undefined) ??
       (restore.loaded && (target.state === 'lost' || target.node.isLeaving)
         ? failedAfterLoad(restore)
         : undefined) ??

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import {
   acceptDataOfAnnotation,
   confirmFencedAnnotation,
+  drainAnnotation,
   restoreAnnotation,
 } from '../../../crd/annotations.ts';
 import type { Restore } from '../../../crd/requests/restore-request.ts';
@@ -394,3 +395,14 @@ test('a restored primary that restarts from the backup on its disk has lost only
     const { lostBytes = 0 } = store.status.lastTransition ?? {};
     assert.ok(lostBytes > 0 && lostBytes <= written, `${lostBytes} of ${written}`);
   }));
+
+for (const point of ['mid-load', 'StopPrograms'] as const)
+  test(`a standby that is drained at ${point} is not promoted, and the restore fails`, () =>
+    play({}, async (run) => {
+      const finish = await restoreUpTo(run, point);
+      run.store.annotate({ [drainAnnotation]: 'b' });
+      await run.until('a result', () => run.store.status.restores?.last !== undefined);
+      assert.equal(run.store.status.currentPrimary, 'a');
+      run.store.annotate({ [drainAnnotation]: '' });
+      assert.equal(await finish(), 'Failed');
+    }));

@@ -108,12 +108,14 @@ function canBeShutDown(status: Status, node: string): boolean {
   const isKnown = drainedNodes.some(({ name }) => name === node);
   const isAway = currentPrimary !== undefined && currentPrimary !== node && transition === undefined;
   const isWell = isTrue(status, 'PrimaryAvailable') && isTrue(status, 'UnitsPlaced');
-  return isKnown && isAway && isWell && failedAttempt?.back !== node && programsOn(status, node).length === 0;
+  const isNeeded = failedAttempt?.back === node || status.restores?.open?.to === node;
+  return isKnown && isAway && isWell && !isNeeded && programsOn(status, node).length === 0;
 }
 
 function whatIsLeft(status: Status, node: string): string {
   const { currentPrimary, transition } = status;
   if (transition !== undefined) return 'The primary is on its way to another node.';
+  if (status.restores?.open?.to === node) return 'A restore is still using it.';
   if (currentPrimary === node) {
     const asked = conditionOf(status, 'PrimaryAsRequested');
     const why = asked?.status === 'False' ? ` ${asked.message}` : '';
