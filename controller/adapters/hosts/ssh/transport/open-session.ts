@@ -202,9 +202,10 @@ function why(login: SshLogin, cause: unknown, keyPlace: string): Unreached {
   const name = loginName(login);
   if (isRefusal({ level })) {
     const keys = login.agent === undefined ? '' : ', nor one of your ssh-agent';
-    const detail = `${name} does not take the key of ${keyPlace}${keys}. Add its public key to ~${login.user}/.ssh/authorized_keys there, with the forced command that the manual gives, and check that sshd allows that user (AllowUsers).`;
+    const detail = `${name} does not take the key of ${keyPlace}${keys}. Add its public key to ~${login.user}/.ssh/authorized_keys there, with a forced command if the manual gives one, and check that sshd allows that user (AllowUsers).`;
     const pause = login.backoff ? ' The controller retries about every 6 minutes, to avoid a ban.' : '';
-    return { state: 'unusable', detail: detail + pause, refusesKey: true };
+    const now = pause && login.keyFile ? ' To retry now, run touch on that key file.' : '';
+    return { state: 'unusable', detail: detail + pause + now, refusesKey: true };
   }
   const setting = algorithmSettings.find(([pattern]) => pattern.test(message));
   if (setting !== undefined)
