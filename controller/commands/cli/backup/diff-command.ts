@@ -18,9 +18,9 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
   const { compared, expired, missing, otherValue, otherExpiry } = result;
   if (json) {
     const lists = {
-      missing: [missing],
-      other: [otherValue, otherExpiry],
-      otherExpiry: [otherExpiry],
+      missing: paged(missing),
+      other: paged(otherValue, otherExpiry),
+      otherExpiry: paged(otherExpiry),
     };
     return printPaged(terminal, {
       code: ExitCode.done,
@@ -58,7 +58,11 @@ function listed(what: string, names: KeyNames): string[] {
 }
 
 /** A JSON list that is too long to hold in memory. */
-type PagedList = readonly KeyNames[];
+interface PagedList {
+  readonly parts: readonly KeyNames[];
+}
+
+const paged = (...parts: readonly KeyNames[]): PagedList => ({ parts });
 
 /** Prints the same JSON as printOutcome, page by page. */
 async function printPaged(
@@ -77,7 +81,7 @@ async function printPaged(
 
 const json = (value: unknown): string => terminalText(JSON.stringify(value));
 
-async function printList(terminal: Terminal, parts: PagedList): Promise<void> {
+async function printList(terminal: Terminal, { parts }: PagedList): Promise<void> {
   let separator = '';
   terminal.out('[');
   for (const list of parts)
