@@ -40,7 +40,7 @@ export class FileSecrets implements SecretsPort {
 
   async read(source: SecretSource, place: SecretPlace): Promise<SecretValue> {
     const current = await resolveSecret(source, place, this.#surroundings);
-    const file = this.pathOf(source);
+    const file = source.file === undefined ? undefined : resolve(this.#surroundings.folder, source.file);
     this.#surroundings.masker?.add(current, file === undefined ? undefined : this);
     const value = file === undefined ? { current } : this.#valueOf(file, current, place);
     if (place.passwordOf === undefined) return value;
@@ -49,7 +49,8 @@ export class FileSecrets implements SecretsPort {
   }
 
   pathOf({ file }: SecretSource): string | undefined {
-    return file === undefined ? undefined : resolve(this.#surroundings.folder, file);
+    const { folder, env } = this.#surroundings;
+    return file === undefined ? undefined : readablePath(resolve(folder, file), env);
   }
 
   differsInWhitespace({ file = '' }: SecretSource): boolean {
