@@ -81,9 +81,8 @@ async function backUpAhead(job: Job, before: string): Promise<string> {
   if (takesTail(first)) {
     const tail = new Tail(patientNode(terms.primary, lifetime), first, lifetime);
     // The tail outlives this step, and is stored even if the restore is cancelled.
-    const stored = inStore({ ...storeOf(job), signal: undefined }, (store) => tail.storeIn(store)).catch(
-      () => false,
-    );
+    const place = { ...storeOf(job), signal: job.groupSignal };
+    const stored = inStore(place, (store) => tail.storeIn(store)).catch(() => false);
     tails.set(lifetime, { tail, stored });
   }
   return first.id;

@@ -17,6 +17,8 @@ export interface RestoreContext {
   readonly signal: AbortSignal;
   /** The same for all steps of a restore in one process. Aborted when the restore is over, or this process gives it up. */
   readonly lifetime: AbortSignal;
+  /** Aborted when the controller no longer manages the group. A command has none. */
+  readonly groupSignal?: AbortSignal | undefined;
   readonly loads?: SerialQueue | undefined;
   readonly report: (result: Omit<RestoreJob, 'key'>) => void;
 }

@@ -163,6 +163,12 @@ export class ConnectedGroups {
     return lifetime.signal;
   }
 
+  /** The watches stay aborted until `release`. A later task gets a new signal. */
+  abort(key: string): void {
+    this.#lifetimes.get(key)?.abort();
+    this.#lifetimes.delete(key);
+  }
+
   abortAll(): void {
     for (const lifetime of this.#lifetimes.values()) lifetime.abort();
   }
@@ -173,8 +179,7 @@ export class ConnectedGroups {
 
   /** Aborts the background work and closes the connections, except those to the nodes `but`. */
   release(key: string, but: readonly string[] = []): void {
-    this.#lifetimes.get(key)?.abort();
-    this.#lifetimes.delete(key);
+    this.abort(key);
     this.#disconnect(key, but);
   }
 
@@ -217,6 +222,7 @@ export class ConnectedGroups {
     if (known !== undefined) for (const name of leaving) this.#dismiss(name, known, stored.status);
     const wake = (): void => this.#options.onNews(key);
     const lifetime: Lifetime = { clock, signal: this.signalOf(key), wake };
+    const { restoreWork = storedBackups(secrets, this.loads, lifetime.signal) } = this.#options;
     known?.watches.snapshots.forgetAttempts();
     const held: ConnectedGroup = {
       group,
@@ -237,7 +243,7 @@ export class ConnectedGroups {
         programs: new ProgramWatch(lifetime, readHeartbeat),
         drills: new DrillWatch(lifetime),
         backups: new BackupWatch(lifetime, secrets, this.loads),
-        restores: new RestoreWatch(lifetime, this.#options.restoreWork ?? storedBackups(secrets, this.loads)),
+        restores: new RestoreWatch(lifetime, restoreWork),
         contents: new ContentWatch(lifetime),
         snapshots: new SnapshotWatch(lifetime, (news) => this.#options.onSnapshot?.(key, news)),
       },

@@ -198,6 +198,8 @@ export class Controller {
     const stored = await this.#claimed(key);
     if (stored === 'notClaimed') return;
     if (stored === undefined) return this.#forget(key);
+    // The group was replaced between two passes, and the new one must not inherit aborted watches.
+    if (stored.retiring !== true && this.#retirement.hasBegun(key)) this.#release(key);
     this.#trackerOf(key).read(stored.status);
     if (stored.retiring === true) return this.#retire(key, stored);
     return this.#owners.of(stored).isWaiting ? this.#wait(key, stored) : this.#manage(key, stored);

@@ -38,6 +38,7 @@ export class Retirement {
    */
   async retire(key: string, stored: StoredGroup): Promise<readonly string[] | undefined> {
     const { clock } = this.#options;
+    if (!this.hasBegun(key)) this.#groups.abort(key);
     const since = this.#begunAt.get(key) ?? clock.now();
     this.#begunAt.set(key, since);
     const reached = await this.#groups.reach(key, stored).catch(() => undefined);
@@ -96,6 +97,10 @@ export class Retirement {
     const { clock, tell } = this.#options;
     for (const message of await releaseNodes({ ...held, memory: emptyMemory }, 'deleted', clock.now()))
       tell({ kind: 'settingsLeft', key, message });
+  }
+
+  hasBegun(key: string): boolean {
+    return this.#begunAt.has(key);
   }
 
   forget(key: string): void {

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { ConnectGroup } from '../../../../controller/loop/pass/connected-groups.ts';
 import type { ControllerEvent } from '../../../../controller/loop/pass/controller.ts';
 import { Controller } from '../../../../controller/loop/pass/controller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import { UnderstudyError } from '../../../../controller/ports/understudy-error.ts';
+import type { Status } from '../../../../crd/status.ts';
 import { fenceValues } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { until } from '../../../support/redis/until.ts';
 import { awayNode, done, GroupsStore } from './groups-in-memory.ts';
@@ -43,6 +45,29 @@ test('a group that is created and deleted a second time waits the full time agai
   await until('looks at both hosts', async () => looks.length >= 8 || store.letGoOf.length > 0);
   await controller.stop();
   assert.deepEqual(store.letGoOf, []);
+});
+
+test('a drill stops writing when the deletion of its group begins, and a successor can drill again', async (t) => {
+  const store = new GroupsStore();
+  let clients = 0;
+  const client: GroupNode['client'] = () => {
+    clients += 1;
+    return { write: () => delay(1, 'done' as const), count: async () => 0, close: () => clients-- };
+  };
+  const { controller } = controllerOf(store, async () =>
+    ['a', 'b'].map((name) => ({ ...awayNode(name, []), client })),
+  );
+  t.after(() => controller.stop());
+  const open = { kind: 'switchover', step: 'Watch', startTime: new Date(0).toISOString() };
+  const status = { drills: { open } } as Status;
+  store.put('prod/bots', { status });
+  await controller.start();
+  await until('its clients', async () => clients === 2);
+  store.put('prod/bots', { status, retiring: true });
+  await until('no client', async () => clients === 0);
+  assert.deepEqual(store.letGoOf, []);
+  store.put('prod/bots', { status });
+  await until('new clients', async () => clients === 2);
 });
 
 /** Which groups get connections, when it takes a while to make them. */

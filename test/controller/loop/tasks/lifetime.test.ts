@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { FileSecrets } from '../../../../controller/adapters/secrets/file-secrets.ts';
@@ -102,6 +104,23 @@ async function connectionsOf({ group, requests }: Stage): Promise<string[]> {
 const now = (): string => new Date().toISOString();
 const untilRequest = ({ group, requests }: Stage) => group.until('a request', () => requests.length > 0);
 
+/** The endpoint of a bucket that works until the third data file is uploaded. */
+async function stallingBucket({ requests }: Stage): Promise<string> {
+  const files = new Map<string, Buffer>();
+  let uploads = 0;
+  const bucket = createHttpServer(async (request, response) => {
+    const { url = '', method, socket } = request;
+    const body = await buffer(request);
+    if (method === 'PUT' && url.endsWith('.gz') && ++uploads >= 3) return void requests.push(socket);
+    if (method === 'PUT') files.set(url, body);
+    const keys = [...files.keys()].map((key) => `<Contents><Key>${key}</Key></Contents>`).join('');
+    const list = `<ListBucketResult><KeyCount>${files.size}</KeyCount>${keys}</ListBucketResult>`;
+    response.end(method === 'GET' ? (files.get(url) ?? list) : '');
+  }).on('connection', (socket) => socket.unref());
+  await once(bucket.listen(0, '127.0.0.1').unref(), 'listening');
+  return `http://127.0.0.1:${(bucket.address() as AddressInfo).port}/bucket`;
+}
+
 /** Each resolves while its work is running. */
 const works: Record<string, (stage: Stage, t: TestContext) => Promise<unknown>> = {
   async 'a drill'({ group, edit }) {
@@ -126,6 +145,12 @@ const works: Record<string, (stage: Stage, t: TestContext) => Promise<unknown>> 
   async 'a restore'(stage) {
     const request = JSON.stringify({ time: now(), backup: 'latest' });
     stage.edit({ backup: { to: { s3: stage.s3 } } }, { [restoreAnnotation]: request });
+    await untilRequest(stage);
+  },
+  async 'the upload of the last writes before a restore'(stage) {
+    await scheduleBackup(stage, { s3: { ...stage.s3, endpoint: await stallingBucket(stage) } });
+    await stage.group.untilStatus('a backup', ({ backups }) => backups?.lastGoodTime !== undefined);
+    stage.edit({}, { [restoreAnnotation]: JSON.stringify({ time: now(), backup: 'latest' }) });
     await untilRequest(stage);
   },
   async 'a test load that hangs'(stage, t) {
