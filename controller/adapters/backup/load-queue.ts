@@ -5,6 +5,7 @@ import type { SerialQueue } from '../../ports/task.ts';
 /** A load that gets no data for so long (ms) is given up, so that a hung store does not hold the queue. */
 const stallMs = 10_000;
 
+/** Unlike p-queue, it waits for running work that is aborted: a load must first stop its server. */
 export function serialQueue(): SerialQueue {
   let last: Promise<unknown> = Promise.resolve();
   return (work, signal) => {

@@ -30,11 +30,11 @@ import {
 } from './connected-groups.ts';
 import { firstBackoffMs, longestBackoffMs } from './failing-actions.ts';
 import { impatient } from './impatient-store.ts';
-import { LeaseKeeper } from './lease-keeper.ts';
+import { leaseKeeper } from './lease-keeper.ts';
 import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
 import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
-import { type KeepLeases, type PassEvent, type PassResult, reconcilePass } from './reconcile-pass.ts';
+import { type PassEvent, type PassResult, reconcilePass } from './reconcile-pass.ts';
 import { Retirement } from './retirement.ts';
 import { taskRunnerFor } from './task-wiring.ts';
 import { TimelineRecorder, withTimeline } from './timeline-recorder.ts';
@@ -100,7 +100,6 @@ export class Controller {
   readonly #groups: ConnectedGroups;
   readonly #owners: GroupOwners;
   readonly #retirement: Retirement;
-  readonly #leases: LeaseKeeper;
   readonly #betweenPasses: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly #warmUp = new PlannerWarmUp();
   readonly #tasks: TaskRunner | undefined;
@@ -122,7 +121,6 @@ export class Controller {
     this.#options = options;
     this.#timers = options.timers ?? processTimers;
     this.#owners = new GroupOwners(this.#timers, options.probeMs);
-    this.#leases = new LeaseKeeper(options.probeMs, this.#timers);
     this.#queue = new WorkQueue((key) => this.#work(key), this.#timers);
     this.#groups = new ConnectedGroups({
       ...options,
@@ -257,17 +255,14 @@ export class Controller {
       tell({ ...event, key, pass, isSkipped });
       this.#recorderOf(key).note(event, clock.now());
     };
-    const keepLeases: KeepLeases = (all, leases, work) => this.#leases.during(all, leases, work);
     const reach = { nodes, observer, slow, failing, store, clock, commandTimeoutMs };
     const dependencies = {
       ...reach,
-      comparisons: (seen: Observation, overrides: Overrides) => ({
+      reports: (seen: Observation, overrides: Overrides) => ({
         ...contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
         ...snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides, wall }, seen),
-      }),
-      fences: (seen: Observation) => held.fences.take(nodes, seen),
-      logins: (seen: Observation) => held.logins.take(nodes, seen, stored.status.transition !== undefined),
-      programs: () => ({
+        ...held.fences.take(nodes, seen),
+        ...held.logins.take(nodes, seen, stored.status.transition !== undefined),
         ...contributions(this.#options, stored),
         ...programs.take(group, nodes, stored.status),
         ...drills.take(group.spec, stored.status, nodes, wall),
@@ -276,7 +271,7 @@ export class Controller {
         ...reported(notifier?.take({ ...stored, group })),
       }),
       problem: problem ?? invalid(stored),
-      keepLeases,
+      keepLeases: leaseKeeper(this.#options.probeMs, this.#timers),
       wall,
       masker: this.#options.masker,
       isElected: this.#options.isElected,

@@ -3,24 +3,18 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { LeaseTerms } from '../../ports/host.ts';
 
 /** Renews leases while a pass does something that takes long, such as a copy or the start of a slow unit. */
-export class LeaseKeeper {
-  readonly #everyMs: number;
-  readonly #timing: Timers;
+export type KeepLeases = <T>(
+  nodes: ReadonlyMap<string, GroupNode>,
+  leases: ReadonlyMap<string, LeaseTerms>,
+  work: () => Promise<T>,
+) => Promise<T>;
 
-  constructor(everyMs: number, timing: Timers) {
-    this.#everyMs = everyMs;
-    this.#timing = timing;
-  }
-
-  /**
-   * Renews every `everyMs` until the work is done. A host that fails to answer once gets no further renewal. When this
-   * resolves, no renewal is still in progress, so the next look's renewal is the newest.
-   */
-  async during<T>(
-    nodes: ReadonlyMap<string, GroupNode>,
-    leases: ReadonlyMap<string, LeaseTerms>,
-    work: () => Promise<T>,
-  ): Promise<T> {
+/**
+ * Renews every `everyMs` until the work is done. A host that fails to answer once gets no further renewal. When the call
+ * resolves, no renewal is still in progress, so the next look's renewal is the newest.
+ */
+export function leaseKeeper(everyMs: number, timing: Timers): KeepLeases {
+  return async (nodes, leases, work) => {
     const due = new Map(leases);
     const renewals = new Map<string, Promise<void>>();
     // Nothing probes Redis meanwhile, so these renewals put no hold on its write fence.
@@ -30,15 +24,15 @@ export class LeaseKeeper {
       renewals.delete(name);
     };
     const again = (): void => {
-      disarm = this.#timing.after(this.#everyMs, again);
+      disarm = timing.after(everyMs, again);
       for (const [name, terms] of due) if (!renewals.has(name)) renewals.set(name, renew(name, terms));
     };
-    let disarm = this.#timing.after(this.#everyMs, again);
+    let disarm = timing.after(everyMs, again);
     try {
       return await work();
     } finally {
       disarm();
       await Promise.all(renewals.values());
     }
-  }
+  };
 }

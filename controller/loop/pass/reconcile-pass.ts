@@ -16,24 +16,15 @@ import type { Masker } from '../../ports/secret.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 import { type ActionDependencies, type ActionEvent, carryOut, concluded } from './carry-out.ts';
 import { withClientNeeds } from './client-needs.ts';
+import type { KeepLeases } from './lease-keeper.ts';
 import type { Observer } from './observe.ts';
 import { overridesOf } from './overrides.ts';
-import type { ProgramLook } from './watches/program-watch.ts';
 
 /** The parts that one pass uses. */
 export interface PassDependencies extends ActionDependencies {
   readonly observer: Observer;
-  /** What the comparisons of content have found for the nodes as they were just seen. Absent: none is made. */
-  readonly comparisons?: (
-    seen: Observation,
-    overrides: Overrides,
-  ) => Pick<Observation, 'comparisons' | 'snapshotReports'>;
-  /** What the fences have answered to their monitor. Absent: they are not monitored. */
-  readonly fences?: (seen: Observation) => Pick<Observation, 'fences'>;
-  /** Which logins fail behind connections that work. Absent: none is tried. */
-  readonly logins?: (seen: Observation) => Pick<Observation, 'failedLogins'>;
-  /** What is known of the programs beside what systemd says. */
-  readonly programs?: () => ProgramLook;
+  /** What the background work has found, given the nodes as they were just seen. Absent: there is none. */
+  readonly reports?: (seen: Observation, overrides: Overrides) => Omit<Observation, 'nodes'>;
   /** Why the newest document is not in force. */
   readonly problem?: Finding | undefined;
   /** Runs the work of a pass and renews the leases meanwhile. Absent: no work takes that long. */
@@ -49,12 +40,6 @@ export interface PassDependencies extends ActionDependencies {
   /** Called for every step, for logs and tests. */
   readonly tell: (event: PassEvent) => void;
 }
-
-export type KeepLeases = <T>(
-  nodes: ReadonlyMap<string, GroupNode>,
-  leases: ReadonlyMap<string, LeaseTerms>,
-  work: () => Promise<T>,
-) => Promise<T>;
 
 export type PassEvent =
   | { readonly kind: 'decided'; readonly decision: Decision; readonly situation: Situation }
@@ -90,10 +75,7 @@ export async function reconcilePass(
   const overrides = overridesOf(stored.group.metadata.annotations ?? {});
   const observation: Observation = {
     ...seen,
-    ...dependencies.comparisons?.(seen, overrides),
-    ...dependencies.fences?.(seen),
-    ...dependencies.logins?.(seen),
-    ...dependencies.programs?.(),
+    ...dependencies.reports?.(seen, overrides),
     ...(isPlacingUnits === true ? { isPlacingUnits } : {}),
   };
   let situation: Situation = {

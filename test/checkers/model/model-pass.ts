@@ -126,8 +126,10 @@ class Pass {
       const passed = await reconcilePass(
         {
           nodes,
-          comparisons: (seen) => comparedContent((name) => world.get(name).data, nodes, seen),
-          ...(this.#isMonitored && { fences: () => ({ fences: answersOfFences(world) }) }),
+          reports: (seen) => ({
+            ...comparedContent((name) => world.get(name).data, nodes, seen),
+            ...(this.#isMonitored && { fences: answersOfFences(world) }),
+          }),
           observer: new Observer(clock),
           clock,
           commandTimeoutMs: 500,

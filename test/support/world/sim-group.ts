@@ -4,7 +4,6 @@ import type { PassEvent, PassResult } from '../../../controller/loop/pass/reconc
 import { reconcilePass } from '../../../controller/loop/pass/reconcile-pass.ts';
 import { WallTracker } from '../../../controller/loop/pass/wall-tracker.ts';
 import { FenceWatch } from '../../../controller/loop/pass/watches/fence-watch.ts';
-import type { ProgramLook } from '../../../controller/loop/pass/watches/program-watch.ts';
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
@@ -14,6 +13,7 @@ import type { Outcome } from '../../../reconcilers/action.ts';
 import { groupInForce } from '../../../reconcilers/facts/members.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
+import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
@@ -73,7 +73,7 @@ export class SimGroup {
   /** Another controller may lead instead. */
   isElected = false;
   /** What is known of the programs beside what their hosts' supervisors say. */
-  programs: () => ProgramLook = () => ({});
+  programs: () => Omit<Observation, 'nodes'> = () => ({});
   /** The node on whose machine the controller runs. */
   controllerOn: string | undefined;
   /** By node: a fence that takes the place of the one that works. */
@@ -188,11 +188,13 @@ export class SimGroup {
       const { memory, result } = await reconcilePass(
         {
           nodes,
-          comparisons: (seen) => comparedContent(contentOf, nodes, seen),
-          fences: (seen) => this.#fences.take(nodes, seen),
+          reports: (seen) => ({
+            ...comparedContent(contentOf, nodes, seen),
+            ...this.#fences.take(nodes, seen),
+            ...this.programs(),
+          }),
           observer: this.#observer,
           isElected: this.isElected,
-          programs: () => this.programs(),
           clock: simClock(world),
           commandTimeoutMs: 500,
           store: { get: () => this.#stored(), writeStatus: async (_key, status) => this.#write(status) },

@@ -1,3 +1,4 @@
+import PQueue from 'p-queue';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
@@ -9,7 +10,6 @@ import { isBackupRetryOpen } from '../../../../reconcilers/plan/retries.ts';
 import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
 import { knownBackups } from '../../../adapters/backup/find-copy.ts';
 import { inStore } from '../../../adapters/backup/in-store.ts';
-import { serialQueue } from '../../../adapters/backup/load-queue.ts';
 import { type Backup, isGood } from '../../../adapters/backup/manifest.ts';
 import { takeBackup } from '../../../adapters/backup/take-backup.ts';
 import { isClosedByRestore } from '../../../adapters/backup/undo.ts';
@@ -49,8 +49,7 @@ export class BackupWatch {
   #since: string | undefined;
   readonly #scheduled: Job<void>;
   #nodes: Source['nodes'] | undefined;
-  #pending = 0;
-  readonly #queue: SerialQueue = serialQueue();
+  readonly #queue = new PQueue({ concurrency: 1 });
   readonly #loads: SerialQueue | undefined;
   #hasCheckedStore = false;
 
@@ -87,7 +86,7 @@ export class BackupWatch {
     const hasData = currentPrimary !== undefined && !isClosedByRestore(status);
     const isCalm = hasData && !mayDrill && mayStart({ status, ...clocks }, 'scheduledBackup');
     const secrets = this.#secrets;
-    if (secrets !== undefined && this.#pending === 0) {
+    if (secrets !== undefined && this.#queue.pending === 0) {
       const failure =
         this.#hasCheckedStore || backups?.last?.problem === undefined ? undefined : backups.last;
       if (isDue && isCalm)
@@ -95,11 +94,11 @@ export class BackupWatch {
           // Set at once, so that this very pass accepts no request that the backup excludes.
           const time = stamp(wall, clocks.now);
           this.#since = time;
-          return this.#inTurn(() => this.#run({ group, nodes, secrets, signal }, status, time));
+          return this.#queue.add(() => this.#run({ group, nodes, secrets, signal }, status, time));
         });
       else if (failure !== undefined)
         this.#scheduled.once((signal) =>
-          this.#inTurn(() => this.#findNewer(failure, { group, secrets, signal })),
+          this.#queue.add(() => this.#findNewer(failure, { group, secrets, signal })),
         );
       this.#hasCheckedStore = true;
     }
@@ -112,19 +111,12 @@ export class BackupWatch {
 
   /** Runs a manual backup in turn with the scheduled ones. A good one counts as theirs. */
   manual<T extends { readonly backup?: Backup }>(work: () => Promise<T>): Promise<T> {
-    return this.#inTurn(async () => {
+    return this.#queue.add(async () => {
       const time = isoTime(wallNow(this.#clock));
       const result = await work();
       if (result.backup !== undefined && isGood(result.backup))
         this.#last = reportOf({ ...result.backup, time });
       return result;
-    });
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    this.#pending += 1;
-    return this.#queue(work).finally(() => {
-      this.#pending -= 1;
     });
   }
 

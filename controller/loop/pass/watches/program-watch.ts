@@ -13,23 +13,6 @@ import type { RehearsalQuestion } from '../../../ports/host.ts';
 import { unreadable } from '../../../ports/sign-of-life.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
-/** What a look says about the programs themselves. The sources are slow, so no look waits for them. */
-export type ProgramLook = Pick<
-  Observation,
-  | 'findings'
-  | 'source'
-  | 'pods'
-  | 'heartbeats'
-  | 'rehearsals'
-  | 'sinks'
-  | 'drillDue'
-  | 'drillProbe'
-  | 'restoreJob'
-  | 'backupDue'
-  | 'backupSince'
-  | 'backup'
->;
-
 /** Asks whether the programs work, and whether they could run on the other nodes. */
 export class ProgramWatch {
   readonly #heartbeats: HeartbeatWatch | undefined;
@@ -45,7 +28,7 @@ export class ProgramWatch {
     group: FailoverGroup,
     nodes: ReadonlyMap<string, GroupNode>,
     { currentPrimary = '', outage }: Status,
-  ): ProgramLook {
+  ): Pick<Observation, 'heartbeats' | 'rehearsals'> {
     const isAwaited =
       outage?.endTime === undefined && (outage?.unitsStartTime ?? outage?.writesResumeTime) !== undefined;
     const heartbeats = this.#heartbeats?.take(group, nodes.get(currentPrimary), isAwaited) ?? [];
