@@ -11,7 +11,7 @@ export const commandOf = (stage: string): string => `${table}:${stage}`;
 
 /** What users get, and what it is built from. */
 export const isProduct = (path: string): boolean =>
-  !/^(test|docs|\.ci|\.github)\/|\.md$|^(\.gitignore|(biome|knip)\.json)$/.test(path);
+  !/^(test|docs|\.ci|\.github)\/|\.md$|^(\.git(ignore|attributes)|(biome|knip)\.json)$/.test(path);
 
 const git = (...args: readonly string[]): string => execFileSync('git', args, { encoding: 'utf8' });
 
