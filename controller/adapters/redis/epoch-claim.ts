@@ -1,3 +1,4 @@
+import PQueue from 'p-queue';
 import { type Failure, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import type { Reply } from '../../ports/redis-node.ts';
 import type { Answer, Answers, Command } from './answers.ts';
@@ -36,7 +37,7 @@ export class EpochClaim {
   /** The address of the controller with that epoch. */
   #metAt = '';
   /** Announcements run one after the other, so that an older one cannot overwrite a newer name. */
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #announcements = new PQueue({ concurrency: 1 });
 
   constructor(held: Held, connectionName: string, read: typeof readAll = readAll) {
     this.#held = held;
@@ -75,9 +76,7 @@ export class EpochClaim {
   }
 
   async #inTurn(connection: Wire, epoch: number, deadline: Deadline): Promise<Failure | undefined> {
-    const mine = this.#turn.then(() => this.#announce(connection, epoch, deadline));
-    this.#turn = mine;
-    return mine;
+    return this.#announcements.add(() => this.#announce(connection, epoch, deadline));
   }
 
   /** Announces the epoch, lists the others, and ends lower ones until none is left. undefined: the epoch is claimed. */

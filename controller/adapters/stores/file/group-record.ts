@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
+import PQueue from 'p-queue';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
@@ -36,8 +37,7 @@ export class GroupRecord {
   /** The only record is the copy, which cannot be read. */
   #isBlind = false;
   #copyStamp: unknown;
-  /** The last write: one at a time. */
-  #writing: Promise<unknown> = Promise.resolve();
+  readonly #writes = new PQueue({ concurrency: 1 });
   #hasClearedDrafts = false;
 
   constructor(file: string, stateDir: string) {
@@ -92,12 +92,12 @@ export class GroupRecord {
    * StoreUnavailable when it cannot be written; the message says what to do.
    */
   write(status: Status, version: string): Promise<Outcome> {
-    return this.#inTurn(() => this.#write(status, version));
+    return this.#writes.add(() => this.#write(status, version));
   }
 
   /** A lease on record proves that a silent node stops its programs. That no longer holds once its watchdog is removed. */
   forgetLeases(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#writes.add(async () => {
       const { status } = this.#record;
       if (!status.nodes?.some(({ lease }) => lease !== undefined)) return;
       await this.#write(withoutLeases(status), this.#version);
@@ -106,7 +106,7 @@ export class GroupRecord {
 
   /** Restores a file that Git deleted or rolled back: after a restart, nothing else says which node is primary. */
   repair(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#writes.add(async () => {
       if (this.#version === unreadable || Object.keys(this.#record.status).length === 0) return;
       const { status, revision } = this.#record;
       if (this.#isCarriedOver) await this.#write(status, this.#version);
@@ -117,13 +117,7 @@ export class GroupRecord {
   }
 
   async settled(): Promise<void> {
-    await this.#inTurn(() => this.#drafts.discard());
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#writing.then(work);
-    this.#writing = result;
-    return result;
+    await this.#writes.add(() => this.#drafts.discard());
   }
 
   async #repairCopy(copy: string): Promise<void> {
