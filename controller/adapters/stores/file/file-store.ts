@@ -4,11 +4,11 @@ import { setTimeout as delay, setImmediate as turn } from 'node:timers/promises'
 import type { Status } from '../../../../crd/status.ts';
 import { type Outcome, refused } from '../../../../reconcilers/action.ts';
 import { runOn, say, theController } from '../../../../reconcilers/facts/advice.ts';
-import { groupInForce } from '../../../../reconcilers/facts/members.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { FindingSource } from '../../../ports/finding-source.ts';
 import type { StoredGroup, StorePort } from '../../../ports/store.ts';
 import { untilBeat } from '../../time/shared-beat.ts';
+import { groupsInForce } from '../groups-in-force.ts';
 import { FolderWatch } from './folder-watch.ts';
 import { GroupFile } from './group-file.ts';
 import { groupFilesIn } from './group-text.ts';
@@ -43,11 +43,11 @@ interface FileStoreOptions {
 
 /** Groups in one YAML file, or in all YAML files of a folder. */
 export class FileStore implements StorePort {
+  readonly #inForce = groupsInForce(this);
   readonly #path: string;
   readonly #files = new Map<string, GroupFile>();
   /** The file in use for each group, by the group's name. */
   readonly #owners = new Map<string, ManagedGroup>();
-  readonly #lastRead = new WeakMap<ManagedGroup, StoredGroup>();
   readonly #options: FileStoreOptions;
   #folder = '';
   #skipped: readonly FileProblem[] = [];
@@ -100,7 +100,7 @@ export class FileStore implements StorePort {
     // The reader's directory and environment are unknown, so only the service's own folder goes without saying.
     const inFolder =
       this.#path === serviceFolder ? optionsAmong(this.#files.size + this.#shadowed.length, key) : undefined;
-    const written = {
+    return this.#inForce({
       key,
       group,
       status: record.value.status,
@@ -108,10 +108,7 @@ export class FileStore implements StorePort {
       commandOptions: optionsForFile(source.file, serviceFolder, inFolder),
       ...(problem === undefined ? {} : { problem }),
       ...(this.#skipped.length === 0 ? {} : { skippedFiles: this.#skipped }),
-    };
-    const stored = groupInForce(written, this.#lastRead.get(owner)?.group.spec);
-    this.#lastRead.set(owner, stored);
-    return stored;
+    });
   }
 
   /** A file without a valid group has no status. The other groups report it as `skippedFiles`. */

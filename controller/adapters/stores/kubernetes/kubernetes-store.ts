@@ -3,9 +3,9 @@ import PQueue from 'p-queue';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { Status } from '../../../../crd/status.ts';
 import type { Outcome } from '../../../../reconcilers/action.ts';
-import { groupInForce } from '../../../../reconcilers/facts/members.ts';
 import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../../ports/store.ts';
+import { groupsInForce } from '../groups-in-force.ts';
 import { ApiFault, crowded, nothingThere, outcomeOf } from './api-fault.ts';
 import {
   checkedAt,
@@ -43,8 +43,6 @@ interface Known {
   readonly spec: string | undefined;
   /** What `get` gave last. Each pass asks several times. */
   stored?: StoredGroup;
-  /** What it gave for an earlier version. */
-  readonly previous: StoredGroup | undefined;
 }
 
 /** The versions of an object that the watch reported while a write of ours was in progress. */
@@ -58,6 +56,7 @@ interface Flight {
  * through the status subresource. Its precondition is the resourceVersion that the decision was based on.
  */
 export class KubernetesStore implements StorePort {
+  readonly #inForce = groupsInForce(this);
   readonly #access: KubeAccess;
   readonly #reflector: Reflector;
   readonly #known = new Map<string, Known>();
@@ -145,7 +144,7 @@ export class KubernetesStore implements StorePort {
     if (known.stored?.status === status && known.stored.unknownToCrd === unknownToCrd) return known.stored;
     const problem = problemOf(object);
     const [namespace, name] = key.split('/');
-    const written: StoredGroup = {
+    known.stored = this.#inForce({
       key,
       commandOptions: optionsOf({ namespace, group: name }),
       group: { ...good, metadata: { ...good.metadata, generation: object.generation } },
@@ -154,8 +153,7 @@ export class KubernetesStore implements StorePort {
       ...(problem === undefined ? {} : { problem }),
       ...(unknownToCrd === undefined ? {} : { unknownToCrd }),
       ...(object.deleting ? { retiring: true } : {}),
-    };
-    known.stored = groupInForce(written, known.previous?.group.spec);
+    });
     return known.stored;
   }
 
@@ -356,8 +354,7 @@ export class KubernetesStore implements StorePort {
     const kept = (before?.object.uid === read.uid ? before.spec : undefined) ?? read.lastValidSpec;
     const spec = read.document.ok ? JSON.stringify(object.spec) : kept;
     const good = read.document.ok ? read.document.group : withSpec(object, spec);
-    const previous = before?.stored ?? before?.previous;
-    this.#known.set(key, { raw: object, object: read, version: read.version, good, spec, previous });
+    this.#known.set(key, { raw: object, object: read, version: read.version, good, spec });
     return 'changed';
   }
 }

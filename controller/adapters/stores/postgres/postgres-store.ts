@@ -1,9 +1,9 @@
 import { type ParsedGroup, parseFailoverGroup } from '../../../../crd/parse.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
-import { groupInForce } from '../../../../reconcilers/facts/members.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../../ports/store.ts';
+import { groupsInForce } from '../groups-in-force.ts';
 import {
   type GroupRows,
   groupNamesIn,
@@ -28,11 +28,11 @@ interface Read {
   /** By text, so that a spec stays the same object while only status changes. */
   readonly documents: ReadonlyMap<string, ParsedGroup>;
   /** What `get` gave last. */
-  stored: StoredGroup | undefined;
 }
 
 /** The groups of a PostgreSQL database, as its mirror has them. The mirror outlives the store. */
 export class PostgresStore implements StorePort {
+  readonly #inForce = groupsInForce(this);
   readonly #mirror: Mirror;
   readonly #leading: Leading | undefined;
   readonly #read = new Map<string, Read>();
@@ -61,17 +61,14 @@ export class PostgresStore implements StorePort {
   }
 
   get(key: string): StoredGroup | undefined {
-    const read = this.#rowsOf(key);
-    const { rows, status } = read;
+    const { rows, status } = this.#rowsOf(key);
     if (rows?.inForce === undefined) return undefined;
     const commandOptions = optionsForDatabase(this.#mirror.table.database.file, key, this.#allNames());
-    const written = {
+    return this.#inForce({
       ...{ key, group: rows.inForce.group, status: rows.status, version: String(status?.revision ?? 0) },
       ...(rows.parsed.ok ? {} : { problem: problemOf(rows) }),
       commandOptions,
-    };
-    read.stored = groupInForce(written, read.stored?.group.spec);
-    return read.stored;
+    });
   }
 
   rejected(key: string): RejectedGroup | undefined {
@@ -141,7 +138,7 @@ export class PostgresStore implements StorePort {
       documents.set(text, parsed);
       return parsed;
     });
-    const read = { spec, status, rows, documents, stored: known?.stored };
+    const read = { spec, status, rows, documents };
     // A client may ask for any name.
     if (spec !== undefined) this.#read.set(group, read);
     return read;
