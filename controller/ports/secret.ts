@@ -112,9 +112,15 @@ const withParts = (secret: string): string[] => [secret.trim(), ...secretsIn(sec
 const withDecoded = (secrets: readonly string[]): string[] =>
   secrets.flatMap((one) => [one, unescapeUrl(one)]);
 
+interface KnownSecret {
+  readonly holders: Set<object>;
+  readonly remove: (text: string) => string;
+  usedAt: number;
+}
+
 /** Removes secrets from text that leaves the process: those that it was told of, and those that their form gives away. */
 export class Masker {
-  readonly #known = new Map<string, { readonly holders: Set<object>; usedAt: number }>();
+  readonly #known = new Map<string, KnownSecret>();
   readonly #now: () => number;
   #remove: ((text: string) => string) | undefined;
 
@@ -153,8 +159,8 @@ export class Masker {
     const maskString = (one: string): string => {
       const safe = remove(one);
       if (safe !== one)
-        for (const [secret, use] of this.#known)
-          if (use.holders.size === 0 && remover([secret])(one) !== one) use.usedAt = this.#now();
+        for (const use of this.#known.values())
+          if (use.holders.size === 0 && use.remove(one) !== one) use.usedAt = this.#now();
       return maskText(safe);
     };
     try {
@@ -170,8 +176,8 @@ export class Masker {
   #add(secrets: readonly string[], holder: object): void {
     const { size } = this.#known;
     for (const secret of withDecoded(secrets).filter(isDistinctive)) {
-      const holders = this.#known.get(secret)?.holders ?? new Set();
-      this.#known.set(secret, { holders: holders.add(holder), usedAt: this.#now() });
+      const { holders = new Set<object>(), remove = remover([secret]) } = this.#known.get(secret) ?? {};
+      this.#known.set(secret, { holders: holders.add(holder), remove, usedAt: this.#now() });
     }
     if (this.#known.size > size) this.#remove = undefined;
   }
