@@ -75,27 +75,28 @@ function cancelled({ overrides, spec }: GroupFacts, { request }: Restore): Resto
 const abortable =
   (step: Step): Step =>
   (group, restore) => {
-    const { node, state } = holderOf(group, { original: restore.original });
-    const isLost = state === 'lost' || node.isLeaving || group.status.transition !== undefined;
-    // A restore that replaces a lost copy has no primary to begin with.
-    const needsPrimary = restore.before === undefined;
-    const target = holderOf(group, restore);
     const failure =
       cancelled(group, restore) ??
-      (needsPrimary && isLost
-        ? failed(`The primary ${node.name} failed or changed meanwhile.`)
-        : undefined) ??
-      (needsPrimary && nodeOf(group, restore.to).isDrained
-        ? failed(`${restore.to} was drained meanwhile, so it cannot become the primary.`)
-        : undefined) ??
-      (restore.loaded && (target.state === 'lost' || target.node.isLeaving)
-        ? failedAfterLoad(restore)
-        : undefined) ??
+      lostNode(group, restore) ??
       jobOf(group, restore)?.failure ??
       timedOut(group, restore);
     if (failure !== undefined) return abort(restore, failure);
-    return state === 'intact' || !needsPrimary ? step(group, restore) : undefined;
+    const { state } = holderOf(group, { original: restore.original });
+    return state === 'intact' || restore.before !== undefined ? step(group, restore) : undefined;
   };
+
+function lostNode(group: GroupFacts, restore: Restore): RestoreFailure | undefined {
+  // A restore that replaces a lost copy has no primary to begin with.
+  if (restore.before === undefined) {
+    const { node, state } = holderOf(group, { original: restore.original });
+    if (state === 'lost' || node.isLeaving || group.status.transition !== undefined)
+      return failed(`The primary ${node.name} failed or changed meanwhile.`);
+    if (nodeOf(group, restore.to).isDrained)
+      return failed(`${restore.to} was drained meanwhile, so it cannot become the primary.`);
+  }
+  const { node, state } = holderOf(group, restore);
+  return restore.loaded && (state === 'lost' || node.isLeaving) ? failedAfterLoad(restore) : undefined;
+}
 
 const abort = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): Move => ({
   end: { ...restore, failure },
