@@ -115,7 +115,7 @@ export class NightSite extends Site {
       (status.outage === undefined || status.outage.endTime !== undefined);
     // The stored status may be from before the controller's reboot, so its first pass, the clients and Redis come first.
     const hasReconciled = () =>
-      this.atConsole(controller, 'journalctl -b -u understudy | grep -q "primary analysis changed"');
+      this.atConsole(controller, 'journalctl -b -u understudy | grep -q reconcileId');
     await until('the controller has probed the group since its boot', hasReconciled, { everyMs: 500 });
     await this.written();
     await until('a standby is in sync', () => this.isInSync(), { everyMs: 500 });
