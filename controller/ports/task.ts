@@ -15,8 +15,8 @@ export interface TaskContext {
   latestStatus?(): Status | undefined;
   readonly commandOptions?: readonly string[] | undefined;
   readonly secrets: Pick<SecretsPort, 'read'>;
-  /** The controller's test loads of backups. A command makes only one. */
-  readonly loads?: SerialQueue;
+  /** This process's test loads of backups. */
+  readonly loads: SerialQueue;
   readonly runBy: 'controller' | 'command';
   /** The task's own connections, without a claim. They are closed when it ends. Throws UnderstudyError. */
   connect(): Promise<readonly GroupNode[]>;

@@ -44,7 +44,7 @@ export interface BackupTerms {
   readonly warn?: (warning: string) => void;
   /** Called before retention, which may still fail. */
   readonly onStored?: (id: string) => void;
-  readonly loads?: SerialQueue | undefined;
+  readonly loads: SerialQueue;
   readonly signal?: AbortSignal | undefined;
 }
 

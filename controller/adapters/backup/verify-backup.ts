@@ -1,7 +1,7 @@
 import type { SerialQueue } from '../../ports/task.ts';
 import { byteCount } from './chunks.ts';
 import { Damaged, failureAt } from './failures.ts';
-import { serialQueue, untilStalled } from './load-queue.ts';
+import { untilStalled } from './load-queue.ts';
 import type { Manifest } from './manifest.ts';
 import type { RdbSummary } from './rdb/read-rdb.ts';
 import { keyspaceOf } from './server-facts.ts';
@@ -12,7 +12,7 @@ type Verdict = Pick<Manifest, 'keys' | 'problem' | 'damaged' | 'notLoaded'>;
 interface Options {
   /** The programs are stopped for this backup, so loading it would add to their downtime. */
   readonly isUrgent: boolean;
-  readonly loads: SerialQueue | undefined;
+  readonly loads: SerialQueue;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -23,7 +23,7 @@ interface Options {
 export async function verify(
   stored: Dataset,
   { keys, databases }: RdbSummary,
-  { isUrgent, loads = serialQueue(), signal }: Options,
+  { isUrgent, loads, signal }: Options,
 ): Promise<Verdict> {
   let isReadBack = false;
   async function* open(): AsyncGenerator<Buffer> {

@@ -6,6 +6,7 @@ import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RedisNodePort } from '../../ports/redis-node.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
+import type { SerialQueue } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { noteRestored } from '../backup/backups.ts';
 import { byteCount, watched } from '../backup/chunks.ts';
@@ -22,6 +23,7 @@ import { removeSuperseded, saveAhead, saveCurrent, takesTail } from './undo-back
 
 interface Job extends RestoreContext {
   readonly secrets: Pick<SecretsPort, 'read'>;
+  readonly loads: SerialQueue;
 }
 
 /** The second part of each running restore's backup for --undo, which is stored across its steps. */

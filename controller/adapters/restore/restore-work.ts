@@ -3,7 +3,6 @@ import type { Restore } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { RestoreJob } from '../../../reconcilers/facts/replication/restoring.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
-import type { SerialQueue } from '../../ports/task.ts';
 
 /** The reason with which `lifetime` is aborted once status shows the restore as over. */
 export const restoreEnded = 'restoreEnded';
@@ -19,7 +18,6 @@ export interface RestoreContext {
   readonly lifetime: AbortSignal;
   /** Aborted when the controller no longer manages the group. A command has none. */
   readonly groupSignal?: AbortSignal | undefined;
-  readonly loads?: SerialQueue | undefined;
   readonly report: (result: Omit<RestoreJob, 'key'>) => void;
 }
 

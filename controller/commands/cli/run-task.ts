@@ -1,5 +1,6 @@
 import type { Task } from '../../../crd/requests/task-request.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { serialQueue } from '../../adapters/backup/load-queue.ts';
 import { refusalOf } from '../../loop/tasks/task-runner.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import type { TaskContext } from '../../ports/task.ts';
@@ -40,7 +41,8 @@ export async function runTask<Kind extends Task['kind']>(
     const { status } = await access.record();
     const refusal = refusalOf(task, { status, commandOptions, now: Date.now(), wall: agreedWall });
     if (refusal !== undefined) throw refusal;
-    const context = { group, secrets, commandOptions, status, runBy: 'command', ...control } as const;
+    const loads = serialQueue();
+    const context = { group, secrets, loads, commandOptions, status, runBy: 'command', ...control } as const;
     const result = await performTask(task, context, {
       to,
       isControllerRunning,

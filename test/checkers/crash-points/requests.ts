@@ -1,5 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { inStore } from '../../../controller/adapters/backup/in-store.ts';
+import { serialQueue } from '../../../controller/adapters/backup/load-queue.ts';
 import { takeBackup } from '../../../controller/adapters/backup/take-backup.ts';
 import { withGroup } from '../../../controller/commands/access/open-group.ts';
 import { withNodes } from '../../../controller/commands/operations/connect-nodes.ts';
@@ -13,7 +14,10 @@ import type { CrashStage } from './crash-stage.ts';
 export function backUp({ file }: Pick<CrashStage, 'file'>): Promise<string> {
   return withGroup({ file }, (access) =>
     withNodes(access, (nodes) =>
-      inStore(access, async (store) => (await takeBackup({ group: 'crash', nodes, store })).id),
+      inStore(
+        access,
+        async (store) => (await takeBackup({ group: 'crash', nodes, store, loads: serialQueue() })).id,
+      ),
     ),
   );
 }

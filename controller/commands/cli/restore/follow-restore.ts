@@ -10,6 +10,7 @@ import type { Status } from '../../../../crd/status.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import { isSecondAttempt } from '../../../../reconcilers/facts/replication/restoring.ts';
 import { restoreStepText } from '../../../../reconcilers/restore/restore-plan.ts';
+import { serialQueue } from '../../../adapters/backup/load-queue.ts';
 import { restoreEnded } from '../../../adapters/restore/restore-work.ts';
 import { monotonicClock } from '../../../adapters/time/monotonic-clock.ts';
 import { RestoreWatch, storedBackups } from '../../../loop/pass/watches/restore-watch.ts';
@@ -145,7 +146,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   const report = (): void => update({ supplier: { time: isoTime(clock.now()), job: take() } });
   const ending = new AbortController();
   const lifetime = { clock, signal: ending.signal, wake: report };
-  const watch: RestoreWatch = new RestoreWatch(lifetime, storedBackups(access.secrets));
+  const watch: RestoreWatch = new RestoreWatch(lifetime, storedBackups(access.secrets, serialQueue()));
   const timer = setInterval(report, heartbeatMs);
   return {
     follow(status: Status): void {

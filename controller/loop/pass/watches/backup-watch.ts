@@ -50,10 +50,10 @@ export class BackupWatch {
   readonly #scheduled: Job<void>;
   #nodes: Source['nodes'] | undefined;
   readonly #queue = new PQueue({ concurrency: 1 });
-  readonly #loads: SerialQueue | undefined;
+  readonly #loads: SerialQueue;
   #hasCheckedStore = false;
 
-  constructor(lifetime: Lifetime, secrets: Pick<SecretsPort, 'read'> | undefined, loads?: SerialQueue) {
+  constructor(lifetime: Lifetime, secrets: Pick<SecretsPort, 'read'> | undefined, loads: SerialQueue) {
     this.#loads = loads;
     this.#clock = lifetime.clock;
     this.#scheduled = new Job(lifetime);

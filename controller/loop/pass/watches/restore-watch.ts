@@ -12,7 +12,11 @@ import { Job, type Lifetime } from './jobs.ts';
 
 /** Loaded on demand: most controllers never restore. */
 export const storedBackups =
-  (secrets?: Pick<SecretsPort, 'read'>, loads?: SerialQueue, groupSignal?: AbortSignal): RestoreWork =>
+  (
+    secrets: Pick<SecretsPort, 'read'> | undefined,
+    loads: SerialQueue,
+    groupSignal?: AbortSignal,
+  ): RestoreWork =>
   async (job) => {
     if (secrets === undefined) throw new UnderstudyError('NotSupported', 'This controller has no backups.');
     const { runRestoreJob } = await import('../../../adapters/restore/restore-jobs.ts');

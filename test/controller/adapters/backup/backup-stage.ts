@@ -8,6 +8,7 @@ import { compareKeys } from '../../../../controller/adapters/backup/keys/compare
 import type { KeySelection } from '../../../../controller/adapters/backup/keys/key-source.ts';
 import { LivePrimary } from '../../../../controller/adapters/backup/keys/live-primary.ts';
 import { type RestoredKeys, restoreKeys } from '../../../../controller/adapters/backup/keys/restore-keys.ts';
+import { serialQueue } from '../../../../controller/adapters/backup/load-queue.ts';
 import { type BackupResult, manualBackup } from '../../../../controller/adapters/backup/manual-backup.ts';
 import { closeNodes, connectNodes } from '../../../../controller/commands/operations/connect-nodes.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
@@ -78,7 +79,15 @@ export class BackupStage {
     await this.replicated();
     const { signal } = new AbortController();
     return manualBackup(
-      { group: this.group, status: {}, secrets, connect: async () => this.nodes, say: ignore, signal },
+      {
+        group: this.group,
+        status: {},
+        secrets,
+        connect: async () => this.nodes,
+        say: ignore,
+        signal,
+        loads: serialQueue(),
+      },
       {},
     );
   }

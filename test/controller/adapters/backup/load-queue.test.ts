@@ -113,7 +113,7 @@ for (const method of ['PUT', 'GET'])
     const abort = new AbortController();
     const { signal } = abort;
     const done = inStore({ group, secrets, signal }, (store) =>
-      takeBackup({ group: 'real', nodes: stage.nodes, store, signal }),
+      takeBackup({ group: 'real', nodes: stage.nodes, store, signal, loads }),
     );
     const { socket } = await hung.promise;
     abort.abort();

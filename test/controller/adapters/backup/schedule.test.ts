@@ -3,6 +3,7 @@ import { globSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { serialQueue } from '../../../../controller/adapters/backup/load-queue.ts';
 import { dataName } from '../../../../controller/adapters/backup/manifest.ts';
 import { Calendar } from '../../../../controller/loop/pass/calendar.ts';
 import { BackupWatch } from '../../../../controller/loop/pass/watches/backup-watch.ts';
@@ -39,7 +40,7 @@ test('a good manual backup replaces a failed scheduled one, also if no controlle
   const status: Status = {
     backups: { last: { time: new Date(Date.now() - 5_000).toISOString(), problem: 'The disk is full.' } },
   };
-  const start = (): BackupWatch => new BackupWatch(endless(), stage.secrets);
+  const start = (): BackupWatch => new BackupWatch(endless(), stage.secrets, serialQueue());
   const running = start();
   assert.equal(running.take(stage.group, status, new Map(), agreedWall).backup, undefined);
   const [first, second] = await Promise.all([1, 2].map(() => running.manual(() => stage.backUp())));
@@ -63,7 +64,7 @@ test('the retry of a failed backup is made once status records it', async (t) =>
     repairs: [{ kind: 'failedBackups', node: 'a', since: ago(1), time: ago(1), attempts: 1 }],
   };
   const nodes = new Map(stage.nodes.map((node) => [node.name, node]));
-  const watch = new BackupWatch(endless(), stage.secrets);
+  const watch = new BackupWatch(endless(), stage.secrets, serialQueue());
   const report = await until(
     'a report',
     async () => watch.take(stage.group, status, nodes, agreedWall).backup,
@@ -84,7 +85,7 @@ test('a scheduled backup that was stored is reported with its ID, even if old on
   const group = { ...stage.group, spec: { ...stage.group.spec, backup: { ...backup, keep: 1 } } };
   const status: Status = { currentPrimary: 'a', backups: { since: '2000-01-01T00:00:00Z' } };
   const nodes = new Map(stage.nodes.map((node) => [node.name, node]));
-  const watch = new BackupWatch(endless(), stage.secrets);
+  const watch = new BackupWatch(endless(), stage.secrets, serialQueue());
   const report = await until('a report', async () => watch.take(group, status, nodes, agreedWall).backup);
   assert.match(report.problem ?? '', new RegExp(`^${report.id} was stored`));
 });
@@ -95,7 +96,7 @@ test('no scheduled backup copies the stale data of a group that a restore keeps 
   const open: Status = { currentPrimary: 'a', backups: { last: { time } } };
   const closed = { type: 'PrimaryAvailable', status: 'False', reason: 'RestoreInProgress' } as const;
   const conditions = [{ ...closed, message: '', observedGeneration: 1, lastTransitionTime: time }];
-  const watch = new BackupWatch(endless(), stage.secrets);
+  const watch = new BackupWatch(endless(), stage.secrets, serialQueue());
   const begins = (status: Status) =>
     watch.take(stage.group, status, new Map(), agreedWall).backupSince !== undefined;
   assert.deepEqual([begins({ ...open, conditions }), begins(open)], [false, true]);

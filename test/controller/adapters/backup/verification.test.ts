@@ -9,6 +9,7 @@ import fc from 'fast-check';
 import { inBlocks, oneChunk } from '../../../../controller/adapters/backup/chunks.ts';
 import { Damaged } from '../../../../controller/adapters/backup/failures.ts';
 import { inStore } from '../../../../controller/adapters/backup/in-store.ts';
+import { serialQueue } from '../../../../controller/adapters/backup/load-queue.ts';
 import { whyNotLoadable } from '../../../../controller/adapters/backup/loadable.ts';
 import { type Backup, isGood } from '../../../../controller/adapters/backup/manifest.ts';
 import { inspectRdb, type RdbSummary } from '../../../../controller/adapters/backup/rdb/read-rdb.ts';
@@ -41,7 +42,12 @@ test('"latest" finds a backup that could not be read back, but not a damaged one
   const stage = await BackupStage.start(t);
   const readingBack = (read: () => Promise<AsyncIterable<Buffer>>): Promise<Backup> =>
     inStore(stage, (store) =>
-      takeBackup({ group: 'real', nodes: stage.nodes, store: Object.assign(store, { read }) }),
+      takeBackup({
+        loads: serialQueue(),
+        group: 'real',
+        nodes: stage.nodes,
+        store: Object.assign(store, { read }),
+      }),
     );
   const unverified = await readingBack(() => Promise.reject(new Error('timed out')));
   const damaged = await readingBack(async () => oneChunk('something else'));
@@ -59,6 +65,7 @@ test('a backup is damaged if the store changes a byte', async (t) => {
       await write(name, inBlocks([name.endsWith('.gz') ? bytes.fill(1, 4, 5) : bytes], 256));
     };
     return takeBackup({
+      loads: serialQueue(),
       group: 'real',
       nodes: stage.nodes,
       store: Object.assign(store, { write: spoiling }),

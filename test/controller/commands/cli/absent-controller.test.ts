@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { serialQueue } from '../../../../controller/adapters/backup/load-queue.ts';
 import {
   openFileGroup,
   readRecordedStatus,
@@ -67,6 +68,7 @@ test('doctor advises a restart of a stuck controller', async () => {
       commandOptions,
       status: await stage.status(),
       runBy: 'command',
+      loads: serialQueue(),
     } as const;
     return examineGroup({ ...context, connect: async () => nodes }, true, controllerAdvice);
   });
