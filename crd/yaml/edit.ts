@@ -10,33 +10,20 @@ import { groupPath, yamlDocuments } from './yaml-source.ts';
  * parseFailoverGroup must accept the text. An edit that is not safe throws EditError.
  */
 
-/** Asks for a switchover to `node`. */
-export function setSpecPrimary(text: string, node: string): string {
-  return setYamlValue(text, ['spec', 'primary'], node);
-}
-
-export function setPaused(text: string, paused: boolean): string {
-  return setYamlValue(text, ['spec', 'paused'], paused);
-}
-
 type Value = string | boolean;
 interface Splice {
   readonly start: number;
   readonly end: number;
   readonly text: string;
 }
-interface Entry {
-  readonly path: readonly string[];
-  readonly value: Value;
-}
 
 interface Read {
   readonly map: YAMLMap;
   /** The document as plain data without shared parts; undefined when it cannot be converted. */
-  readonly data: unknown;
+  readonly data: { readonly spec?: object } | undefined;
 }
 
-function plain(document: Document.Parsed): unknown {
+function plain(document: Document.Parsed): Read['data'] {
   if (exceededExpansion(document) !== undefined) return undefined;
   return attempt(() =>
     JSON.parse(JSON.stringify(valueAt(document.toJS({ maxAliasCount: -1 }), ...groupPath(document)))),
@@ -54,13 +41,6 @@ function read(text: string): Read {
 }
 
 const dataOf = (text: string): unknown => attempt(() => read(text).data);
-
-function withEntry(value: unknown, { path, value: wanted }: Entry): unknown {
-  const [key, ...rest] = path;
-  if (key === undefined) return wanted;
-  const map = (typeof value === 'object' && value !== null ? value : {}) as Record<string, unknown>;
-  return { ...map, [key]: withEntry(map[key], { path: rest, value: wanted }) };
-}
 
 /** Whether every YAML reader reads the text correctly without quotes. */
 function plainIsSafe(text: string): boolean {
@@ -122,71 +102,46 @@ function keyText(key: string, map: YAMLMap): string {
   return isScalar(first) && first.type === Scalar.QUOTE_DOUBLE ? JSON.stringify(key) : key;
 }
 
-function flowText(map: YAMLMap, [key, ...rest]: readonly string[], value: Value): string {
-  const inner = rest.length === 0 ? written(value, null) : `{${flowText(map, rest, value)}}`;
-  return `${keyText(key ?? '', map)}: ${inner}`;
-}
-
-function insertInFlow(map: YAMLMap, entry: Entry): Splice {
+function insertInFlow(map: YAMLMap, field: string, value: Value): Splice {
   const last = map.items.at(-1);
-  const added = flowText(map, entry.path, entry.value);
+  const added = `${keyText(field, map)}: ${written(value, null)}`;
   const start = last === undefined ? (map.range?.[0] ?? 0) + 1 : endOf(last);
   return { start, end: start, text: last === undefined ? added : `, ${added}` };
 }
 
-/** One line for each name, the first at `column`, each further one indented by `step` more. */
-function blockLines({ path, value }: Entry, column: number, step: number): string[] {
-  return path.map((key, depth) => {
-    const text = `${' '.repeat(column + step * depth)}${key}:`;
-    return depth === path.length - 1 ? `${text} ${written(value, null)}` : text;
-  });
-}
-
-function insertInBlock(text: string, map: YAMLMap, entry: Entry): Splice {
+function insertInBlock(text: string, map: YAMLMap, field: string, value: Value): Splice {
   const [first, last] = [map.items[0], map.items.at(-1)];
   const key = first?.key;
   if (last === undefined || !isScalar(key) || !key.range) {
-    throw new EditError(`no place was found for ${entry.path.join('.')}: edit it by hand`);
+    throw new EditError(`no place was found for ${field}: edit it by hand`);
   }
   const column = key.range[0] - (text.lastIndexOf('\n', key.range[0] - 1) + 1);
-  // The map itself is indented by this much against its parent, which starts at column 0 where maps are added.
-  const lines = blockLines(entry, column, Math.max(column, 1));
+  const line = `${' '.repeat(column)}${field}: ${written(value, null)}`;
   const eol = /\r?\n/.exec(text)?.[0] ?? '\n';
   const end = endOf(last);
   const newline = text[end - 1] === '\n' ? end - 1 : text.indexOf('\n', end);
-  if (newline < 0) return { start: text.length, end: text.length, text: eol + lines.join(eol) };
-  return { start: newline + 1, end: newline + 1, text: lines.join(eol) + eol };
+  if (newline < 0) return { start: text.length, end: text.length, text: eol + line };
+  return { start: newline + 1, end: newline + 1, text: line + eol };
 }
 
-function spliceFor(text: string, root: YAMLMap, entry: Entry): Splice {
-  let map = root;
-  for (const [depth, name] of entry.path.entries()) {
-    const rest = { path: entry.path.slice(depth), value: entry.value };
-    const pair = map.items.find(({ key }) => isScalar(key) && key.value === name);
-    if (pair === undefined)
-      return map.flow === true ? insertInFlow(map, rest) : insertInBlock(text, map, rest);
-    if (depth === entry.path.length - 1) return replacement(text, pair, entry.value);
-    if (isMap(pair.value)) map = pair.value;
-    else {
-      const start = isEmpty(pair.value) ? colonEnd(pair) : undefined;
-      if (start === undefined) throw new EditError(`${name} is no map that can be edited here`);
-      return { start, end: start, text: ` {${flowText(map, rest.path.slice(1), entry.value)}}` };
-    }
-  }
-  throw new EditError('an edit needs the name of a field');
+function spliceFor(text: string, spec: unknown, field: string, value: Value): Splice {
+  if (!isMap(spec)) throw new EditError('spec is no map that can be edited here');
+  const pair = spec.items.find(({ key }) => isScalar(key) && key.value === field);
+  if (pair !== undefined) return replacement(text, pair, value);
+  return spec.flow === true ? insertInFlow(spec, field, value) : insertInBlock(text, spec, field, value);
 }
 
 /**
  * The text with one value changed and every other byte as before. If the field is missing, a line (or an entry of a flow
  * map) is added. The result is parsed again, and the edit is refused if anything else has changed. Throws EditError.
  */
-export function setYamlValue(text: string, path: readonly string[], value: Value): string {
+export function setSpecField(text: string, field: 'primary' | 'paused', value: Value): string {
   const { map, data } = read(text);
-  const { start, end, text: added } = spliceFor(text, map, { path, value });
+  const { start, end, text: added } = spliceFor(text, map.get('spec', true), field, value);
   const edited = text.slice(0, start) + added + text.slice(end);
-  if (data !== undefined && isDeepStrictEqual(dataOf(edited), withEntry(data, { path, value })))
-    return edited;
-  throw new EditError(`${path.join('.')} cannot be changed without changing something else: edit it by hand`);
+  const wanted = data && { ...data, spec: { ...data.spec, [field]: value } };
+  if (wanted !== undefined && isDeepStrictEqual(dataOf(edited), wanted)) return edited;
+  throw new EditError(`spec.${field} cannot be changed without changing something else: edit it by hand`);
 }
 
 /** The text is not one valid YAML map, or a value cannot be changed without others, as behind a shared anchor. */

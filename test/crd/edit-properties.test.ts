@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parse } from 'yaml';
-import { setPaused, setSpecPrimary, setYamlValue } from '../../crd/yaml/edit.ts';
+import { setSpecField } from '../../crd/yaml/edit.ts';
 
 const numRuns = Number(process.env.UNDERSTUDY_PROPERTY_RUNS ?? 5000);
 
@@ -128,7 +128,7 @@ function onlyThatChanged(before: string, { edited, apply }: Edit): void {
 test('an edit of the primary changes that one value, every comment and every other line stays', () => {
   fc.assert(
     fc.property(text, fc.oneof(word, fc.constantFrom('no', '7', 'null')), (before, node) => {
-      const edited = setSpecPrimary(before, node);
+      const edited = setSpecField(before, 'primary', node);
       onlyThatChanged(before, {
         edited,
         apply: (document) => {
@@ -145,7 +145,7 @@ test('an edit of the primary changes that one value, every comment and every oth
 test('an edit of paused changes that one value or adds one line', () => {
   fc.assert(
     fc.property(text, fc.boolean(), (before, paused) => {
-      const edited = setPaused(before, paused);
+      const edited = setSpecField(before, 'paused', paused);
       onlyThatChanged(before, {
         edited,
         apply: (document) => {
@@ -153,22 +153,6 @@ test('an edit of paused changes that one value or adds one line', () => {
         },
       });
       assert.ok(edited.split('\n').length - before.split('\n').length <= 1);
-    }),
-    { numRuns },
-  );
-});
-
-test('an edit of an annotation changes that one value or adds it with its parents', () => {
-  const key = 'understudy.dev/failback';
-  fc.assert(
-    fc.property(text, fc.oneof(fc.nat().map(String), fc.string()), (before, value) => {
-      onlyThatChanged(before, {
-        edited: setYamlValue(before, ['metadata', 'annotations', key], value.replaceAll('#', '')),
-        apply: (document) => {
-          const annotations = (document.metadata.annotations ?? {}) as Record<string, string>;
-          document.metadata.annotations = { ...annotations, [key]: value.replaceAll('#', '') };
-        },
-      });
     }),
     { numRuns },
   );

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../crd/parse.ts';
-import { EditError, setPaused, setSpecPrimary, setYamlValue } from '../../crd/yaml/edit.ts';
+import { EditError, setSpecField } from '../../crd/yaml/edit.ts';
 
 const quantshift = readFileSync(new URL('../../crd/examples/quantshift.yaml', import.meta.url), 'utf8');
 
 test('a switchover changes the one word and no other byte', () => {
-  const edited = setSpecPrimary(quantshift, 'ct101');
+  const edited = setSpecField(quantshift, 'primary', 'ct101');
   assert.equal(edited, quantshift.replace('  primary: ct100 ', '  primary: ct101 '));
-  assert.equal(setSpecPrimary(edited, 'ct100'), quantshift);
+  assert.equal(setSpecField(edited, 'primary', 'ct100'), quantshift);
 });
 
 test('the way in which a value was quoted stays', () => {
@@ -29,17 +29,20 @@ test('the way in which a value was quoted stays', () => {
     ['spec:\n  primary: &p a\n', 'spec:\n  primary: &p ct2\n'],
     ['\uFEFFspec:\n  primary: a', '\uFEFFspec:\n  primary: ct2'],
   ];
-  for (const [before, after] of cases) assert.equal(setSpecPrimary(before, 'ct2'), after);
+  for (const [before, after] of cases) assert.equal(setSpecField(before, 'primary', 'ct2'), after);
 });
 
 test('a name that YAML would read as something else is quoted', () => {
   for (const name of ['100', 'true', 'no', 'null', '1e3', '0x1f', 'y']) {
-    assert.equal(setSpecPrimary('spec:\n  primary: a # c\n', name), `spec:\n  primary: "${name}" # c\n`);
+    assert.equal(
+      setSpecField('spec:\n  primary: a # c\n', 'primary', name),
+      `spec:\n  primary: "${name}" # c\n`,
+    );
   }
 });
 
 test('paused is changed where it stands and added at the end of spec where it does not', () => {
-  assert.equal(setPaused(quantshift, true), quantshift.replace('paused: false', 'paused: true'));
+  assert.equal(setSpecField(quantshift, 'paused', true), quantshift.replace('paused: false', 'paused: true'));
   const cases: [string, string][] = [
     ['spec:\n  primary: a # c\n', 'spec:\n  primary: a # c\n  paused: true\n'],
     ['spec:\n  primary: a', 'spec:\n  primary: a\n  paused: true'],
@@ -54,48 +57,23 @@ test('paused is changed where it stands and added at the end of spec where it do
     ],
     ['spec: {primary: a, }\n', 'spec: {primary: a, paused: true, }\n'],
     ['spec: {}\n', 'spec: {paused: true}\n'],
-    ['spec:\n', 'spec: {paused: true}\n'],
     ['spec:\n  a:\n  # c\nx: 1\n', 'spec:\n  a:\n  paused: true\n  # c\nx: 1\n'],
     ['{"spec": {"primary": "a"}}', '{"spec": {"primary": "a", "paused": true}}'],
   ];
-  for (const [before, after] of cases) assert.equal(setPaused(before, true), after);
-});
-
-test('an annotation is added with its parents, or changed, and is always text', () => {
-  const key = 'understudy.dev/failback';
-  const cases: [string, string][] = [
-    [
-      'metadata:\n  name: q # c\nspec: {}\n',
-      `metadata:\n  name: q # c\n  annotations:\n    ${key}: "7"\nspec: {}\n`,
-    ],
-    ['metadata: {name: q} # c\n', `metadata: {name: q, annotations: {${key}: "7"}} # c\n`],
-    ['metadata:\n  annotations: {}\n', `metadata:\n  annotations: {${key}: "7"}\n`],
-    ['metadata:\n  annotations:\n  name: q\n', `metadata:\n  annotations: {${key}: "7"}\n  name: q\n`],
-    ['metadata:\n  annotations:\n      a: b\n', `metadata:\n  annotations:\n      a: b\n      ${key}: "7"\n`],
-    [`metadata:\n  annotations:\n    ${key}: '6' # c\n`, `metadata:\n  annotations:\n    ${key}: '7' # c\n`],
-    [`metadata: {annotations: {${key}: six}}\n`, `metadata: {annotations: {${key}: "7"}}\n`],
-    ['{"metadata": {"name": "q"}}', `{"metadata": {"name": "q", "annotations": {"${key}": "7"}}}`],
-  ];
-  for (const [before, after] of cases)
-    assert.equal(setYamlValue(before, ['metadata', 'annotations', key], '7'), after);
+  for (const [before, after] of cases) assert.equal(setSpecField(before, 'paused', true), after);
 });
 
 test('an edited example is a good group still', () => {
-  const edited = setYamlValue(
-    setPaused(setSpecPrimary(quantshift, 'ct101'), true),
-    ['metadata', 'annotations', 'understudy.dev/confirm-fenced'],
-    'ct100@7',
-  );
+  const edited = setSpecField(setSpecField(quantshift, 'primary', 'ct101'), 'paused', true);
   const parsed = parseFailoverGroup(edited, 'q');
   assert.ok(parsed.ok);
   assert.deepEqual([parsed.group.spec.primary, parsed.group.spec.paused], ['ct101', true]);
-  assert.deepEqual(parsed.group.metadata.annotations, { 'understudy.dev/confirm-fenced': 'ct100@7' });
 });
 
 test('what cannot be edited without touching something else is refused', () => {
   const refused = (text: string, message: RegExp) => {
     assert.throws(
-      () => setSpecPrimary(text, 'b'),
+      () => setSpecField(text, 'primary', 'b'),
       (error) => error instanceof EditError && message.test(error.message),
       text,
     );
@@ -104,6 +82,7 @@ test('what cannot be edited without touching something else is refused', () => {
   refused('a: &s {primary: a}\nspec: *s\n', /edit it by hand|is no map/);
   refused('spec: &s {primary: a}\nother: *s\n', /edit it by hand|is no map/);
   refused('spec:\n  primary: [a]\n', /edit it by hand|is no map/);
+  refused('spec:\n', /is no map/);
   refused('spec: text\n', /edit it by hand|is no map/);
   refused('spec: [\n', /not one valid YAML map/);
   refused('', /not one valid YAML map/);

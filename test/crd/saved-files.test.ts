@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { formatProblem, parseFailoverGroup, warningsOf } from '../../crd/parse.ts';
-import { EditError, setPaused, setSpecPrimary } from '../../crd/yaml/edit.ts';
+import { EditError, setSpecField } from '../../crd/yaml/edit.ts';
 import { decodeText, editBytes } from '../../crd/yaml/encoding.ts';
 import { goodGroup } from './bad-groups.ts';
 
@@ -103,7 +103,9 @@ test('an edit changes only the bytes of its value, in any form and encoding', ()
           .replace('  paused: false\n', paused);
         return encode(chosen.reduce((before, form) => form(before), text));
       };
-      const edited = editBytes(saved('ct100', ''), (text) => setPaused(setSpecPrimary(text, 'ct101'), true));
+      const edited = editBytes(saved('ct100', ''), (text) =>
+        setSpecField(setSpecField(text, 'primary', 'ct101'), 'paused', true),
+      );
       assert.deepEqual(edited, saved('ct101', '  paused: true\n'));
     }),
     seeded,
@@ -128,7 +130,7 @@ test('a damaged file gives a group or a located problem, and an edit of it a tex
       const parsed = parse(text);
       assert.ok(parsed.ok || (parsed.problems[0]?.line ?? 0) > 0);
       try {
-        setPaused(text, true);
+        setSpecField(text, 'paused', true);
       } catch (error) {
         assert.ok(error instanceof EditError, String(error));
       }
@@ -140,7 +142,7 @@ test('a damaged file gives a group or a located problem, and an edit of it a tex
 test('true and false mean the same in quotes, and can be edited there', () => {
   const quoted = (word: string) => goodGroup.replace('paused: false', `paused: "${word}"`);
   assert.deepEqual(parse(quoted('false')), parse(goodGroup));
-  assert.deepEqual(parse(quoted('True')), parse(setPaused(quoted('false'), true)));
+  assert.deepEqual(parse(quoted('True')), parse(setSpecField(quoted('false'), 'paused', true)));
 });
 
 test('a date as a schedule is accepted with a warning', () => {

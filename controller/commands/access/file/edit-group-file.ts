@@ -2,7 +2,7 @@ import type { Stats } from 'node:fs';
 import { type FileHandle, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { parseFailoverGroup } from '../../../../crd/parse.ts';
-import { EditError, setPaused, setSpecPrimary } from '../../../../crd/yaml/edit.ts';
+import { EditError, setSpecField } from '../../../../crd/yaml/edit.ts';
 import { decodeText, editBytes } from '../../../../crd/yaml/encoding.ts';
 import { openExclusively } from '../../../adapters/stores/file/lock-file.ts';
 import { codeOf } from '../../../ports/error-code.ts';
@@ -48,8 +48,9 @@ export async function withEditLock(file: string, work: () => Promise<void>): Pro
 
 /** A field that already has the value in `spec`, if only by default, is left alone. */
 export function editedSpec(text: string, spec: SpecEdit, { primary, paused }: SpecEdit): string {
-  const moved = primary === undefined || primary === spec.primary ? text : setSpecPrimary(text, primary);
-  return paused === undefined || paused === spec.paused ? moved : setPaused(moved, paused);
+  const moved =
+    primary === undefined || primary === spec.primary ? text : setSpecField(text, 'primary', primary);
+  return paused === undefined || paused === spec.paused ? moved : setSpecField(moved, 'paused', paused);
 }
 
 interface Draft {

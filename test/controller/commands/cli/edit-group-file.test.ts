@@ -3,7 +3,7 @@ import { chmod, lstat, readdir, readFile, stat, symlink, writeFile } from 'node:
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { editGroupFile } from '../../../../controller/commands/access/file/edit-group-file.ts';
-import { setSpecPrimary } from '../../../../crd/yaml/edit.ts';
+import { setSpecField } from '../../../../crd/yaml/edit.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const text = `# my group
@@ -23,7 +23,7 @@ test('an edit keeps comments, mode and the link that leads to the file, and leav
   await writeFile(target, text);
   await chmod(target, 0o660);
   await symlink('real.yaml', link);
-  assert.equal(await editGroupFile(link, (before) => setSpecPrimary(before, 'b')), true);
+  assert.equal(await editGroupFile(link, (before) => setSpecField(before, 'primary', 'b')), true);
   assert.equal(await readFile(target, 'utf8'), text.replace('primary: a', 'primary: b'));
   assert.equal((await stat(target)).mode & 0o777, 0o660);
   assert.ok((await lstat(link)).isSymbolicLink());
@@ -34,14 +34,14 @@ test('an edit that changes nothing writes nothing', async (t) => {
   const file = join(temporaryFolder(t), 'group.yaml');
   await writeFile(file, text);
   const { ino } = await stat(file);
-  assert.equal(await editGroupFile(file, (before) => setSpecPrimary(before, 'a')), false);
+  assert.equal(await editGroupFile(file, (before) => setSpecField(before, 'primary', 'a')), false);
   assert.equal((await stat(file)).ino, ino);
 });
 
 test('an edit that would make the file invalid is refused', async (t) => {
   const file = join(temporaryFolder(t), 'group.yaml');
   await writeFile(file, text);
-  const edit = editGroupFile(file, (before) => setSpecPrimary(before, 'nobody'));
+  const edit = editGroupFile(file, (before) => setSpecField(before, 'primary', 'nobody'));
   await assert.rejects(edit, { code: 'EditFailed' });
   assert.equal(await readFile(file, 'utf8'), text);
 });
@@ -54,7 +54,7 @@ test('an edit gives way to somebody who wrote the file meanwhile', async (t) => 
   const { writeFileSync } = await import('node:fs');
   const edit = editGroupFile(file, (before) => {
     writeFileSync(file, other);
-    return setSpecPrimary(before, 'b');
+    return setSpecField(before, 'primary', 'b');
   });
   await assert.rejects(edit, { code: 'EditFailed' });
   assert.equal(await readFile(file, 'utf8'), other);
