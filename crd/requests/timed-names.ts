@@ -34,24 +34,11 @@ function parseTimedNames(value: string, isName: RegExp, complaint: string): Pars
 export const formatTimedNames = (names: readonly TimedName[]): string =>
   names.map(({ name, until }) => (until === undefined ? name : `${name} until ${until}`)).join(', ');
 
-/** A unit that an operator keeps stopped. */
-export interface Hold {
-  readonly unit: string;
-  /** Until then (RFC 3339); absent: until it is released. */
-  readonly until?: string;
-}
-
-/** Reads the value of `understudy.dev/hold`. */
-export function parseHolds(
-  value: string,
-): Pick<ParsedNames, 'problems'> & { readonly holds: readonly Hold[] } {
+/** Reads the value of `understudy.dev/hold`: units that an operator keeps stopped. */
+export function parseHolds(value: string): ParsedNames {
   const complaint = 'must list units, such as "bot.service, other.service until 2026-12-24T18:00:00Z"';
-  const { names, problems } = parseTimedNames(value, /\.(service|timer)$/, complaint);
-  return { holds: names.map(({ name: unit, ...end }) => ({ unit, ...end })), problems };
+  return parseTimedNames(value, /\.(service|timer)$/, complaint);
 }
-
-export const formatHolds = (holds: readonly Hold[]): string =>
-  formatTimedNames(holds.map(({ unit: name, ...end }) => ({ name, ...end })));
 
 /** Reads the value of `understudy.dev/drain`: nodes that an operator wants to switch off, each until a time if it has one. */
 export function parseDrains(value: string): ParsedNames {

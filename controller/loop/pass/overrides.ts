@@ -33,7 +33,7 @@ export function overridesOf(annotations: Readonly<Record<string, string>>): Over
     const parsed = text === undefined ? undefined : parse(text);
     return parsed?.ok === true ? parsed.value : undefined;
   };
-  const { holds } = parseHolds(annotations[holdAnnotation] ?? '');
+  const { names: holds } = parseHolds(annotations[holdAnnotation] ?? '');
   const { names: drains } = parseDrains(annotations[drainAnnotation] ?? '');
   // Every key is required here, so a request that nobody reads fails to compile.
   const all: { [Name in keyof Required<Overrides>]: Overrides[Name] | undefined } = {
@@ -47,7 +47,7 @@ export function overridesOf(annotations: Readonly<Record<string, string>>): Over
     restore: read(restoreAnnotation, parseRestoreRequest),
     newPassword: read(newPasswordAnnotation, parsePasswordRequest),
     endFormerOf: annotations[endFormerAnnotation] || undefined,
-    holds: holds.length === 0 ? undefined : holds.map(({ unit, until }) => ({ unit, ...endOf(until) })),
+    holds: holds.length === 0 ? undefined : holds.map(({ name, until }) => ({ unit: name, ...endOf(until) })),
     drains:
       drains.length === 0 ? undefined : drains.map(({ name, until }) => ({ node: name, ...endOf(until) })),
   };

@@ -1,6 +1,6 @@
 import { holdAnnotation } from '../../../../crd/annotations.ts';
 import { didYouMean } from '../../../../crd/nearest-name.ts';
-import { formatHolds, type Hold, parseHolds } from '../../../../crd/requests/timed-names.ts';
+import { formatTimedNames, parseHolds, type TimedName } from '../../../../crd/requests/timed-names.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
@@ -24,7 +24,7 @@ export async function holdCommand(access: GroupAccess, options: HoldOptions): Pr
   const unit = namedUnit(access, options.unit);
   const until = options.forMs === undefined ? {} : { until: wholeSecond(Date.now() + options.forMs) };
   await access.request(holdAnnotation, (value) =>
-    formatHolds([...othersHeld(access, value, unit), { unit, ...until }]),
+    formatTimedNames([...othersHeld(access, value, unit), { name: unit, ...until }]),
   );
   const nobody = await nobodyActs(access);
   const seconds = nobody === undefined ? options.timeout : 0;
@@ -40,13 +40,13 @@ export async function holdCommand(access: GroupAccess, options: HoldOptions): Pr
 /** Lets the controller start a held unit again. */
 export async function releaseCommand(access: GroupAccess, options: HoldOptions): Promise<CommandOutcome> {
   let wasHeld = false;
-  const held = parseHolds(access.group.metadata.annotations?.[holdAnnotation] ?? '').holds.map(
-    (hold) => hold.unit,
+  const held = parseHolds(access.group.metadata.annotations?.[holdAnnotation] ?? '').names.map(
+    (hold) => hold.name,
   );
   const unit = namedUnit(access, options.unit, held);
   await access.request(holdAnnotation, (value) => {
-    wasHeld = parseHolds(value).holds.some((hold) => hold.unit === unit);
-    return wasHeld ? formatHolds(othersHeld(access, value, unit)) : value;
+    wasHeld = parseHolds(value).names.some((hold) => hold.name === unit);
+    return wasHeld ? formatTimedNames(othersHeld(access, value, unit)) : value;
   });
   const inSpec = access.group.spec.units.find(({ name }) => name === unit);
   if (inSpec?.hold === true) {
@@ -98,11 +98,11 @@ function isUp({ heldUnits = [], nodes = [], currentPrimary }: Status, unit: stri
 }
 
 /** The other units that are held, without those whose time is over and those that the group no longer has. */
-const othersHeld = ({ group: { spec } }: GroupAccess, value: string, unit: string): readonly Hold[] =>
-  parseHolds(value).holds.filter(
+const othersHeld = ({ group: { spec } }: GroupAccess, value: string, unit: string): readonly TimedName[] =>
+  parseHolds(value).names.filter(
     (hold) =>
-      hold.unit !== unit &&
-      spec.units.some(({ name }) => name === hold.unit) &&
+      hold.name !== unit &&
+      spec.units.some(({ name }) => name === hold.name) &&
       (hold.until === undefined || Date.now() < Date.parse(hold.until)),
   );
 

@@ -5,7 +5,7 @@ import { Calendar } from '../../../../controller/loop/pass/calendar.ts';
 import { drainAnnotation, drillAnnotation, holdAnnotation } from '../../../../crd/annotations.ts';
 import { utcTime } from '../../../../crd/field-formats.ts';
 import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
-import { formatHolds } from '../../../../crd/requests/timed-names.ts';
+import { formatTimedNames } from '../../../../crd/requests/timed-names.ts';
 import { statusSchema } from '../../../../crd/status.ts';
 import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
 import { timeFields, wallAfter } from '../../../../reconcilers/facts/time/pinned-times.ts';
@@ -79,7 +79,7 @@ for (const [way, errorMs] of [
     const group = await startedAt('2027-03-01T12:00:00Z');
     group.clockErrorMs = errorMs;
     const until = wholeSecond(wallNow(group) + 10_000);
-    group.annotations = { [holdAnnotation]: formatHolds([{ unit: 'bot-a.service', until }]) };
+    group.annotations = { [holdAnnotation]: formatTimedNames([{ name: 'bot-a.service', until }]) };
     await runPasses(group, 5);
     assert.deepEqual(group.status.heldUnits, [{ name: 'bot-a.service', until }]);
     await runPasses(group, 20);
