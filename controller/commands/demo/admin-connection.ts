@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Redis } from 'ioredis';
+import { Redis, type RedisOptions } from 'ioredis';
 import type { Endpoint } from '../../ports/redis-node.ts';
 
 export interface RedisAddress extends Endpoint {
@@ -22,9 +22,14 @@ export interface ConnectOptions {
 export async function connectAdmin(address: RedisAddress, options: ConnectOptions = {}): Promise<Redis> {
   const deadline = performance.now() + (options.timeoutMs ?? 10_000);
   for (;;) {
+    let connection: Redis | undefined;
     try {
-      return await connectOnce(address);
+      connection = await connectOnce({ ...address, protocol: 2, connectTimeout: 2_000 });
+      // Refused without the password, and with LOADING until the data set is in memory.
+      await connection.ping();
+      return connection;
     } catch (cause) {
+      if (connection !== undefined) closeAdmin(connection);
       if (performance.now() > deadline || options.signal?.aborted) {
         throw new Error(`no Redis at ${address.host}:${address.port}`, { cause });
       }
@@ -34,25 +39,23 @@ export async function connectAdmin(address: RedisAddress, options: ConnectOption
   }
 }
 
-async function connectOnce(address: RedisAddress): Promise<Redis> {
+/** A connection that neither resends a command nor reconnects by itself. */
+export async function connectOnce(options: Omit<RedisOptions, 'replyMapping'>): Promise<Redis> {
   const connection = new Redis({
-    ...address,
-    protocol: 2,
+    ...options,
     lazyConnect: true,
-    connectTimeout: 2_000,
     autoResendUnfulfilledCommands: false,
     maxRetriesPerRequest: 0,
     retryStrategy: () => null,
     enableReadyCheck: false,
   });
+  // The rejection of connect() says only that the connection was closed; the reason comes as an event before it.
   let lastError: unknown;
   connection.on('error', (error) => {
     lastError = error;
   });
   try {
     await connection.connect();
-    // Refused without the password, and with LOADING until the data set is in memory.
-    await connection.ping();
     return connection;
   } catch (error) {
     closeAdmin(connection);

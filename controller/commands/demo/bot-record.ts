@@ -1,7 +1,7 @@
 import { openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Endpoint } from '../../ports/redis-node.ts';
-import { type Gap, longestGap, type Window } from './traffic/gap.ts';
+import { longestGap, type Window } from './traffic/gap.ts';
 import { monotonicMs } from './traffic/monotonic.ts';
 
 /** What a bot is told, in a JSON file that its unit names. */
@@ -107,19 +107,14 @@ export function overlapMs(runs: readonly BotRun[], window: Window): number {
  * The longest time within the window in which a bot did not work on any node, for the worst bot. Of a bot that moved:
  * from its last tick on the old node to its first on the new one.
  */
-export function unitsGap(runs: readonly BotRun[], window: Window): Gap {
+export function unitsGapMs(runs: readonly BotRun[], window: Window): number {
   const gaps = [...Map.groupBy(runs, ({ bot }) => bot).values()].map((own) =>
     longestGap(
       own.flatMap((run) => run.ticks).sort((a, b) => a - b),
       window,
     ),
   );
-  return gaps.reduce((worst, gap) => (gap.gapMs > worst.gapMs ? gap : worst), {
-    gapMs: 0,
-    from: window.from,
-    to: window.from,
-    open: false,
-  });
+  return Math.max(0, ...gaps.map(({ gapMs }) => gapMs));
 }
 
 /**

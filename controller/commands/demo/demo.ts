@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../../crd/status.ts';
 import { startUnit } from '../../adapters/hosts/local/unit-start.ts';
 import { closeAdmin, connectAdmin } from './admin-connection.ts';
-import { overlapMs, ownStartMs, readBotRuns, unitsGap } from './bot-record.ts';
+import { overlapMs, ownStartMs, readBotRuns, unitsGapMs } from './bot-record.ts';
 import { countKept, lostKeys } from './missing-keys.ts';
 import {
   isReady,
@@ -18,7 +18,6 @@ import type { Session } from './session.ts';
 import { nodeNames, redisUnit, type Stage } from './stage.ts';
 import type { StepResult } from './step-result.ts';
 import { failback, failover, hang, rejoin, switchover } from './steps.ts';
-import type { AckedKeys } from './traffic/acked-keys.ts';
 import { Traffic, type TrafficOptions } from './traffic/traffic.ts';
 import type { Narrator } from './view/narrator.ts';
 import { WriteMeter } from './write-meter.ts';
@@ -102,16 +101,16 @@ async function measure(play: Play, played: Played, before: readonly Measured[]):
   const report = await traffic.report(played.window);
   const from = before.at(-1)?.window.to ?? Number.NEGATIVE_INFINITY;
   const window = { from, to: played.window.to };
-  const { acked } = await traffic.report(window);
+  const { acked, ackedWrites } = await traffic.report(window);
   const lost = await lostKeys(acked, primaryOf(play));
   const runs = readBotRuns(stage.records);
   const ownStart = ownStartMs(runs, played.window);
   const result: StepResult = {
     name: played.name,
     writeGapMs: rounded(report.gap.gapMs),
-    ackedWrites: countOf(acked),
+    ackedWrites,
     lostWrites: lost.length,
-    unitsGapMs: rounded(unitsGap(runs, played.window).gapMs),
+    unitsGapMs: rounded(unitsGapMs(runs, played.window)),
     ...(ownStart === undefined ? {} : { unitsOwnStartMs: rounded(ownStart) }),
     overlapMs: rounded(overlapMs(runs, window)),
     told: played.told,
@@ -143,12 +142,12 @@ async function recount(play: Play, measured: readonly Measured[]): Promise<StepR
   const end = await play.traffic.report();
   for (const [index, { result, window }] of measured.entries()) {
     const to = index === measured.length - 1 ? end.window.to : window.to;
-    const { acked } = await play.traffic.report({ ...window, to });
+    const { acked, ackedWrites } = await play.traffic.report({ ...window, to });
     const lost = await lostKeys(acked, primaryOf(play));
     const overlap = overlapMs(readBotRuns(play.stage.records), { ...window, to });
     results.push({
       ...result,
-      ackedWrites: countOf(acked),
+      ackedWrites,
       lostWrites: lost.length,
       overlapMs: rounded(overlap),
     });
@@ -160,10 +159,6 @@ function primaryOf({ status, stage }: Play) {
   const name = nodeNames.find((node) => node === status.latest.currentPrimary);
   if (name === undefined) throw new Error('there is no primary to ask for the writes');
   return stage.address[name];
-}
-
-function countOf(acked: readonly AckedKeys[]): number {
-  return acked.flatMap(({ ranges }) => ranges).reduce((sum, [first, last]) => sum + last - first + 1, 0);
 }
 
 /** To a hundredth of a millisecond, but never from something to nothing. */

@@ -6,7 +6,7 @@ import {
   overlapMs,
   ownStartMs,
   parseBotRun,
-  unitsGap,
+  unitsGapMs,
 } from '../../../controller/commands/demo/bot-record.ts';
 
 const always = { from: Number.NEGATIVE_INFINITY, to: Number.POSITIVE_INFINITY };
@@ -59,13 +59,13 @@ test('the gap of a bot that moved is from its last tick there to its first tick 
     run('a', 0, 1_000, 'crypto'),
     run('b', 1_300, 2_000, 'crypto'),
   ];
-  assert.equal(unitsGap(runs, { from: 500, to: 1_900 }).gapMs, 310);
-  assert.equal(unitsGap(runs, { from: 1_400, to: 1_900 }).gapMs, 10);
+  assert.equal(unitsGapMs(runs, { from: 500, to: 1_900 }), 310);
+  assert.equal(unitsGapMs(runs, { from: 1_400, to: 1_900 }), 10);
 });
 
 test('a bot that never came back has a gap up to the end of the window, and it is open', () => {
-  const gap = unitsGap([run('a', 0, 1_000)], { from: 500, to: 3_000 });
-  assert.deepEqual([gap.gapMs, gap.open], [2_000, true]);
+  const gap = unitsGapMs([run('a', 0, 1_000)], { from: 500, to: 3_000 });
+  assert.equal(gap, 2_000);
 });
 
 test('what a program needed to begin is told of the slowest that began within the window', () => {

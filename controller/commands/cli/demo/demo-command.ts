@@ -7,6 +7,7 @@ import { codeOf } from '../../../ports/error-code.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { runDemo, stepNames } from '../../demo/demo.ts';
 import { Session } from '../../demo/session.ts';
+import { buildStage } from '../../demo/stage.ts';
 import { describeStatus } from '../../demo/status-watch.ts';
 import { faultsOf, type StepResult } from '../../demo/step-result.ts';
 import { Narrator } from '../../demo/view/narrator.ts';
@@ -113,7 +114,7 @@ function checkRequirements({ record }: DemoFlags): void {
 export async function demoCommand(terminal: Terminal, flags: DemoFlags): Promise<ExitCode> {
   checkRequirements(flags);
   const interrupted = interruption();
-  const session = await Session.open(flags.keep === true);
+  const session = new Session(await buildStage(), flags.keep === true);
   let results: StepResult[] = [];
   let failure: unknown;
   try {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Redis, type RedisOptions } from 'ioredis';
+import type { Redis, RedisOptions } from 'ioredis';
 import type { Endpoint } from '../../../ports/redis-node.ts';
-import { closeAdmin } from '../admin-connection.ts';
+import { closeAdmin, connectOnce } from '../admin-connection.ts';
 
 /** Where Sentinel-aware clients ask for the primary of the group `name`. */
 export interface SentinelDiscovery {
@@ -106,31 +106,15 @@ export class EndpointClient {
 
   async #connect(): Promise<Redis> {
     const { password, connectTimeoutMs, commandTimeoutMs } = this.#settings;
-    const connection = new Redis({
+    this.#connection = await connectOnce({
       ...this.#target(),
       ...(password && { password }),
-      lazyConnect: true,
       connectTimeout: connectTimeoutMs,
       commandTimeout: commandTimeoutMs,
-      // A failed write shall be seen as failed, at once: no queue, no resending, no reconnecting by itself.
-      maxRetriesPerRequest: 0,
-      retryStrategy: () => null,
-      autoResendUnfulfilledCommands: false,
+      // A failed write shall be seen as failed, at once.
       enableOfflineQueue: false,
-      enableReadyCheck: false,
     });
-    // The rejection of connect() says only that the connection was closed; the reason comes as an event before it.
-    let reason: unknown;
-    connection.on('error', (error) => {
-      reason = error;
-    });
-    this.#connection = connection;
-    try {
-      await connection.connect();
-      return connection;
-    } catch (error) {
-      throw reason ?? error;
-    }
+    return this.#connection;
   }
 
   #target(): Target {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type AckedKeys, keyOf, toRanges } from './acked-keys.ts';
+import { keyOf, toRanges } from './acked-keys.ts';
 import { EndpointClient } from './endpoint-client.ts';
 import { longestGap, type Window } from './gap.ts';
 import { monotonicMs } from './monotonic.ts';
@@ -7,24 +7,25 @@ import type { TrafficReport, TrafficSettings } from './traffic.ts';
 
 /** The concurrent writers of one process. */
 export class WriterPool {
-  readonly #writers: Writer[];
+  /** One for each writer. */
+  readonly #logs: AckLog[];
+  readonly #errors: Record<string, number> = {};
   readonly #stop = new AbortController();
   readonly #running: Promise<unknown>;
-  readonly #waits: { total: number; reached: () => void }[] = [];
+  readonly #waits = new Set<{ total: number; reached: () => void }>();
   #total = 0;
+  #unknownWrites = 0;
   #stoppedAt: number | undefined;
 
   /** Starts writing at once. */
   constructor(settings: TrafficSettings) {
-    this.#writers = Array.from({ length: settings.writers }, (_, index) => new Writer(index, settings));
-    this.#running = Promise.all(
-      this.#writers.map((writer) => writer.run(this.#stop.signal, () => this.#acked())),
-    );
+    this.#logs = Array.from({ length: settings.writers }, () => new AckLog());
+    this.#running = Promise.all(this.#logs.map((log, writer) => this.#write(writer, log, settings)));
   }
 
   /** Calls back when so many writes in all have been acknowledged. */
   whenAcked(total: number, reached: () => void): void {
-    this.#waits.push({ total, reached });
+    this.#waits.add({ total, reached });
     this.#notify();
   }
 
@@ -33,20 +34,14 @@ export class WriterPool {
     const times = this.#ackTimes();
     const now = monotonicMs();
     const window: Window = { from: times[0] ?? now, to: this.#stoppedAt ?? now, ...asked };
-    const errors: Record<string, number> = {};
-    for (const writer of this.#writers) {
-      for (const [kind, count] of writer.errors) errors[kind] = (errors[kind] ?? 0) + count;
-    }
     return {
       window,
       ackedWrites: times.filter((time) => time >= window.from && time <= window.to).length,
-      unknownWrites: this.#writers.reduce((sum, writer) => sum + writer.unknownWrites, 0),
+      unknownWrites: this.#unknownWrites,
       gap: longestGap(times, window),
-      slowestWriterGapMs: Math.max(
-        ...this.#writers.map((writer) => longestGap(writer.log.times, window).gapMs),
-      ),
-      errors,
-      acked: this.#writers.map((writer) => writer.acked(window)),
+      slowestWriterGapMs: Math.max(...this.#logs.map((log) => longestGap(log.times, window).gapMs)),
+      errors: { ...this.#errors },
+      acked: this.#logs.map((log, writer) => ({ writer, ranges: toRanges(log.seqsBetween(window)) })),
     };
   }
 
@@ -59,7 +54,7 @@ export class WriterPool {
 
   /** Of all writers together, ascending. */
   #ackTimes(): Float64Array {
-    const each = this.#writers.map((writer) => writer.log.times);
+    const each = this.#logs.map((log) => log.times);
     const all = new Float64Array(each.reduce((sum, times) => sum + times.length, 0));
     let at = 0;
     for (const times of each) {
@@ -69,61 +64,36 @@ export class WriterPool {
     return all.sort();
   }
 
-  #acked(): void {
-    this.#total += 1;
-    if (this.#waits.length > 0) this.#notify();
-  }
-
   #notify(): void {
-    for (let index = this.#waits.length - 1; index >= 0; index -= 1) {
-      const wait = this.#waits[index];
-      if (wait === undefined || wait.total > this.#total) continue;
-      this.#waits.splice(index, 1);
+    for (const wait of this.#waits) {
+      if (wait.total > this.#total) continue;
+      this.#waits.delete(wait);
       wait.reached();
     }
   }
-}
 
-/** Writes one key after the other, each once acknowledged, and remembers when. */
-class Writer {
-  readonly #writer: number;
-  readonly #client: EndpointClient;
-  readonly #settings: TrafficSettings;
-  readonly log = new AckLog();
-  readonly errors = new Map<string, number>();
-  unknownWrites = 0;
-
-  constructor(writer: number, settings: TrafficSettings) {
-    this.#writer = writer;
-    this.#client = new EndpointClient(settings.client);
-    this.#settings = settings;
-  }
-
-  /** Writes until the signal is aborted; `onAck` is called after each acknowledgement. */
-  async run(signal: AbortSignal, onAck: () => void): Promise<void> {
+  /** Until the stop, writes one key after the other, each once acknowledged, and remembers when. */
+  async #write(writer: number, log: AckLog, settings: TrafficSettings): Promise<void> {
+    const client = new EndpointClient(settings.client);
     let seq = 0;
-    await this.#client.warmUp();
-    while (!signal.aborted) {
-      const outcome = await this.#client.set(keyOf(this.#writer, seq), String(seq));
+    await client.warmUp();
+    while (!this.#stop.signal.aborted) {
+      const outcome = await client.set(keyOf(writer, seq), String(seq));
       if (outcome.kind === 'acked') {
-        this.log.add(seq, monotonicMs());
+        log.add(seq, monotonicMs());
         seq += 1;
-        onAck();
-        if (this.#settings.restMs > 0) await delay(this.#settings.restMs);
+        this.#total += 1;
+        this.#notify();
+        if (settings.restMs > 0) await delay(settings.restMs);
       } else {
-        this.errors.set(outcome.error, (this.errors.get(outcome.error) ?? 0) + 1);
+        this.#errors[outcome.error] = (this.#errors[outcome.error] ?? 0) + 1;
         if (outcome.kind === 'unknown') {
-          this.unknownWrites += 1;
+          this.#unknownWrites += 1;
           seq += 1;
         }
       }
     }
-    this.#client.close();
-  }
-
-  /** The keys acknowledged inside the window. */
-  acked(window: Window): AckedKeys {
-    return { writer: this.#writer, ranges: toRanges(this.log.seqsBetween(window.from, window.to)) };
+    client.close();
   }
 }
 
@@ -148,7 +118,7 @@ class AckLog {
   }
 
   /** The sequence numbers acknowledged from `from` to `to`, both included. */
-  seqsBetween(from: number, to: number): number[] {
+  seqsBetween({ from, to }: Window): number[] {
     return [...this.#seqs.subarray(0, this.#length)].filter((_, index) => {
       const time = this.#times[index] ?? 0;
       return time >= from && time <= to;
