@@ -103,12 +103,7 @@ export const replaceNames = (statement: string, by: (name: string) => string): s
 
 /** Every `$name` in an SQL text. */
 export function namesIn(statement: string): readonly string[] {
-  const names: string[] = [];
-  replaceNames(statement, (name) => {
-    names.push(name);
-    return '';
-  });
-  return names;
+  return [...statement.matchAll(sqlPart)].flatMap(([, _tag, name]) => name ?? []);
 }
 
 const statement = checkText(z.string().min(1).max(4096), (value) => {

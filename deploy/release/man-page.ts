@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { exitCodeHelp } from '../../controller/commands/cli/program.ts';
 import { type CommandEntry, commandTree } from './command-tree.ts';
 import { manifest, releaseDate } from './project.ts';
 
@@ -22,16 +23,8 @@ function parameters(command: Command): string {
 const section = ({ path, command }: CommandEntry): string =>
   `.SS "${roff(`${path} ${command.usage()}`)}"\n${roff(command.description())}\n${parameters(command)}`;
 
-function exitCodes(program: Command): string {
-  let help = '';
-  program
-    .configureOutput({
-      writeOut: (text) => {
-        help += text;
-      },
-    })
-    .outputHelp();
-  return [...help.matchAll(/^ {2}(\d) {2}(.*)$/gm)]
+function exitCodes(): string {
+  return [...exitCodeHelp.matchAll(/^ {2}(\d) {2}(.*)$/gm)]
     .map(([, code = '', meaning = '']) => item(code, meaning))
     .join('');
 }
@@ -59,7 +52,7 @@ ${roff(program.description())}
 .SH OPTIONS
 ${parameters(program)}.SH COMMANDS
 ${commandTree(program).slice(1).map(section).join('')}.SH EXIT STATUS
-${exitCodes(program)}.SH FILES
+${exitCodes()}.SH FILES
 ${Object.entries(files)
   .map(([path, text]) => item(path, text))
   .join('')}`;

@@ -50,7 +50,7 @@ const commands: Readonly<Record<string, readonly ((program: Command, frame: Fram
   'Unblock a failover': [addAnswerCommands],
 };
 
-const exitCodeHelp = `
+export const exitCodeHelp = `
 Exit codes:
   0  done (status: the group is healthy, and one controller is running)
   1  failed, cancelled or rolled back (status: the group is not ready)
