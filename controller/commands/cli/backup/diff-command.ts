@@ -17,15 +17,9 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
   );
   const { compared, expired, missing, otherValue, otherExpiry } = result;
   if (json) {
-    const lists = {
-      missing: paged(missing),
-      other: paged(otherValue, otherExpiry),
-      otherExpiry: paged(otherExpiry),
-    };
-    return printPaged(terminal, {
-      code: ExitCode.done,
-      document: { outcome: 'done', id, compared, expired, ...lists },
-    });
+    const lists = { missing: [missing], other: [otherValue, otherExpiry], otherExpiry: [otherExpiry] };
+    await printPaged(terminal, { outcome: 'done', id, compared, expired }, lists);
+    return ExitCode.done;
   }
   const differences = [
     ...listed(`${name} lacks`, missing),
@@ -57,31 +51,23 @@ function listed(what: string, names: KeyNames): string[] {
   ];
 }
 
-/** A JSON list that is too long to hold in memory. */
-interface PagedList {
-  readonly parts: readonly KeyNames[];
-}
-
-const paged = (...parts: readonly KeyNames[]): PagedList => ({ parts });
-
-/** Prints the same JSON as printOutcome, page by page. */
+/** Prints the same JSON as printOutcome. The lists are too long to hold in memory, so they go page by page. */
 async function printPaged(
   terminal: Terminal,
-  { code, document }: { code: ExitCode; document: Record<string, string | number | PagedList> },
-): Promise<ExitCode> {
-  terminal.out(`{"ok":${code === ExitCode.done},"exitCode":${code}`);
-  for (const [field, value] of Object.entries(document)) {
+  fields: object,
+  lists: Record<string, readonly KeyNames[]>,
+): Promise<void> {
+  terminal.out(json({ ok: true, exitCode: ExitCode.done, ...fields }).slice(0, -1));
+  for (const [field, parts] of Object.entries(lists)) {
     terminal.out(`,"${field}":`);
-    if (typeof value === 'object') await printList(terminal, value);
-    else terminal.out(json(value));
+    await printList(terminal, parts);
   }
   terminal.out('}\n');
-  return code;
 }
 
 const json = (value: unknown): string => terminalText(JSON.stringify(value));
 
-async function printList(terminal: Terminal, { parts }: PagedList): Promise<void> {
+async function printList(terminal: Terminal, parts: readonly KeyNames[]): Promise<void> {
   let separator = '';
   terminal.out('[');
   for (const list of parts)
