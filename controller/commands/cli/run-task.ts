@@ -1,5 +1,4 @@
 import type { Task } from '../../../crd/requests/task-request.ts';
-import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { serialQueue } from '../../adapters/backup/load-queue.ts';
 import { refusalOf } from '../../loop/tasks/task-runner.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
@@ -8,6 +7,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { askController } from '../operations/tasks/ask-controller.ts';
 import { type LocalOptions, performTask, type TaskResults } from '../operations/tasks/perform-task.ts';
 import { LiveProgress } from './live-progress.ts';
+import { recordedNow } from './submit-request.ts';
 import type { Terminal } from './terminal.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -37,20 +37,13 @@ export async function runTask<Kind extends Task['kind']>(
     }
     // Only a backup has something to clean up after Ctrl-C.
     if (task.kind !== 'backup') release();
-    const { group, secrets, commandOptions, controllerAdvice, hasPeers, stateDir, databaseFolder } = access;
+    const { group, secrets, commandOptions } = access;
     const { status } = await access.record();
-    const refusal = refusalOf(task, { status, commandOptions, now: Date.now(), wall: agreedWall });
+    const refusal = refusalOf(task, recordedNow(access, status));
     if (refusal !== undefined) throw refusal;
     const loads = serialQueue();
     const context = { group, secrets, loads, commandOptions, status, runBy: 'command', ...control } as const;
-    const result = await performTask(task, context, {
-      to,
-      isControllerRunning,
-      controllerAdvice,
-      hasPeers,
-      stateDir,
-      databaseFolder,
-    });
+    const result = await performTask(task, context, { ...access, to, isControllerRunning });
     return { result: result as TaskResults[Kind], runBy: 'command' };
   } finally {
     release();

@@ -41,18 +41,17 @@ export async function whyNobodyActs(access: GroupAccess): Promise<RequestRefusal
 }
 
 /** What the table of exclusions is asked about, so that a command can refuse early. The controller asks it again. */
+export function recordedNow({ commandOptions }: GroupAccess, status: Status): Recorded {
+  return { status, commandOptions, now: Date.now(), wall: agreedWall };
+}
+
 export async function recordedAfterBackup(terminal: Terminal, access: GroupAccess): Promise<Recorded> {
   const isOver = ({ backups }: Status): boolean => backups?.open === undefined;
   if (!isOver((await access.record()).status)) {
     terminal.err(`Waiting up to ${backupSeconds} s for the scheduled backup to finish.\n`);
     await untilTrue(access, backupSeconds, isOver);
   }
-  return {
-    status: (await access.record()).status,
-    commandOptions: access.commandOptions,
-    now: Date.now(),
-    wall: agreedWall,
-  };
+  return recordedNow(access, (await access.record()).status);
 }
 
 export const refusedRequest = (kind: Kind, { reason, message }: RequestRefusal): CommandOutcome =>

@@ -5,7 +5,6 @@ import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../../crd/s
 import type { Status } from '../../../../crd/status.ts';
 import { plural } from '../../../../crd/text/plural.ts';
 import { whyNoDrill } from '../../../../reconcilers/drill/due-drill.ts';
-import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { usualStartupSeconds } from '../../../../reconcilers/plan/programs/warm-standby.ts';
 import {
   type DrillDowntime,
@@ -18,7 +17,13 @@ import type { GroupAccess } from '../../../ports/group-access.ts';
 import { agreed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { CommandOutcome } from '../outcome.ts';
-import { recordedAfterBackup, refusedRequest, submitAndFollow, whyNobodyActs } from '../submit-request.ts';
+import {
+  recordedAfterBackup,
+  recordedNow,
+  refusedRequest,
+  submitAndFollow,
+  whyNobodyActs,
+} from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 
 export interface DrillOptions {
@@ -36,6 +41,9 @@ const clientSeconds = 10;
 
 const notConfirmed = { reason: 'NotConfirmed', message: 'It was not confirmed, so nothing was done.' };
 
+export const drillObstacle = (access: GroupAccess, status: Status, kind: DrillKind) =>
+  whyNoDrill({ ...recordedNow(access, status), spec: access.group.spec }, kind);
+
 /** Tries a failure or a switchover on purpose, puts everything back, and reports what clients saw. */
 export async function drillCommand(
   terminal: Terminal,
@@ -43,9 +51,7 @@ export async function drillCommand(
   options: DrillOptions,
 ): Promise<CommandOutcome> {
   const { kind } = options;
-  const { group, commandOptions } = access;
-  const obstacle = (status: Status) =>
-    whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now(), wall: agreedWall }, kind);
+  const obstacle = (status: Status) => drillObstacle(access, status, kind);
   const why = (await whyNobodyActs(access)) ?? obstacle((await recordedAfterBackup(terminal, access)).status);
   if (why !== undefined) return refusedRequest('drill', why);
   const plan = planText(kind, (await access.record()).status);

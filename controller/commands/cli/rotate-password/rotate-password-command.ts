@@ -4,7 +4,6 @@ import { endFormerAnnotation, newPasswordAnnotation } from '../../../../crd/anno
 import { formatPasswordRequest } from '../../../../crd/requests/password-request.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
-import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { formatTime } from '../../../../reconcilers/report/quantities.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
 import { codeOf } from '../../../ports/error-code.ts';
@@ -16,7 +15,7 @@ import { connectedClients, type RedisClient, refusedClients } from '../../operat
 import { whyNotNow } from '../../operations/who-acts.ts';
 import { ExitCode } from '../exit-code.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
-import { recordedAfterBackup } from '../submit-request.ts';
+import { recordedAfterBackup, recordedNow } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 
 interface RotateOptions {
@@ -55,10 +54,7 @@ const silentNodes = async (target: GroupAccess): Promise<readonly string[]> =>
 
 async function whyNotRevoked(target: GroupAccess): Promise<string | undefined> {
   const { status } = await target.record();
-  return blocker(
-    { status, commandOptions: target.commandOptions, now: Date.now(), wall: agreedWall },
-    'revokePassword',
-  )?.message;
+  return blocker(recordedNow(target, status), 'revokePassword')?.message;
 }
 
 async function begin(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {

@@ -3,14 +3,12 @@ import { canPowerOn } from '../../../../crd/spec/fence-spec.ts';
 import type { Status } from '../../../../crd/status.ts';
 import type { Ailment } from '../../../../reconcilers/doctor/ailment.ts';
 import { isFenceFault } from '../../../../reconcilers/doctor/fence-checks.ts';
-import { whyNoDrill } from '../../../../reconcilers/drill/due-drill.ts';
 import { operatorCommand, type Target } from '../../../../reconcilers/facts/operator-command.ts';
-import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { confirmed } from '../confirmed.ts';
-import { drillCommand } from '../drill/drill-command.ts';
+import { drillCommand, drillObstacle } from '../drill/drill-command.ts';
 import { defaultTargetSeconds } from '../drill/drill-flags.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { CommandOutcome } from '../outcome.ts';
@@ -107,16 +105,10 @@ export const runStep =
   (terminal: Terminal, choice: GroupChoice): FenceOffer['run'] =>
   ([command, argument]) =>
     withGroup(choice, async (access) => {
-      const { group, commandOptions } = access;
       terminal.err(`\n${operatorCommand(access, command, argument)}\n`);
       const kind = command === 'drill' ? argument : command;
       // A standby may still be syncing, or a fence may not have been asked again. After a timeout, the command says what is missing.
-      await untilTrue(
-        access,
-        settleSeconds,
-        (status) =>
-          !whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now(), wall: agreedWall }, kind),
-      );
+      await untilTrue(access, settleSeconds, (status) => !drillObstacle(access, status, kind));
       const outcome = await (command === 'drill'
         ? drillCommand(terminal, access, { kind, yes: true, targetSeconds: defaultTargetSeconds })
         : switchoverCommand(terminal, access, argument, { timeout: switchoverSeconds }));

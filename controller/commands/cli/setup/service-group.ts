@@ -2,7 +2,6 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../crd/failover-group.ts';
 import { formatProblem } from '../../../../crd/parse.ts';
-import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { Finding } from '../../../../reconcilers/reasons.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
 import { originOf, serviceOf, unitText } from '../../../adapters/secrets/secret-path.ts';
@@ -13,6 +12,7 @@ import { databaseFileOf } from '../../access/database/choose-database.ts';
 import { listFiles } from '../../access/file/file-access.ts';
 import { listDocuments, withGroup } from '../../access/open-group.ts';
 import { type SshConfig, sshConfigOf } from '../../operations/survey/ssh-program.ts';
+import { recordedNow } from '../submit-request.ts';
 import { type AdminLogin, type Destination, destinationOf, logIn, type Session } from './admin-logins.ts';
 import type { ChangeFlags, SetupFlags } from './changes.ts';
 import { secretsFolder } from './local-files.ts';
@@ -156,10 +156,7 @@ export async function secretFile(source: SecretSource | undefined): Promise<stri
 export const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
   withGroup(choice, async (access) => {
     const { status } = await access.record();
-    const running = blocker(
-      { commandOptions: access.commandOptions, status, now: Date.now(), wall: agreedWall },
-      'setup',
-    );
+    const running = blocker(recordedNow(access, status), 'setup');
     return running ?? status.currentPrimary ?? access.group.spec.primary;
   });
 
