@@ -79,7 +79,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'stores',
   ],
   'controller/adapters/hosts': ['ssh', 'agent', 'local'],
-  'controller/adapters/stores': ['file', 'kubernetes', 'postgres'],
+  'controller/adapters/stores': ['groups-in-force.ts', 'file', 'kubernetes', 'postgres'],
   'controller/loop': ['execute', 'tasks', 'pass', 'guarded', 'connect'],
   'controller/serve': ['clients', 'sentinel', 'telemetry', 'kubernetes', 'render', 'page'],
   'controller/commands': ['access', 'git', 'operations', 'demo', 'daemon', 'cli'],
