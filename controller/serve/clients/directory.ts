@@ -65,15 +65,14 @@ const closingTurns = 4;
 export const settleMs = 1_000;
 
 /** Keeps the routes of each group (reconcilers/routing/routes.ts) for the ports that serve them, and reports their changes. */
-export class Directory {
+export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaChange] }> {
   readonly #terms: DirectoryTerms;
   readonly #entries = new Map<string, Entry>();
-  readonly #listeners = new Set<(move: Move) => void>();
-  readonly #replicaListeners = new Set<(change: ReplicaChange) => void>();
   /** Wakes those who wait for the primary of a group, by its key. */
   readonly #changed = new EventEmitter().setMaxListeners(0);
 
   constructor(terms: DirectoryTerms) {
+    super();
     this.#terms = terms;
   }
 
@@ -111,15 +110,6 @@ export class Directory {
   probed({ key, status }: StoredGroup, probe: RedisProbe): void {
     this.#entry(key).probed = { probe, status };
     this.#tell(key);
-  }
-
-  /** Calls whenever another node has become the primary of a group. */
-  onMove(listener: (move: Move) => void): void {
-    this.#listeners.add(listener);
-  }
-
-  onReplicaChange(listener: (change: ReplicaChange) => void): void {
-    this.#replicaListeners.add(listener);
   }
 
   groups(): readonly ListedGroup[] {
@@ -243,7 +233,7 @@ export class Directory {
     entry.told = to ?? from;
     this.#changed.emit(key);
     if (from !== undefined && to !== undefined && from !== to)
-      for (const listener of this.#listeners) listener({ group: this.find(key) ?? group, from, to });
+      this.emit('move', { group: this.find(key) ?? group, from, to });
     if (changedReplicas(group, entry).length === 0) return;
     // A change of primary takes replicas away for a moment only.
     if (from !== to && to !== undefined) entry.replicaTimer?.refresh();
@@ -256,7 +246,7 @@ export class Directory {
     if (group === undefined || primary === undefined) return;
     for (const { name: node, hasData } of changedReplicas(group, entry)) {
       entry.down = hasData ? entry.down.filter((name) => name !== node) : [...entry.down, node];
-      for (const listener of this.#replicaListeners) listener({ group, node, primary, isDown: !hasData });
+      this.emit('replica', { group, node, primary, isDown: !hasData });
     }
   }
 }

@@ -55,8 +55,8 @@ export class SentinelServer {
   async listen(host: string, port: number, listen?: Listen): Promise<number> {
     try {
       const opened = await this.#listener.listen(host, port, listen);
-      this.#desk.directory.onMove((move) => void this.#announceMove(moveNews(move)));
-      this.#desk.directory.onReplicaChange((change) => this.#announce(replicaNews(change)));
+      this.#desk.directory.on('move', (move) => void this.#announceMove(moveNews(move)));
+      this.#desk.directory.on('replica', (change) => this.#announce(replicaNews(change)));
       return opened;
     } catch (cause) {
       const message = `--sentinel ${host}:${port}: cannot listen there (${codeOf(cause)}). Choose another address or port; a real Sentinel has 26379.`;

@@ -162,7 +162,7 @@ test('a group that does not exist is denied without a wait', async () => {
 test('clients of a controller that does not lead hear of a new primary, too', () => {
   const { directory, written } = directoryOf(ruledBy('a'));
   const heard: string[] = [];
-  directory.onMove(({ from, to }) => heard.push(`${from} to ${to}`));
+  directory.on('move', ({ from, to }) => heard.push(`${from} to ${to}`));
   written(ruledBy('a'));
   written({ ...ruledBy('a'), transition: openFailover });
   written(ruledBy('b'));
@@ -180,7 +180,7 @@ test('a controller that does not lead names the new primary while the change sti
 test('a controller that no longer leads tells its clients of a move that another one made', () => {
   const { directory, decided, written } = directoryOf(ruledBy('a'));
   const heard: string[] = [];
-  directory.onMove(({ from, to }) => heard.push(`${from} to ${to}`));
+  directory.on('move', ({ from, to }) => heard.push(`${from} to ${to}`));
   decided(ruledBy('a'));
   directory.clear();
   written(ruledBy('b'));
