@@ -17,9 +17,15 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
   );
   const { compared, expired, missing, otherValue, otherExpiry } = result;
   if (json) {
-    const lists = { missing: [missing], other: [otherValue, otherExpiry], otherExpiry: [otherExpiry] };
-    await printPaged(terminal, { outcome: 'done', id, compared, expired }, lists);
-    return ExitCode.done;
+    const lists = {
+      missing: paged(missing),
+      other: paged(otherValue, otherExpiry),
+      otherExpiry: paged(otherExpiry),
+    };
+    return printPaged(terminal, {
+      code: ExitCode.done,
+      document: { outcome: 'done', id, compared, expired, ...lists },
+    });
   }
   const differences = [
     ...listed(`${name} lacks`, missing),
@@ -51,23 +57,31 @@ function listed(what: string, names: KeyNames): string[] {
   ];
 }
 
-/** Prints the same JSON as printOutcome. The lists are too long to hold in memory, so they go page by page. */
+/** A JSON list that is too long to hold in memory. */
+interface PagedList {
+  readonly parts: readonly KeyNames[];
+}
+
+const paged = (...parts: readonly KeyNames[]): PagedList => ({ parts });
+
+/** Prints the same JSON as printOutcome, page by page. */
 async function printPaged(
   terminal: Terminal,
-  fields: object,
-  lists: Record<string, readonly KeyNames[]>,
-): Promise<void> {
-  terminal.out(json({ ok: true, exitCode: ExitCode.done, ...fields }).slice(0, -1));
-  for (const [field, parts] of Object.entries(lists)) {
+  { code, document }: { code: ExitCode; document: Record<string, string | number | PagedList> },
+): Promise<ExitCode> {
+  terminal.out(`{"ok":${code === ExitCode.done},"exitCode":${code}`);
+  for (const [field, value] of Object.entries(document)) {
     terminal.out(`,"${field}":`);
-    await printList(terminal, parts);
+    if (typeof value === 'object') await printList(terminal, value);
+    else terminal.out(json(value));
   }
   terminal.out('}\n');
+  return code;
 }
 
 const json = (value: unknown): string => terminalText(JSON.stringify(value));
 
-async function printList(terminal: Terminal, parts: readonly KeyNames[]): Promise<void> {
+async function printList(terminal: Terminal, { parts }: PagedList): Promise<void> {
   let separator = '';
   terminal.out('[');
   for (const list of parts)
