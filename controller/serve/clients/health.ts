@@ -11,26 +11,29 @@ interface Question {
   readonly lag: number;
 }
 
-/** Why the node fails the check, or undefined. Anyone may ask, so a reason quotes nothing from Redis or status. */
+/**
+ * Why the node fails the check, or undefined. Anyone may ask, so a reason quotes nothing from Redis or status. Scripts search
+ * the answer for a role, so a reason names neither a role nor a node.
+ */
 type Check = (question: Question) => string | undefined;
 
 const unreachable = 'Its Redis does not answer the controller.';
-const noPrimary = 'The group has no primary at the moment.';
+const noPrimary = 'No node takes the writes at the moment.';
 
 const isPrimary: Check = ({ group: { primary, isKnown }, node }) => {
   if (primary === node) return undefined;
-  if (primary !== undefined) return `The primary is ${primary}.`;
-  return isKnown ? noPrimary : 'This controller cannot tell which node is the primary.';
+  if (primary !== undefined) return 'Writes go to another node.';
+  return isKnown ? noPrimary : 'This controller cannot tell which node takes the writes.';
 };
 
 const replicaCheck =
   (needsLink: boolean): Check =>
   ({ group, node, role, lag }) => {
-    if (group.primary === node) return 'It is the primary.';
+    if (group.primary === node) return 'Writes go to this node.';
     const reader = group.readers.find(({ name }) => name === node);
     if (reader?.hasData !== true)
-      return role === 'unknown' ? unreachable : "It is not a replica with the primary's data.";
-    if (!reader.isLinked && (needsLink || Number.isFinite(lag))) return 'Its link to the primary is down.';
+      return role === 'unknown' ? unreachable : "It has no current copy of the group's data.";
+    if (!reader.isLinked && (needsLink || Number.isFinite(lag))) return 'Its upstream link is down.';
     return reader.lagBytes > lag
       ? `It is ${plural(reader.lagBytes, 'byte')} behind, and the limit is ${lag}.`
       : undefined;
@@ -41,7 +44,7 @@ const hasLink = replicaCheck(true);
 const writeObstacles: Readonly<Record<WriteObstacle, string>> = {
   disk: 'It refuses writes, because it cannot save to disk (MISCONF).',
   memory: 'It refuses writes, because it has reached maxmemory (OOM).',
-  replicas: 'It refuses writes, because too few replicas acknowledge them (NOREPLICAS).',
+  replicas: 'It refuses writes, because too few other nodes acknowledge them (NOREPLICAS).',
   pause: 'Its writes are paused.',
   failover: 'Its writes are paused for a handover.',
   noPrimary,
