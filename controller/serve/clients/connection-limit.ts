@@ -26,8 +26,17 @@ export function limitConnections(server: Server, most: number): void {
         victim.destroy();
       }
     open.set(socket, socket.remoteAddress ?? '');
-    socket.setKeepAlive(true, 60_000).once('close', () => open.delete(socket));
+    keepAlive(socket);
+    socket.once('close', () => open.delete(socket));
   });
+}
+
+/**
+ * Gives up after 15 minutes without an answer. A reset is lost in a network gap, and a subscriber that never sends would
+ * not learn of it. An older Node always gives up after 10 s, so there the limit alone removes dead connections.
+ */
+function keepAlive(socket: { setKeepAlive(isOn: boolean, ...delayIntervalCount: number[]): unknown }): void {
+  if (socket.setKeepAlive.length > 2) socket.setKeepAlive(true, 60_000, 30_000, 30);
 }
 
 function expendable(open: ReadonlyMap<Socket, string>, count: number): readonly Socket[] {
