@@ -43,7 +43,7 @@ export const primaryFields = (group: ListedGroup, node: NodeSpec | undefined, pe
   'info-refresh': '0',
   'role-reported': 'master',
   'role-reported-time': '0',
-  'config-epoch': '0',
+  'config-epoch': String(group.epoch),
   'num-slaves': String(listedReplicas(group).length),
   'num-other-sentinels': String(peers),
   quorum: '1',
