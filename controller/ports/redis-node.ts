@@ -51,12 +51,12 @@ export interface RedisNodePort {
    */
   promote(pauseMs?: number): Promise<Outcome>;
   /**
-   * Disconnects the clients, apart from the caller. `demoted`: also the publishers and subscribers that come back in the
-   * next seconds. `detail.subscribers`: how many a replica had, if any.
+   * Disconnects the clients, apart from the caller. `demoted`: `dropLateClients` then takes care of those that come back.
+   * `detail.subscribers`: how many a replica had, if any.
    */
   dropClients(why?: 'demoted'): Promise<Outcome>;
-  /** Disconnects a replica's subscribers whose connections are this old, without a claim. Once done, it does nothing. */
-  dropOldSubscribers?(seconds: number): Promise<Outcome>;
+  /** Disconnects the clients that take a replica for the primary. `seconds`: since it was replaced, if status has that. */
+  dropLateClients?(seconds?: number): Promise<Outcome>;
   /** Closes a replica's connection to its primary. `detail.address`: its own end of that connection, if there was one. */
   dropLink?(): Promise<Outcome>;
   /** Makes a replica of this primary copy all data again. Refused when the connection is not the one of the last look. */

@@ -7,6 +7,7 @@ import type { SignOfLife } from '../../ports/sign-of-life.ts';
 import { type Answer, type Answers, type Command, list, textOf } from './answers.ts';
 import { fewClients, type ListedClient } from './client-list.ts';
 import { Demotion } from './clients/demotion.ts';
+import { PromotionNotice } from './clients/promotion.ts';
 import { UserAccess } from './clients/user-access.ts';
 import { ControllerList } from './controller-list.ts';
 import { EpochClaim, failureOf } from './epoch-claim.ts';
@@ -48,6 +49,10 @@ export class RedisNode implements Required<RedisNodePort> {
     list: (commands, timeoutMs) => this.#list(commands, timeoutMs),
     onKilled: () => this.#controllers.noteClientsKilled(),
   });
+  readonly #promotion = new PromotionNotice(
+    (commands) => this.query(commands),
+    (commands) => this.#held.once(commands, checkTimeoutMs),
+  );
   readonly #lastLook = new LastLook();
   readonly #commandTimeoutMs: number;
   readonly #connectTimeoutMs: number;
@@ -109,6 +114,7 @@ export class RedisNode implements Required<RedisNodePort> {
       this.#isGuarded = view.guard?.isOn === true;
       this.#clients = view.clients ?? 0;
       this.#demotion.note(view);
+      if (view.role === 'primary') void this.#promotion.sendIfDue();
     }
     return this.#writes?.notedIn(view) ?? view;
   }
@@ -258,6 +264,8 @@ export class RedisNode implements Required<RedisNodePort> {
   async promote(pauseMs?: number): Promise<Outcome> {
     this.#demotion.notePromotion();
     const reply = await this.#changeRole([...pauseCommands(pauseMs), ['replicaof', 'NO', 'ONE']]);
+    this.#promotion.schedule();
+    if (reply.kind === 'done') void this.#promotion.sendIfDue();
     return reply.kind === 'done' ? { kind: 'done', ...(reply.value && { promoted: reply.value }) } : reply;
   }
 
@@ -271,8 +279,8 @@ export class RedisNode implements Required<RedisNodePort> {
     return this.#demotion.dropClients(why);
   }
 
-  dropOldSubscribers(seconds: number): Promise<Outcome> {
-    return this.#demotion.dropOldSubscribers(seconds);
+  dropLateClients(seconds?: number): Promise<Outcome> {
+    return this.#demotion.dropLateClients(seconds);
   }
 
   dropLink(): Promise<Outcome> {

@@ -105,10 +105,8 @@ export async function reconcilePass(
   const lookedAt = situation.now;
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));
   tell({ kind: 'decided', decision, situation });
-  if (decision.actions.length === 0) {
-    updateStartRecords(nodes, situation);
-    dropLeftSubscribers(nodes, situation);
-  }
+  dropLateClients(nodes, situation, decision);
+  if (decision.actions.length === 0) updateStartRecords(nodes, situation);
   // The record comes first, so a new group's servers get their guard and their mark at once.
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
   const keep: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
@@ -177,16 +175,17 @@ export function updateStartRecords(nodes: ReadonlyMap<string, GroupNode>, situat
   }
 }
 
-/**
- * Disconnects the subscribers that 0.4.0 left on a former primary, in the background. They connected before that change
- * ended, and a client that chose the replica did so afterwards.
- */
-function dropLeftSubscribers(nodes: ReadonlyMap<string, GroupNode>, situation: Situation): void {
-  const { spec, status, observation } = situation;
-  if (spec.paused || status.transition !== undefined) return;
-  for (const { name, redis } of observation.nodes) {
-    if (redis.state !== 'answers' || redis.role !== 'replica' || redis.otherAgent) continue;
-    const seconds = secondsSinceReplaced(status, name, situation);
-    if (seconds !== undefined) void nodes.get(name)?.redis.dropOldSubscribers?.(seconds);
+/** Runs in the background. During a change, history is about the one before it. */
+function dropLateClients(
+  nodes: ReadonlyMap<string, GroupNode>,
+  situation: Situation,
+  { status }: Decision,
+): void {
+  if (situation.spec.paused) return;
+  const primary = status.transition?.to ?? status.currentPrimary;
+  for (const { name, redis } of situation.observation.nodes) {
+    if (name === primary || redis.state !== 'answers' || redis.otherAgent) continue;
+    const seconds = status.transition ? undefined : secondsSinceReplaced(situation.status, name, situation);
+    void nodes.get(name)?.redis.dropLateClients?.(seconds);
   }
 }

@@ -4,7 +4,7 @@ import { type Answer, type Command, type Send, textOf } from '../answers.ts';
 import { fieldOf, hasFlag, idOf, killById, type Lister, linesOf, longListMs } from '../client-list.ts';
 import { childHoldsSockets, childSecondsIn, parseInfo } from '../probe/info.ts';
 import { Crowd, crowdSize } from './crowd.ts';
-import { LateClients } from './late-clients.ts';
+import { LateClients, readCounters } from './late-clients.ts';
 import { countHooks, hooksIn, killSubscribers, listSubscribers, onlyListens } from './subscribers.ts';
 
 const killClients: Command = ['client', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes'];
@@ -49,7 +49,7 @@ export class Demotion {
     this.#server = server;
   }
 
-  /** Takes a probe, and begins the disconnects that are due by it. */
+  /** Takes a probe, and makes up for a disconnect that had to wait. */
   note(view: ServerView): void {
     const { role, deniedCommands = [], renamedCommands = [] } = view;
     const missing = [...deniedCommands, ...renamedCommands];
@@ -64,9 +64,7 @@ export class Demotion {
     }
     this.#view = view;
     this.#forgetSurvey();
-    if (this.#areSocketsHeld) return;
-    if (this.#isDropOwed) void this.dropClients();
-    else void this.#dropLateClients();
+    if (this.#isDropOwed && !this.#areSocketsHeld) void this.dropClients();
   }
 
   /** Lists the clients just before a handover pauses writes. Without an answer in time, the handover is only slower. */
@@ -104,16 +102,17 @@ export class Demotion {
     return [...this.#busySubscribers.map(killById), ...normal];
   }
 
-  async dropClients(why?: 'demoted'): Promise<Outcome> {
+  async dropClients(why?: 'demoted', send: Send = this.#server.send): Promise<Outcome> {
     const waiting = this.#crowd?.afterPromotion ?? [];
     const busy = this.#busySubscribers.length;
     this.#forgetSurvey();
     if (why === 'demoted') this.#late = new LateClients(performance.now());
     this.#isDropOwed = this.#isReplica && this.#areSocketsHeld;
     if (this.#isDropOwed) return { kind: 'done' };
-    const dropped = await this.#server.send([...waiting.map(killById), killClients]);
+    const dropped = await send([...waiting.map(killById), killClients, ...readCounters]);
     if (dropped.kind !== 'done') return dropped;
-    const killed = await this.#server.send([countHooks, killSubscribers]);
+    this.#late?.noteCounters(dropped.value.slice(-readCounters.length));
+    const killed = await send([countHooks, killSubscribers]);
     if (killed.kind !== 'done') return killed;
     this.#server.onKilled();
     this.#isRidOfOldSubscribers = true;
@@ -122,32 +121,43 @@ export class Demotion {
     return { kind: 'done', ...(this.#isReplica && subscribers > 0 && { detail: { subscribers } }) };
   }
 
-  /** It needs no claim: at worst, a subscriber reconnects to a node that has just been promoted. */
-  async dropOldSubscribers(seconds: number): Promise<Outcome> {
-    if (this.#isRidOfOldSubscribers) return { kind: 'done' };
-    if (this.#isChecking || this.#areSocketsHeld) return unknown('The subscribers cannot be checked yet.');
+  /** After another controller's demotion it has no claim: at worst, clients reconnect to a node that has just been promoted. */
+  async dropLateClients(seconds?: number): Promise<Outcome> {
+    if (this.#isChecking || this.#areSocketsHeld || !this.#isReplica)
+      return unknown('The clients cannot be checked yet.');
     this.#isChecking = true;
-    const runId = this.#view?.runId;
-    const answers = await this.#server.list([listSubscribers], longListMs);
-    const old = linesOf(answers?.[0]).filter((line) => Number(fieldOf(line, 'age')) >= Math.floor(seconds));
-    const outcome =
-      answers !== undefined && this.#isReplica && this.#view?.runId === runId
-        ? await kill(this.#server.sendUnclaimed, old.map(idOf).map(killById))
-        : unknown('The subscribers could not be listed.');
-    this.#isRidOfOldSubscribers ||= outcome.kind === 'done';
+    if (seconds !== undefined) {
+      this.#late ??= new LateClients(performance.now() - seconds * 1000, 'inherited');
+      if (!this.#isRidOfOldSubscribers) await this.#dropOldSubscribers(seconds);
+    }
+    if (this.#late !== undefined && performance.now() < this.#late.until)
+      await this.#dropReturned(this.#late);
     this.#isChecking = false;
-    return outcome;
+    return { kind: 'done' };
   }
 
-  async #dropLateClients(): Promise<void> {
+  /** 0.4.0 left them there. They connected before that change ended, and a client that chose the replica did so afterwards. */
+  async #dropOldSubscribers(seconds: number): Promise<void> {
     const late = this.#late;
-    if (late?.isDue(performance.now()) !== true || this.#isChecking) return;
-    this.#isChecking = true;
-    const answers = await this.#server.list([['client', 'LIST']], longListMs);
-    // The node may have been promoted meanwhile.
-    if (this.#late === late)
-      await kill(this.#server.send, late.take(linesOf(answers?.[0]), performance.now()));
-    this.#isChecking = false;
+    const answers = await this.#server.list([listSubscribers], longListMs);
+    if (answers === undefined || this.#late !== late) return;
+    const old = linesOf(answers[0]).filter((line) => Number(fieldOf(line, 'age')) >= Math.floor(seconds));
+    const outcome = await kill(this.#server.sendUnclaimed, old.map(idOf).map(killById));
+    this.#isRidOfOldSubscribers ||= outcome.kind === 'done';
+  }
+
+  /** The node may be promoted during each wait, which ends `#late`. */
+  async #dropReturned(late: LateClients): Promise<void> {
+    const { send, sendUnclaimed, list } = this.#server;
+    const counters = await sendUnclaimed(readCounters);
+    if (counters.kind !== 'done' || this.#late !== late) return;
+    const whom = late.take(counters.value, performance.now(), this.#view?.version);
+    if (whom === 'all')
+      return void (await this.dropClients(undefined, late.isInherited ? sendUnclaimed : send));
+    if (whom.subscribers) await send([killSubscribers]);
+    if (!whom.publishers) return;
+    const answers = await list([['client', 'LIST']], longListMs);
+    if (this.#late === late) await kill(send, late.killPublishers(linesOf(answers?.[0]), performance.now()));
   }
 
   /** The node is the primary again, so all its clients are in the right place. */

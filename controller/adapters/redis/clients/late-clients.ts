@@ -1,43 +1,79 @@
-import type { Command } from '../answers.ts';
+import { type Answer, type Command, textOf } from '../answers.ts';
 import { type ClientLine, fewClients, fieldOf, hasFlag, idOf, killById } from '../client-list.ts';
-import { killSubscribers } from './subscribers.ts';
+
+export const readCounters: readonly Command[] = [
+  ['info', 'errorstats'],
+  ['info', 'commandstats'],
+];
 
 /** When (ms after the demotion) subscribers are disconnected again. Rarely, because one may have chosen the replica. */
 const sweepsMs = [2_000, 10_000];
 /** After a long list, the next one waits this long (ms) for each client. That caps their traffic. */
 const restPerClientMs = 10;
+/** The pauses (ms) between the disconnects for refused writes. A writer that outlasts them has chosen this node. */
+const pausesMs = [1_000, 2_000, 4_000, 8_000, 16_000, 32_000];
+/** So has one that first writes this long (ms) after the demotion. */
+const longestMs = 900_000;
+
+/** A node that cannot save reports that first. */
+const refusals = /^errorstat_(READONLY|MISCONF):.*/gm;
+/** Redis 6.2 counts a script's refused write only as a failed script. */
+const failedScripts = /(?<=^cmdstat_eval(sha)?:.*)failed_calls=[1-9]\d*/gm;
+/** These include the messages that the primary passes on. */
+const publications = /^cmdstat_s?publish:calls=\d+/gm;
 
 const isPublisher = (line: ClientLine): boolean =>
   /^s?publish$/.test(fieldOf(line, 'cmd')) && !hasFlag(line, /[MS]/);
 
 /**
- * A route that lags, such as a Service, sends clients back to a demoted primary. Writers get READONLY there. Publishers
- * and subscribers get no error, so they would stay for good. Times are in ms.
+ * Clients that lack the news come back to a demoted primary. Many writers stay there despite READONLY, and publishers and
+ * subscribers get no error at all. Times are in ms.
  */
 export class LateClients {
-  /** The sweeps that are left. The last one ends the checks. */
+  readonly until: number;
+  /** Another controller demoted the node, or it restarted as a replica. Only writers are known to be late then. */
+  readonly isInherited: boolean;
+  /** The sweeps that are left. The last one ends the search for publishers. */
   #sweeps: readonly number[];
-  #listAt: number;
+  #listAt = 0;
+  #drops = 0;
+  #dropAt = 0;
+  /** The counters after the last disconnect. */
+  #counters: string | undefined;
 
-  constructor(demotedAt: number) {
-    this.#sweeps = sweepsMs.map((ms) => demotedAt + ms);
-    this.#listAt = demotedAt;
+  constructor(demotedAt: number, how?: 'inherited') {
+    this.until = demotedAt + longestMs;
+    this.isInherited = how === 'inherited';
+    this.#sweeps = this.isInherited ? [] : sweepsMs.map((ms) => demotedAt + ms);
   }
 
-  /** Whether to list the clients now. */
-  isDue(now: number): boolean {
-    const [sweepAt] = this.#sweeps;
-    return sweepAt !== undefined && now >= Math.min(sweepAt, this.#listAt);
+  noteCounters(answers: readonly Answer[]): void {
+    this.#counters = answers.map(textOf).join('');
   }
 
-  /** The commands that disconnect the late ones among these clients. */
-  take(lines: readonly ClientLine[], now: number): Command[] {
-    const isSweep = this.#sweeps.some((at) => at <= now);
+  /** Whom to disconnect, by the answers to `readCounters`. */
+  take(
+    answers: readonly Answer[],
+    now: number,
+    version = '',
+  ): 'all' | Record<'subscribers' | 'publishers', boolean> {
+    const counters = answers.map(textOf).join('');
+    this.#counters ??= counters;
+    const hasChanged = (some: RegExp): boolean =>
+      `${counters.match(some)}` !== `${this.#counters?.match(some)}`;
+    const subscribers = this.#sweeps.some((at) => at <= now);
     this.#sweeps = this.#sweeps.filter((at) => at > now);
+    const hasRefused = hasChanged(refusals) || (version.startsWith('6.') && hasChanged(failedScripts));
+    if (hasRefused && now >= this.#dropAt) {
+      this.#dropAt = now + (pausesMs[this.#drops++] ?? longestMs);
+      return 'all';
+    }
+    const mayList = subscribers || (this.#sweeps.length > 0 && now >= this.#listAt);
+    return { subscribers, publishers: mayList && hasChanged(publications) };
+  }
+
+  killPublishers(lines: readonly ClientLine[], now: number): Command[] {
     this.#listAt = now + (lines.length > fewClients ? lines.length * restPerClientMs : 0);
-    const publishers = lines.filter(isPublisher).map(idOf).map(killById);
-    return isSweep && lines.some((line) => hasFlag(line, /P/))
-      ? [...publishers, killSubscribers]
-      : publishers;
+    return lines.filter(isPublisher).map(idOf).map(killById);
   }
 }

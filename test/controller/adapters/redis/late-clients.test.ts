@@ -3,23 +3,56 @@ import { test } from 'node:test';
 import { LateClients } from '../../../../controller/adapters/redis/clients/late-clients.ts';
 
 const client = (id: number, flags: string, cmd: string): string => `id=${id} flags=${flags} cmd=${cmd}`;
-const killsAt = (late: LateClients, lines: readonly string[], now: number): string[] =>
-  late.isDue(now) ? late.take(lines, now).map((command) => command.slice(2).join(' ')) : [];
+const info = (line = '') => [{ value: `# Stats\r\n${line}\r\n` }];
+const published = info('cmdstat_publish:calls=1,usec=3');
+const nobody = { subscribers: false, publishers: false };
 
-test('late publishers go at each probe, subscribers twice, and the checks end after 10 s', () => {
+function demoted(counters = info()): LateClients {
   const late = new LateClients(0);
-  const lines = [client(1, 'M', 'publish'), client(2, 'N', 'spublish'), client(3, 'P', 'ssubscribe')];
-  const [publisher, both] = [['ID 2'], ['ID 2', 'TYPE pubsub']];
+  late.noteCounters(counters);
+  return late;
+}
+
+test('late publishers go at each probe, subscribers twice, and both checks end after 10 s', () => {
+  const late = demoted();
+  const publishers = { ...nobody, publishers: true };
+  const both = { subscribers: true, publishers: true };
   assert.deepEqual(
-    [1_000, 2_000, 3_000, 10_500, 11_500].map((now) => killsAt(late, lines, now)),
-    [publisher, both, publisher, both, []],
+    [1_000, 2_000, 3_000, 10_500, 11_500].map((now) => late.take(published, now)),
+    [publishers, both, publishers, both, nobody],
   );
+  const lines = [client(1, 'M', 'publish'), client(2, 'N', 'spublish'), client(3, 'P', 'ssubscribe')];
+  assert.deepEqual(late.killPublishers(lines, 0), [['client', 'KILL', 'ID', 2]]);
+});
+
+test('the clients are not listed unless something was published', () => {
+  assert.deepEqual(demoted(published).take(published, 2_000), { subscribers: true, publishers: false });
 });
 
 test('readers stay, and a long list is repeated only for a sweep', () => {
-  const late = new LateClients(0);
+  const late = demoted();
   const readers = Array.from({ length: 5_000 }, (_, id) => client(id, 'N', 'get'));
-  assert.deepEqual(killsAt(late, readers, 100), []);
-  assert.deepEqual([late.isDue(1_100), late.isDue(2_100)], [false, true]);
-  assert.deepEqual(killsAt(late, readers, 2_100), []);
+  assert.deepEqual(late.killPublishers(readers, 100), []);
+  assert.deepEqual(late.take(published, 1_100), nobody);
+  assert.deepEqual(late.take(published, 2_100), { subscribers: true, publishers: true });
+});
+
+test('a writer that keeps coming back causes seven disconnects, ever further apart', () => {
+  const late = demoted();
+  const seconds = Array.from({ length: late.until / 1000 }, (_, second) => second).filter(
+    (second) => late.take(info(`errorstat_READONLY:count=${second + 1}`), second * 1000) === 'all',
+  );
+  assert.deepEqual(seconds, [0, 1, 3, 7, 15, 31, 63]);
+});
+
+test('writes that were refused before the last disconnect, or before this controller, cause none', () => {
+  const refused = info('errorstat_READONLY:count=7');
+  assert.deepEqual(demoted(refused).take(refused, 500), nobody);
+  assert.deepEqual(new LateClients(0, 'inherited').take(refused, 2_000), nobody);
+});
+
+test('a failed script counts as a refused write on Redis 6.2 alone', () => {
+  const failed = info('cmdstat_evalsha:calls=3,usec=9,rejected_calls=0,failed_calls=1');
+  assert.equal(demoted().take(failed, 500, '6.2.14'), 'all');
+  assert.deepEqual(demoted().take(failed, 500, '7.0.15'), nobody);
 });
