@@ -46,14 +46,15 @@ async function passwordIn(file: string): Promise<string> {
   throw new UnderstudyError('BadUsage', message);
 }
 
-function singleSentinel({ sentinelPeers = [] }: SentinelOptions): Finding {
+function singleSentinel({ others }: Peers): Finding {
+  const named = others.map(({ host, port }) => `${host}:${port}`).join(', ');
   const [why, remedy] =
-    sentinelPeers.length === 0
+    named === ''
       ? [
           'no other is named in --sentinel-peers',
           'Run a second controller with a database as store, and list both in --sentinel-peers and in the clients.',
         ]
-      : [`no peer answers (${sentinelPeers.join(', ')})`, 'Start the controller there, with --sentinel.'];
+      : [`no peer answers (${named})`, 'Start the controller there, with --sentinel.'];
   return {
     reason: 'single-sentinel',
     subject: '--sentinel',
@@ -67,7 +68,7 @@ export function sentinelSide(
   { directory, failover, warn, listen }: SentinelTerms,
 ): SentinelSide {
   const { sentinel, sentinelPasswordFrom: passwordFile, sentinelCertFrom: certificateFile } = options;
-  const peers = new Peers((options.sentinelPeers ?? []).map(splitAddress));
+  const peers = new Peers((options.sentinelPeers ?? []).map(splitAddress), splitAddress(sentinel));
   let server: SentinelServer | undefined;
   return {
     open: async () => {
@@ -84,7 +85,7 @@ export function sentinelSide(
       server = next;
       return opened;
     },
-    findings: () => (peers.answering.length === 0 ? [singleSentinel(options)] : []),
+    findings: () => (peers.answering.length === 0 ? [singleSentinel(peers)] : []),
     close: async () => {
       peers.close();
       await server?.close();

@@ -8,7 +8,7 @@ import type { FailoverGroup, NodeSpec } from '../../../crd/failover-group.ts';
 /** How long (ms) a name server that does not answer may hold up the connections of a group. */
 const longestLookUpMs = 500;
 
-const loopback = /^(127\.|::1$|::ffff:127\.)/;
+export const loopback = /^(127\.|::1$|::ffff:127\.)/;
 
 /**
  * Whether a host is the machine that this process runs on. Loopback addresses do not count: a trial group on one machine

@@ -1,31 +1,39 @@
+import { lookup } from 'node:dns/promises';
 import { acceptsConnection } from '../../adapters/redis/transport/port-checks.ts';
+import { isOwnMachine, loopback } from '../../loop/pass/own-machine.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
 
-const lookMs = 2_000;
+const probeMs = 2_000;
 
 /** Other controllers that answer as Sentinels. Clients use what they are told of, so only those that answer now are named. */
 export class Peers {
-  readonly #named: readonly Endpoint[];
+  /** Those named, without this controller. */
+  others: readonly Endpoint[] = [];
+  answering: readonly Endpoint[] = [];
   readonly #timer: NodeJS.Timeout | undefined;
-  #answering: readonly Endpoint[] = [];
 
-  constructor(named: readonly Endpoint[]) {
-    this.#named = named;
+  constructor(named: readonly Endpoint[], own: Endpoint) {
     if (named.length === 0) return;
-    this.#timer = setInterval(() => void this.#look(), lookMs).unref();
-    void this.#look();
-  }
-
-  get answering(): readonly Endpoint[] {
-    return this.#answering;
+    this.#timer = setInterval(() => void this.#probe(named, own), probeMs).unref();
+    void this.#probe(named, own);
   }
 
   close(): void {
     clearInterval(this.#timer);
   }
 
-  async #look(): Promise<void> {
-    const there = await Promise.all(this.#named.map(acceptsConnection));
-    this.#answering = this.#named.filter((_peer, at) => there[at]);
+  async #probe(named: readonly Endpoint[], own: Endpoint): Promise<void> {
+    const isOwn = await Promise.all(named.map((peer) => isServedAt(own, peer).catch(() => false)));
+    const others = named.filter((_peer, at) => !isOwn[at]);
+    const there = await Promise.all(others.map(acceptsConnection));
+    [this.others, this.answering] = [others, others.filter((_peer, at) => there[at])];
   }
+}
+
+async function isServedAt(own: Endpoint, peer: Endpoint): Promise<boolean> {
+  if (peer.port !== own.port) return false;
+  const [bound, found] = await Promise.all([lookup(own.host), lookup(peer.host, { all: true })]);
+  if (!['0.0.0.0', '::'].includes(bound.address))
+    return found.some(({ address }) => address === bound.address);
+  return found.some(({ address }) => loopback.test(address)) || isOwnMachine(peer.host);
 }
