@@ -107,6 +107,12 @@ export const redisSpec = z.strictObject({
     })
     .optional()
     .describe('Redis credentials; omit them if Redis has no password.'),
+  masterName: z
+    .string()
+    .max(253)
+    .regex(/^[A-Za-z0-9_.:@-]+$/, 'must have only letters, digits and the signs _ . : @ -')
+    .optional()
+    .describe('Name by which Sentinel clients ask for the group. Default: metadata.name.'),
   unit: unitName
     .default('redis-server.service')
     .describe('The systemd unit of Redis itself, the same on every node.'),

@@ -9,7 +9,7 @@ reasons:
   OtherFailoverAgent:
     waitsFor: person
     meaning: A Sentinel also monitors these servers, so the controller changes nothing.
-    remedy: Run `SENTINEL REMOVE NAME` on every Sentinel.
+    remedy: Stop every Sentinel, in [the order of the migration](../migrating-from-sentinel.md).
     advice: judgement
     repaired:
       ground: choice

@@ -136,6 +136,7 @@ export const catalogue = {
   "AofFsyncSlow": {"title":"A disk is too slow for the AOF"},
   "SaveStuck": {"title":"A save does not end"},
   "PasswordWhitespace": {},
+  "PortNotServed": {"title":"A port of the controller is not served"},
   "SettingIgnored": {"title":"A setting has a mistake"},
   "CertificateExpiring": {"title":"A TLS certificate needs renewal"},
   "NoPersistence": {"title":"Redis has no persistence","advice":"safe","inDoctor":{"subject":"save","urgency":2}},

@@ -44,6 +44,11 @@ reasons:
     repaired:
       ground: choice
       detail: the edit may be a mistake
+  PortNotServed:
+    title: A port of the controller is not served
+    meaning: The controller cannot open its Sentinel or HTTP port as asked, for example because another program has it. Failover still works.
+    remedy: Free the port, or correct the option that the message names.
+    repaired: { ground: reach }
   SettingIgnored:
     title: A setting has a mistake
     meaning: A variable of the controller, a keyword of a connection string, a schedule or a time zone cannot be used as written. Failover still works.

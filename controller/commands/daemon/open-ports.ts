@@ -1,7 +1,8 @@
+import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { preferredStandby } from '../../../reconcilers/primary/choose-successor.ts';
-import type { Finding } from '../../../reconcilers/reasons.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { Log } from '../../adapters/log/log.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
@@ -34,6 +35,8 @@ export interface Ports {
   /** Shows a follower's own probe. */
   show(key: string, look: Look): void;
   setLeading(isLeading: boolean): void;
+  /** The ports that could not be opened, for status. */
+  unserved(): readonly Finding[];
   /** For doctor. */
   findings(): readonly Finding[];
   close(): Promise<void>;
@@ -55,6 +58,7 @@ export async function openPorts(options: PortOptions, terms: PortTerms): Promise
   const held = await HeldPorts.inherit([options.http ?? [], options.sentinel ?? []].flat(), terms.log);
   const http = await httpFor(options, terms, held);
   const sentinel = await sentinelFor(options, terms, held, http?.side.feed);
+  const unserved = new Map<string, Finding>();
   const opening: Promise<void>[] = [];
   for (const { side, address, what } of [http ?? [], sentinel ?? []].flat()) {
     const open = (): Promise<number> =>
@@ -64,8 +68,8 @@ export async function openPorts(options: PortOptions, terms: PortTerms): Promise
       });
     // The connections that have waited go on waiting until there is an answer for them.
     if (held.isWaiting(address))
-      opening.push(terms.directory.whenRead().then(() => openPort({ open }, what, terms)));
-    else await openPort({ open }, what, terms);
+      opening.push(terms.directory.whenRead().then(() => openPort({ open }, what, terms, unserved)));
+    else await openPort({ open }, what, terms, unserved);
   }
   void Promise.all([terms.directory.whenRead(), ...opening]).then(() => held.markServed());
   return {
@@ -74,6 +78,7 @@ export async function openPorts(options: PortOptions, terms: PortTerms): Promise
     setLeading: (isLeading) => {
       if (http !== undefined) http.metrics.leading = isLeading;
     },
+    unserved: () => [...unserved.values()],
     findings: () => sentinel?.side.findings() ?? [],
     close: async () => {
       await Promise.all(opening);
@@ -145,11 +150,12 @@ async function sentinelFor(
 
 const openAgainMs = 10_000;
 
-/** Opens a port. Whatever is in its way does not keep the controller from its work: it is logged, and tried again. */
+/** Opens a port. Whatever is in its way does not keep the controller from its work: it is reported, and tried again. */
 export async function openPort(
   { open }: { readonly open: () => Promise<number> },
   what: string,
   { log, ending }: { readonly log: Log; readonly ending: AbortSignal },
+  unserved: Map<string, Finding>,
 ): Promise<void> {
   const attempt = (): Promise<string | undefined> => open().then(() => undefined, describeFault);
   let problem = await attempt();
@@ -157,9 +163,12 @@ export async function openPort(
   log.write('error', `${what} not served as asked`, { detail: problem });
   const goOn = async (): Promise<void> => {
     while (problem !== undefined) {
+      const message = `The controller on ${hostname()} tries to open a port every ${openAgainMs / 1000} s. ${problem}`;
+      unserved.set(what, { reason: Reason.PortNotServed, subject: what, message });
       await delay(openAgainMs, undefined, { signal: ending });
       problem = await attempt();
     }
+    unserved.delete(what);
     log.write('info', `${what} served`);
   };
   goOn().catch(() => undefined);

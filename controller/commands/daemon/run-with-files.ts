@@ -103,6 +103,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     findingSources: [
       skippedFileFindings,
       settingFindings(log, options.slips),
+      ports.unserved,
       stateDiskFindings(dirs.current),
       ({ group }) => passwordFindings(group, secrets),
       certificateFindings(options, secrets),

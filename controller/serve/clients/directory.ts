@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { NodeStatus, Status } from '../../../crd/status.ts';
+import type { NodeStatus, Status, TransitionRecord } from '../../../crd/status.ts';
 import { recordedRival } from '../../../reconcilers/report/unconnected.ts';
 import { type Knowledge, type RedisProbe, rolesOf } from '../../../reconcilers/routing/node-roles.ts';
 import { promotedRoutes, type Routes, routesOf } from '../../../reconcilers/routing/routes.ts';
@@ -38,6 +38,7 @@ interface Entry {
   probed?: { readonly probe: RedisProbe; readonly status: Status } | undefined;
   /** The primary that listeners know of. */
   told?: string | undefined;
+  lastMove?: Pick<TransitionRecord, 'from' | 'completionTime'>;
   /** The replicas that listeners know to be down. */
   down: readonly string[];
   replicaTimer?: NodeJS.Timeout | undefined;
@@ -116,12 +117,26 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     return this.#named(this.#terms.store.keys());
   }
 
-  /** By its name, or by NAMESPACE/NAME. */
+  /** By its master name, its own name or NAMESPACE/NAME. */
   find(name: string): ListedGroup | undefined {
-    const bare = name.slice(name.lastIndexOf('/') + 1);
-    const suffix = `/${bare}`;
-    const namesakes = this.#terms.store.keys().filter((key) => key === bare || key.endsWith(suffix));
-    return this.#named(namesakes).find((group) => group.name === name || group.key === name);
+    const { store } = this.#terms;
+    const wanted = nameOf(store.get(name)) ?? name;
+    const namesakes = store.keys().filter((key) => nameOf(store.get(key)) === wanted);
+    if (namesakes.length > 0)
+      return this.#named(namesakes).find((one) => one.name === name || one.key === name);
+    const [only, second] = store.keys().filter((key) => key.endsWith(`/${name}`));
+    return only === undefined || second !== undefined ? undefined : this.find(only);
+  }
+
+  /** Each group's last move, if it is recent. Status has one from before this process began. */
+  movesWithin(ms: number): readonly Move[] {
+    const { store } = this.#terms;
+    return store.keys().flatMap((key) => {
+      const { from, completionTime = '' } =
+        this.#entry(key).lastMove ?? store.get(key)?.status.lastTransition ?? {};
+      const group = Date.now() - Date.parse(completionTime) < ms ? this.find(key) : undefined;
+      return from && group?.primary && from !== group.primary ? [{ group, from, to: group.primary }] : [];
+    });
   }
 
   /** A controller that has just started must deny no group before it has read them. */
@@ -179,7 +194,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     const entry = this.#entry(key);
     if (entry.pass === undefined || entry.routes === undefined)
       entry.routes = routesOf(this.#recorded(stored), entry.routes);
-    return { ...entry.routes, key, name: stored.group.metadata.name };
+    return { ...entry.routes, key, name: nameOf(stored) ?? key };
   }
 
   /** What a controller knows that does not lead. A probe from before the last change of primary would undo that. */
@@ -232,8 +247,10 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     const to = group.primary;
     entry.told = to ?? from;
     this.#changed.emit(key);
-    if (from !== undefined && to !== undefined && from !== to)
+    if (from !== undefined && to !== undefined && from !== to) {
+      entry.lastMove = { from, completionTime: new Date().toISOString() };
       this.emit('move', { group: this.find(key) ?? group, from, to });
+    }
     if (changedReplicas(group, entry).length === 0) return;
     // A change of primary takes replicas away for a moment only.
     if (from !== to && to !== undefined) entry.replicaTimer?.refresh();
@@ -250,6 +267,9 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     }
   }
 }
+
+const nameOf = (stored: StoredGroup | undefined): string | undefined =>
+  stored?.group.spec.redis.masterName ?? stored?.group.metadata.name;
 
 const changedReplicas = ({ readers }: Routes, { told, down }: Entry): Routes['readers'] =>
   readers.filter(

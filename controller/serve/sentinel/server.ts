@@ -8,6 +8,7 @@ import type { Certificate } from '../../ports/certificate.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { limitConnections } from '../clients/connection-limit.ts';
+import { settleMs } from '../clients/directory.ts';
 import { closeGracefully, graceMs, type Listen, listenOn } from '../clients/listening.ts';
 import type { SentinelClient } from './client-command.ts';
 import { answerCommand, isLockedOut, type SentinelDesk } from './commands.ts';
@@ -29,6 +30,9 @@ const subscriptions = {
 /** How long (ms) the news of a move waits for the clients whose queries it has just released. */
 const releaseMs = 100;
 
+/** For how long (ms) a new subscriber gets the last move. `bare`: one that names a single channel. */
+const replayMs = { bare: 60_000, other: 900_000 };
+
 const isTooLong = (channel: string): boolean => channel.length > longestChannel;
 
 interface Connected extends SentinelClient {
@@ -43,6 +47,11 @@ export class SentinelServer {
   readonly #desk: SentinelDesk;
   readonly #clients = new Set<Connected>();
   readonly #listener: Listener;
+  /** The hosts that know of the last move, for `replayMs.bare`. */
+  #informed: Set<string | undefined> | undefined;
+  readonly #informedTimer = setTimeout(() => {
+    this.#informed = undefined;
+  }, replayMs.bare).unref();
   #lastId = 0;
   #isClosing = false;
 
@@ -120,6 +129,7 @@ export class SentinelServer {
   async #answers(client: Connected, words: readonly string[]): Promise<readonly Reply[]> {
     const [name = '', ...channels] = words;
     const change = subscriptions[name.toUpperCase() as keyof typeof subscriptions];
+    if (name.toUpperCase() === 'SENTINEL') this.#informed?.add(client.socket.remoteAddress);
     if (change === undefined || (await isLockedOut(this.#desk, client)))
       return [await answerCommand(this.#desk, client, words)];
     const set = client[change.of];
@@ -129,6 +139,7 @@ export class SentinelServer {
     const count = client.channels.size + client.patterns.size;
     if (change.adds && (count + named.length > mostSubscriptions || channels.some(isTooLong)))
       return [{ error: `ERR at most ${mostSubscriptions} channels of ${longestChannel} letters` }];
+    if (change.adds && count === 0) void this.#replayMoves(client);
     return named.map((channel) => {
       if (channel !== null && change.adds) set.add(channel);
       else if (channel !== null) set.delete(channel);
@@ -142,9 +153,26 @@ export class SentinelServer {
     });
   }
 
+  /**
+   * Lettuce does not ask when it subscribes again. ioredis, which names a single channel, reconnects and subscribes again at
+   * each +switch-master. So such a subscriber gets one only if its host has neither asked nor heard since the move.
+   */
+  async #replayMoves(client: Connected): Promise<void> {
+    const { directory } = this.#desk;
+    await directory.whenRead();
+    await delay(settleMs, undefined, { ref: false });
+    const isBare = client.patterns.size === 0 && client.channels.size === 1;
+    if (isBare && this.#informed?.has(client.socket.remoteAddress) !== false) return;
+    if (client.channels.has('+switch-master')) this.#informed?.add(client.socket.remoteAddress);
+    for (const news of directory.movesWithin(replayMs[isBare ? 'bare' : 'other']).flatMap(moveNews))
+      if (news.channel === '+switch-master') this.#publish(news, [client]);
+  }
+
   /** ioredis with `failoverDetector` gives up for good if +switch-master arrives before it has finished its query and left. */
   async #announceMove(events: readonly MoveNews[]): Promise<void> {
     const clients = [...this.#clients];
+    this.#informed = new Set(clients.map(({ socket }) => socket.remoteAddress));
+    this.#informedTimer.refresh();
     const asking = clients.filter(({ isAnswering }) => isAnswering);
     const left = asking.map(({ socket }) => new Promise((resolve) => socket.once('close', resolve)));
     if (left.length > 0) await firstSettled([Promise.all(left), delay(releaseMs, undefined, { ref: false })]);

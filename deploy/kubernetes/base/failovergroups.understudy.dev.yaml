@@ -411,6 +411,11 @@ spec:
                           default: 86400
                           minimum: 0
                           maximum: 2592000
+                    masterName:
+                      description: "Name by which Sentinel clients ask for the group. Default: metadata.name."
+                      type: string
+                      maxLength: 253
+                      pattern: ^[A-Za-z0-9_.:@-]+$
                     unit:
                       description: The systemd unit of Redis itself, the same on every node.
                       type: string

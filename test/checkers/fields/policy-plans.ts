@@ -78,6 +78,7 @@ const policies: readonly FieldPlan[] = [
   plain('switchover.trialSeconds', [0, 30], [...numbers(30 * day), [2.5, /whole/]]),
   plain('switchover.shutdownHoldSeconds', [0, 60], [...numbers(300), [2.5, /whole/]]),
   plain('redis.configRewrite', ['Always', 'WhenSafe'], [['Never', /must be/]]),
+  plain('redis.masterName', ['MyMaster', 'redis_master'], [['my master', /must have/]]),
   plain('failback.policy', ['Automatic', 'Manual'], [['Never', /must be/]]),
   plain('failback.stableSeconds', [0, 25], [...numbers(30 * day), [0.1, /whole/]]),
   ...[

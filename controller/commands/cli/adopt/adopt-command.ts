@@ -137,7 +137,7 @@ export function groupName(given: string | undefined, hosts: readonly SurveyedHos
     if (dnsSubdomain.safeParse(given).success) return given;
     throw new UnderstudyError(
       'BadUsage',
-      `--name ${given}: lower-case letters, digits, hyphens and dots only.`,
+      `--name ${given}: lower-case letters, digits, hyphens and dots only. To keep such a name for Sentinel clients, set spec.redis.masterName afterwards.`,
     );
   }
   const starts = foundPrograms(hosts)

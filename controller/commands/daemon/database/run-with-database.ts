@@ -109,6 +109,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     ...{ mirror, store, find, log, probeMs, identity, over, note },
     findingSources: [
       settingFindings(log, slips),
+      ports.unserved,
       certificateFindings(options, secrets),
       storeLoginFindings({
         subject: 'database',

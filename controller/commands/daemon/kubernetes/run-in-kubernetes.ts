@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
+import type { Finding } from '../../../../reconcilers/reasons.ts';
 import { logElection } from '../../../adapters/leadership/election.ts';
 import { type Log, stderrLog } from '../../../adapters/log/log.ts';
 import type { ApiFault } from '../../../adapters/stores/kubernetes/api-fault.ts';
@@ -70,8 +71,10 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   };
   const ownNamespace =
     options.leaseNamespace ?? process.env.POD_NAMESPACE ?? access.namespace ?? 'understudy-system';
+  const unserved = new Map<string, Finding>();
   const replica: Replica = new Replica(access, {
     findingSources: [
+      () => [...unserved.values()],
       certificateFindings(options, { read: (source, place) => replica.secrets.read(source, place) }),
       storeLoginFindings({
         subject: 'kubernetes',
@@ -114,7 +117,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
       find: documentIn(store),
     },
   );
-  const sentinel = await sentinelFor(options, directory, { log, ending: ending.signal });
+  const sentinel = await sentinelFor(options, directory, { log, ending: ending.signal }, unserved);
   const labels = selector === undefined ? '' : `, selector ${selector}`;
   log.write('info', 'started', {
     detail: `${namespace ?? 'the whole cluster'}${labels}; http port ${await served.side.open()}`,
@@ -162,6 +165,7 @@ async function sentinelFor(
   options: ClusterRunOptions,
   directory: Directory,
   { log, ending }: { readonly log: Log; readonly ending: AbortSignal },
+  unserved: Map<string, Finding>,
 ): Promise<SentinelSide | undefined> {
   const { sentinel } = options;
   if (sentinel === undefined) return undefined;
@@ -172,7 +176,7 @@ async function sentinelFor(
     throw new UnderstudyError('NotSupported', message);
   };
   const side = sentinelSide({ ...options, sentinel }, { directory, failover, warn: certificateLog(log) });
-  await openPort(side, 'sentinel', { log, ending });
+  await openPort(side, 'sentinel', { log, ending }, unserved);
   return side;
 }
 
