@@ -31,6 +31,7 @@ export interface ReplicaChange {
 /** What is kept about one group. */
 interface Entry {
   readonly doubt: Doubt;
+  name?: string;
   routes?: Routes;
   /** The last pass of this controller, while it leads. */
   pass?: Knowledge | undefined;
@@ -119,13 +120,14 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
 
   /** By its master name, its own name or NAMESPACE/NAME. */
   find(name: string): ListedGroup | undefined {
-    const { store } = this.#terms;
-    const wanted = nameOf(store.get(name)) ?? name;
-    const namesakes = store.keys().filter((key) => nameOf(store.get(key)) === wanted);
-    if (namesakes.length > 0)
-      return this.#named(namesakes).find((one) => one.name === name || one.key === name);
-    const [only, second] = store.keys().filter((key) => key.endsWith(`/${name}`));
-    return only === undefined || second !== undefined ? undefined : this.find(only);
+    const keys = this.#terms.store.keys();
+    const bare = name.slice(name.lastIndexOf('/') + 1);
+    const hasOwnName = (key: string): boolean => key === bare || key.endsWith(`/${bare}`);
+    const namesakes = keys.filter((key) => hasOwnName(key) || this.#entries.get(key)?.name === bare);
+    // A master name is known only once its group has been read.
+    const groups = this.#named(namesakes.length > 0 ? namesakes : keys);
+    const only = namesakes.length === 1 && name === bare ? groups[0] : undefined;
+    return groups.find((group) => group.name === name || group.key === name) ?? only;
   }
 
   /** Each group's last move, if it is recent. Status has one from before this process began. */
@@ -194,7 +196,8 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     const entry = this.#entry(key);
     if (entry.pass === undefined || entry.routes === undefined)
       entry.routes = routesOf(this.#recorded(stored), entry.routes);
-    return { ...entry.routes, key, name: nameOf(stored) ?? key };
+    entry.name = stored.group.spec.redis.masterName ?? stored.group.metadata.name;
+    return { ...entry.routes, key, name: entry.name };
   }
 
   /** What a controller knows that does not lead. A probe from before the last change of primary would undo that. */
@@ -267,9 +270,6 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     }
   }
 }
-
-const nameOf = (stored: StoredGroup | undefined): string | undefined =>
-  stored?.group.spec.redis.masterName ?? stored?.group.metadata.name;
 
 const changedReplicas = ({ readers }: Routes, { told, down }: Entry): Routes['readers'] =>
   readers.filter(

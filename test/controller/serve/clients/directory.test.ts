@@ -259,7 +259,7 @@ for (const [path, a, b, text] of [
   ['a/writable', full, replicaOf('a'), /^a: primary\n.*maxmemory/],
   ['a/working', full, replicaOf('a'), /^a: primary\n.*maxmemory/],
   ['b/writable', full, replicaOf('a'), /^b: replica\nWrites go to another node\.$/],
-  ['b/primary', full, replicaOf('a'), /^b: replica\nThe primary is a\.$/],
+  ['b/primary', full, replicaOf('a'), /^b: replica\nWrites go to another node\.$/],
   ['a/replica', full, replicaOf('a'), /^a: primary\nWrites go to this node\.$/],
   ['b/read-only', full, replicaOf('a', { link: 'syncing' }), /\n.*no current copy/],
   ['b/linked?lag=1', primaryView({ offset: 90 }), replicaOf('a', { offset: 40 }), /\n.* 50 bytes behind/],
