@@ -259,10 +259,10 @@ export const redisCases: readonly RedisCase[] = [
       const config = [`sentinel monitor main ${a.host} ${a.port} 1`];
       const sentinel = await RedisServer.start({ password: '', mode: 'sentinel', config });
       t.after(() => sentinel.stop());
-      return new Map([
-        ['26379', String(sentinel.port)],
-        ['NAME', 'main'],
-      ]);
+      // The stage has no systemd.
+      const standIn = join(sentinel.directory, 'systemctl');
+      writeFileSync(standIn, `[ "$*" = 'disable --now redis-sentinel' ] && kill ${sentinel.pid}\n`);
+      return new Map([['systemctl', `sh ${standIn}`]]);
     },
   },
   {

@@ -3,10 +3,11 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
+import { RawClient } from '../../support/redis/raw-client.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 
-test('the server accepts every ACL rule in the guide, and that user can read a heartbeat and replicate', async (t) => {
+test('the server accepts every ACL rule in the guide, and that user can read a heartbeat, announce a promotion and replicate', async (t) => {
   const guide = await readFile(new URL('../../../docs/redis-acl.md', import.meta.url), 'utf8');
   const server = await RedisServer.start();
   const admin = await server.admin();
@@ -37,6 +38,17 @@ test('the server accepts every ACL rule in the guide, and that user can read a h
       await admin.acl('SETUSER', 'understudy', ...(required ?? optional).replaceAll('\\|', '|').split(' '));
   await admin.set('KEY', Math.floor(Date.now() / 1000));
   assert.equal((await node.signOfLife('KEY')).kind, 'done');
+  const listener = await RawClient.start(
+    t,
+    server,
+    `AUTH ${server.password}`,
+    'SUBSCRIBE __Booksleeve_MasterChanged',
+  );
+  await listener.untilReceived('subscribe');
+  await node.observe();
+  await node.claim(1);
+  assert.equal((await node.promote()).kind, 'done');
+  await listener.untilReceived('message');
   const replica = await RedisServer.start();
   t.after(() => replica.stop());
   const standby = await replica.admin();

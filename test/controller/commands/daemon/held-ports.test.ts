@@ -83,3 +83,19 @@ test('doctor notes a Sentinel port that has no answering peer, which needs no fi
   assert.deepEqual(await examined('--sentinel', `${host}:0`, ...peers), []);
   assert.deepEqual(await examined(), []);
 });
+
+test('a Sentinel port that is taken is a finding until it is free', async (t) => {
+  const group = await RealGroup.withoutController(t);
+  const other = createServer().listen(0, host);
+  t.after(() => void other.close());
+  await once(other, 'listening');
+  const { port } = other.address() as AddressInfo;
+  group.startController('--sentinel', `${host}:${port}`);
+  const finding = async () =>
+    (await group.status()).findings?.find(({ reason }) => reason === 'PortNotServed');
+  assert.match((await group.until('the finding', finding)).message, new RegExp(`\\b${port}\\b`));
+  await group.untilReady();
+  other.close();
+  await group.until('its end', async () => (await finding()) === undefined);
+  assert.equal(await ask(port, 'PING\r\nQUIT\r\n'), '+PONG\r\n+OK\r\n');
+});
