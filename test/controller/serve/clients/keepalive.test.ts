@@ -13,6 +13,7 @@ test('TCP keepalive outlasts a network gap of ten minutes', () => {
   let patienceMs = 0;
   accept((isOn, _delayMs, intervalMs, count) => {
     if (isOn) patienceMs = intervalMs * count;
+    return new Socket();
   });
   assert.ok(patienceMs > 600_000, `it gives up after ${patienceMs} ms`);
 });
