@@ -130,13 +130,14 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     return groups.find((group) => group.name === name || group.key === name) ?? only;
   }
 
-  /** Each group's last move, if it is recent. Status has one from before this process began. */
-  movesWithin(ms: number): readonly Move[] {
+  /** Each group's last move, if it came between these times (ms). Status has one from before this process began. */
+  movesBetween(start: number, end: number): readonly Move[] {
     const { store } = this.#terms;
     return store.keys().flatMap((key) => {
       const { from, completionTime = '' } =
         this.#entry(key).lastMove ?? store.get(key)?.status.lastTransition ?? {};
-      const group = Date.now() - Date.parse(completionTime) < ms ? this.find(key) : undefined;
+      const at = Date.parse(completionTime);
+      const group = start < at && at <= end ? this.find(key) : undefined;
       return from && group?.primary && from !== group.primary ? [{ group, from, to: group.primary }] : [];
     });
   }

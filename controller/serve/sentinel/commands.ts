@@ -75,10 +75,8 @@ export const isLockedOut = async (desk: SentinelDesk, client: SentinelClient): P
   !client.hasPassword && (await desk.password()) !== undefined;
 
 /** For monitoring. The flags of a primary do not say this, since clients would then avoid a node that may work for them. */
-function statusOf(directory: Directory, { key, primary, writeObstacle }: ListedGroup): string {
-  if (primary === undefined) return 'odown';
-  return writeObstacle === 'unavailable' && directory.roleOf(key, primary) === 'unknown' ? 'sdown' : 'ok';
-}
+const isDown = (directory: Directory, { key, primary, writeObstacle }: ListedGroup): boolean =>
+  primary === undefined || (writeObstacle === 'unavailable' && directory.roleOf(key, primary) === 'unknown');
 
 const info: Answer = async ({ directory, version, peers }) => {
   await directory.whenRead();
@@ -86,7 +84,7 @@ const info: Answer = async ({ directory, version, peers }) => {
   const lines = groups.map((group, at) => {
     const node = primaryOf(group);
     const address = node === undefined ? '?:0' : `${node.redis.host}:${node.redis.port}`;
-    return `master${at}:name=${group.name},status=${statusOf(directory, group)},address=${address},slaves=${listedReplicas(group).length},sentinels=${peers().length + 1}`;
+    return `master${at}:name=${group.name},status=${isDown(directory, group) ? 'odown' : 'ok'},address=${address},slaves=${listedReplicas(group).length},sentinels=${peers().length + 1}`;
   });
   return [
     '# Server',

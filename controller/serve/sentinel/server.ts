@@ -3,12 +3,10 @@ import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promi
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:tls';
 import { keyPattern } from '../../adapters/backup/keys/key-pattern.ts';
 import { requests } from '../../adapters/redis/transport/resp-request.ts';
-import { firstSettled } from '../../adapters/time/first-settled.ts';
 import type { Certificate } from '../../ports/certificate.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { limitConnections } from '../clients/connection-limit.ts';
-import { settleMs } from '../clients/directory.ts';
 import { closeGracefully, graceMs, type Listen, listenOn } from '../clients/listening.ts';
 import type { SentinelClient } from './client-command.ts';
 import { answerCommand, isLockedOut, type SentinelDesk } from './commands.ts';
@@ -27,11 +25,11 @@ const subscriptions = {
   PUNSUBSCRIBE: { of: 'patterns', adds: false },
 } as const;
 
-/** How long (ms) the news of a move waits for the clients whose queries it has just released. */
-const releaseMs = 100;
+/** ioredis with `failoverDetector` gives up for good if +switch-master arrives while it reconnects. So that waits (ms). */
+const reconnectMs = 500;
 
-/** For how long (ms) a new subscriber gets the last move. `bare`: one that names a single channel. */
-const replayMs = { bare: 60_000, other: 900_000 };
+/** For how long (ms) a new subscriber gets the last move. */
+const replayMs = { ioredis: 60_000, other: 900_000 };
 
 const isTooLong = (channel: string): boolean => channel.length > longestChannel;
 
@@ -40,6 +38,8 @@ interface Connected extends SentinelClient {
   /** Monotonic, in ms. */
   readonly connectedAt: number;
   isAnswering: boolean;
+  /** It has subscribed as ioredis does, whose older versions do not name themselves. */
+  mayBeIoredis?: boolean;
 }
 
 /** Answers as a Redis Sentinel does, from what the controller knows: programs that are set up for Sentinel follow as they are. */
@@ -47,11 +47,11 @@ export class SentinelServer {
   readonly #desk: SentinelDesk;
   readonly #clients = new Set<Connected>();
   readonly #listener: Listener;
-  /** The hosts that know of the last move, for `replayMs.bare`. */
+  /** The hosts that know of the last move, for `replayMs.ioredis`. */
   #informed: Set<string | undefined> | undefined;
   readonly #informedTimer = setTimeout(() => {
     this.#informed = undefined;
-  }, replayMs.bare).unref();
+  }, replayMs.ioredis).unref();
   #lastId = 0;
   #isClosing = false;
 
@@ -64,7 +64,7 @@ export class SentinelServer {
   async listen(host: string, port: number, listen?: Listen): Promise<number> {
     try {
       const opened = await this.#listener.listen(host, port, listen);
-      this.#desk.directory.on('move', (move) => void this.#announceMove(moveNews(move)));
+      this.#desk.directory.on('move', (move) => this.#announceMove(moveNews(move)));
       this.#desk.directory.on('replica', (change) => this.#announce(replicaNews(change)));
       return opened;
     } catch (cause) {
@@ -139,6 +139,7 @@ export class SentinelServer {
     const count = client.channels.size + client.patterns.size;
     if (change.adds && (count + named.length > mostSubscriptions || channels.some(isTooLong)))
       return [{ error: `ERR at most ${mostSubscriptions} channels of ${longestChannel} letters` }];
+    client.mayBeIoredis = count === 0 && words.join(' ') === 'subscribe +switch-master';
     if (change.adds && count === 0) void this.#replayMoves(client);
     return named.map((channel) => {
       if (channel !== null && change.adds) set.add(channel);
@@ -154,41 +155,38 @@ export class SentinelServer {
   }
 
   /**
-   * Lettuce does not ask when it subscribes again. ioredis, which names a single channel, reconnects and subscribes again at
-   * each +switch-master. So such a subscriber gets one only if its host has neither asked nor heard since the move.
+   * Lettuce does not ask when it subscribes again. ioredis reconnects and subscribes again at each +switch-master, so it
+   * gets one only if its host has neither asked nor heard since the move.
    */
   async #replayMoves(client: Connected): Promise<void> {
-    const { directory } = this.#desk;
-    await directory.whenRead();
-    await delay(settleMs, undefined, { ref: false });
-    const isBare = client.patterns.size === 0 && client.channels.size === 1;
-    if (isBare && this.#informed?.has(client.socket.remoteAddress) !== false) return;
-    if (client.channels.has('+switch-master')) this.#informed?.add(client.socket.remoteAddress);
-    for (const news of directory.movesWithin(replayMs[isBare ? 'bare' : 'other']).flatMap(moveNews))
+    const [{ directory }, host, now] = [this.#desk, client.socket.remoteAddress, Date.now()];
+    // It may name its channels one by one.
+    await Promise.all([directory.whenRead(), delay(reconnectMs, undefined, { ref: false })]);
+    if (client.mayBeIoredis && this.#informed?.has(host) !== false) return;
+    if (client.mayBeIoredis) this.#informed?.add(host);
+    const moves = directory.movesBetween(now - replayMs[client.mayBeIoredis ? 'ioredis' : 'other'], now);
+    for (const news of moves.flatMap(moveNews))
       if (news.channel === '+switch-master') this.#publish(news, [client]);
   }
 
-  /** ioredis with `failoverDetector` gives up for good if +switch-master arrives before it has finished its query and left. */
-  async #announceMove(events: readonly MoveNews[]): Promise<void> {
-    const clients = [...this.#clients];
-    this.#informed = new Set(clients.map(({ socket }) => socket.remoteAddress));
+  #announceMove(events: readonly MoveNews[]): void {
+    this.#informed = new Set([...this.#clients].map(({ socket }) => socket.remoteAddress));
     this.#informedTimer.refresh();
-    const asking = clients.filter(({ isAnswering }) => isAnswering);
-    const left = asking.map(({ socket }) => new Promise((resolve) => socket.once('close', resolve)));
-    if (left.length > 0) await firstSettled([Promise.all(left), delay(releaseMs, undefined, { ref: false })]);
-    this.#announce(events, clients);
+    this.#announce(events);
   }
 
-  #announce(events: readonly MoveNews[], present: Iterable<Connected> = this.#clients): void {
+  #announce(events: readonly MoveNews[]): void {
     for (const news of events) {
-      if (news.afterMs === 0) this.#publish(news, present);
+      if (news.afterMs === 0) this.#publish(news);
       else setTimeout(() => this.#publish(news), news.afterMs).unref();
     }
   }
 
   #publish({ channel, text }: MoveNews, clients: Iterable<Connected> = this.#clients): void {
     for (const client of clients) {
-      if (client.channels.has(channel)) this.#send(client, { push: ['message', channel, text] });
+      const send = (): void => this.#send(client, { push: ['message', channel, text] });
+      if (client.channels.has(channel) && client.mayBeIoredis) setTimeout(send, reconnectMs).unref();
+      else if (client.channels.has(channel)) send();
       for (const pattern of client.patterns)
         if (keyPattern(pattern)(Buffer.from(channel)))
           this.#send(client, { push: ['pmessage', pattern, channel, text] });
