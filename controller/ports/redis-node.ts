@@ -50,6 +50,8 @@ export interface RedisNodePort {
    * `pauseMs`: in the same round trip, writes are first paused for this long, or resumed if it is 0.
    */
   promote(pauseMs?: number): Promise<Outcome>;
+  /** Makes clients read the role again. `promote` does so too. Only a few calls after each promotion send anything. */
+  announcePromotion?(): Promise<Outcome>;
   /**
    * Disconnects the clients, apart from the caller. `demoted`: `dropLateClients` then takes care of those that come back.
    * `detail.subscribers`: how many a replica had, if any.

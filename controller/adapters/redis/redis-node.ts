@@ -49,10 +49,7 @@ export class RedisNode implements Required<RedisNodePort> {
     list: (commands, timeoutMs) => this.#list(commands, timeoutMs),
     onKilled: () => this.#controllers.noteClientsKilled(),
   });
-  readonly #promotion = new PromotionNotice(
-    (commands) => this.query(commands),
-    (commands) => this.#held.once(commands, checkTimeoutMs),
-  );
+  #promotion: PromotionNotice | undefined;
   readonly #lastLook = new LastLook();
   readonly #commandTimeoutMs: number;
   readonly #connectTimeoutMs: number;
@@ -114,7 +111,6 @@ export class RedisNode implements Required<RedisNodePort> {
       this.#isGuarded = view.guard?.isOn === true;
       this.#clients = view.clients ?? 0;
       this.#demotion.note(view);
-      if (view.role === 'primary') void this.#promotion.sendIfDue();
     }
     return this.#writes?.notedIn(view) ?? view;
   }
@@ -264,9 +260,15 @@ export class RedisNode implements Required<RedisNodePort> {
   async promote(pauseMs?: number): Promise<Outcome> {
     this.#demotion.notePromotion();
     const reply = await this.#changeRole([...pauseCommands(pauseMs), ['replicaof', 'NO', 'ONE']]);
-    this.#promotion.schedule();
-    if (reply.kind === 'done') void this.#promotion.sendIfDue();
+    this.#promotion = undefined;
+    if (reply.kind === 'done') void this.announcePromotion();
     return reply.kind === 'done' ? { kind: 'done', ...(reply.value && { promoted: reply.value }) } : reply;
+  }
+
+  async announcePromotion(): Promise<Outcome> {
+    this.#promotion ??= new PromotionNotice();
+    await this.#promotion.sendIfDue(this.query.bind(this), (sent) => this.#held.once(sent, checkTimeoutMs));
+    return { kind: 'done' };
   }
 
   async #changeRole(commands: readonly Command[]): Promise<Reply<History | undefined>> {

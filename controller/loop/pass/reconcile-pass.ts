@@ -105,7 +105,7 @@ export async function reconcilePass(
   const lookedAt = situation.now;
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));
   tell({ kind: 'decided', decision, situation });
-  dropLateClients(nodes, situation, decision);
+  redirectClients(nodes, situation, decision);
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
   // The record comes first, so a new group's servers get their guard and their mark at once.
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
@@ -175,17 +175,23 @@ export function updateStartRecords(nodes: ReadonlyMap<string, GroupNode>, situat
   }
 }
 
-/** Runs in the background. During a change, history is about the one before it. */
-function dropLateClients(
+/** By then (s) StackExchange.Redis has read the roles again by itself. */
+const announcedSeconds = 60;
+
+/** Leads clients to a new primary, in the background. It goes by status, so the next controller carries on. */
+function redirectClients(
   nodes: ReadonlyMap<string, GroupNode>,
   situation: Situation,
   { status }: Decision,
 ): void {
   if (situation.spec.paused) return;
-  const primary = status.transition?.to ?? status.currentPrimary;
+  const { transition, lastTransition, currentPrimary } = status;
+  const since = (node = '') => (transition ? undefined : secondsSinceReplaced(status, node, situation));
+  const isNew = transition !== undefined || (since(lastTransition?.from) ?? Infinity) < announcedSeconds;
   for (const { name, redis } of situation.observation.nodes) {
-    if (name === primary || redis.state !== 'answers' || redis.otherAgent) continue;
-    const seconds = status.transition ? undefined : secondsSinceReplaced(situation.status, name, situation);
-    void nodes.get(name)?.redis.dropLateClients?.(seconds);
+    if (redis.state !== 'answers' || redis.otherAgent) continue;
+    if (name !== (transition?.to ?? currentPrimary))
+      void nodes.get(name)?.redis.dropLateClients?.(since(name));
+    else if (isNew && redis.role === 'primary') void nodes.get(name)?.redis.announcePromotion?.();
   }
 }

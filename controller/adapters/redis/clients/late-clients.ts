@@ -63,7 +63,7 @@ export class LateClients {
       `${counters.match(some)}` !== `${this.#counters?.match(some)}`;
     const subscribers = this.#sweeps.some((at) => at <= now);
     this.#sweeps = this.#sweeps.filter((at) => at > now);
-    const hasRefused = hasChanged(refusals) || (version.startsWith('6.') && hasChanged(failedScripts));
+    const hasRefused = hasChanged(refusals) || (version.startsWith('Redis 6.') && hasChanged(failedScripts));
     if (hasRefused && now >= this.#dropAt) {
       this.#dropAt = now + (pausesMs[this.#drops++] ?? longestMs);
       return 'all';

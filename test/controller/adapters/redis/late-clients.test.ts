@@ -53,6 +53,6 @@ test('writes that were refused before the last disconnect, or before this contro
 
 test('a failed script counts as a refused write on Redis 6.2 alone', () => {
   const failed = info('cmdstat_evalsha:calls=3,usec=9,rejected_calls=0,failed_calls=1');
-  assert.equal(demoted().take(failed, 500, '6.2.14'), 'all');
-  assert.deepEqual(demoted().take(failed, 500, '7.0.15'), nobody);
+  assert.equal(demoted().take(failed, 500, 'Redis 6.2.14'), 'all');
+  assert.deepEqual(demoted().take(failed, 500, 'Redis 7.0.15'), nobody);
 });

@@ -46,6 +46,7 @@ const changes: readonly [needMs: number, call: (node: GroupNode) => Promise<unkn
   [1_900, ({ redis }) => redis.follow({ host: 'b', port: 1 })],
   [1_900, ({ redis }) => redis.promote()],
   [1_900, ({ redis }) => redis.dropClients()],
+  [1_900, ({ redis }) => redis.announcePromotion?.()],
   [1_900, ({ redis }) => redis.dropLateClients?.(1)],
   [1_900, ({ redis }) => redis.dropLink?.()],
   [1_900, ({ redis }) => redis.dropReplica?.('b:1')],
