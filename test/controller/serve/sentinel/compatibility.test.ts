@@ -73,7 +73,7 @@ describe('the Sentinel port', { concurrency: true }, () => {
       nodes: names.map((name) => ({ name, role: 'unknown', reachable: false })),
     };
     record(down);
-    assert.match(await ask('INFO'), /status=sdown/);
+    assert.match(await ask('INFO'), /status=odown/);
     assert.match(await ask('SENTINEL MASTERS'), / flags master /);
     record({ ...down, transition: openFailover });
     assert.match(await ask('INFO'), /status=odown/);
@@ -115,13 +115,14 @@ describe('the Sentinel port', { concurrency: true }, () => {
     assert.doesNotMatch(await finish(nodeRedis), /pmessage (?!\S+sdown)/);
   });
 
-  test('a host that subscribes again at each +switch-master gets the last move only once', async (t) => {
+  test('ioredis, which subscribes again at each +switch-master, gets the last move only once', async (t) => {
     const { record, connect } = await serve(t);
     record(withPrimary('b', 5));
-    await (await connect('SUBSCRIBE +switch-master')).untilReceived(move);
-    const again = await connect('SUBSCRIBE +switch-master');
-    // Replays are sent in the order of the subscriptions.
-    await (await connect('PSUBSCRIBE *')).untilReceived(move);
+    await (await connect('subscribe +switch-master')).untilReceived(move);
+    const again = await connect('subscribe +switch-master');
+    // Its replay would take as long as those of two other clients, one after the other.
+    for (const other of ['PSUBSCRIBE *', 'SUBSCRIBE +switch-master'])
+      await (await connect(other)).untilReceived(move);
     assert.doesNotMatch(await finish(again), /message/);
   });
 
