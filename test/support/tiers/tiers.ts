@@ -117,6 +117,7 @@ const slow: readonly string[] = [
   'deploy/redis-chart/{exporter,revision,sizes,values,written-values}',
   'deploy/pods/*',
   'e2e/servers/!(documented-acl)',
+  'e2e/clients/models/*',
 ];
 
 const paceOf = (file: string): Pace => (slow.some((pattern) => matches(file, pattern)) ? 'slow' : 'quick');
