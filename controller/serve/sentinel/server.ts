@@ -26,7 +26,7 @@ const subscriptions = {
 } as const;
 
 /** ioredis with `failoverDetector` gives up for good if +switch-master arrives while it reconnects. So that waits (ms). */
-const reconnectMs = 500;
+const reconnectMs = 1_500;
 
 /** For how long (ms) a new subscriber gets the last move. */
 const replayMs = { ioredis: 60_000, other: 900_000 };
@@ -161,7 +161,7 @@ export class SentinelServer {
   async #replayMoves(client: Connected): Promise<void> {
     const [{ directory }, host, now] = [this.#desk, client.socket.remoteAddress, Date.now()];
     // It may name its channels one by one.
-    await Promise.all([directory.whenRead(), delay(reconnectMs, undefined, { ref: false })]);
+    await Promise.all([directory.whenRead(), delay(graceMs, undefined, { ref: false })]);
     if (client.mayBeIoredis && this.#informed?.has(host) !== false) return;
     if (client.mayBeIoredis) this.#informed?.add(host);
     const moves = directory.movesBetween(now - replayMs[client.mayBeIoredis ? 'ioredis' : 'other'], now);

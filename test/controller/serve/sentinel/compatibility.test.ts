@@ -118,11 +118,10 @@ describe('the Sentinel port', { concurrency: true }, () => {
   test('ioredis, which subscribes again at each +switch-master, gets the last move only once', async (t) => {
     const { record, connect } = await serve(t);
     record(withPrimary('b', 5));
-    await (await connect('subscribe +switch-master')).untilReceived(move);
+    const first = await connect('subscribe +switch-master');
     const again = await connect('subscribe +switch-master');
-    // Its replay would take as long as those of two other clients, one after the other.
-    for (const other of ['PSUBSCRIBE *', 'SUBSCRIBE +switch-master'])
-      await (await connect(other)).untilReceived(move);
+    await first.untilReceived(move);
+    await (await connect('SUBSCRIBE +switch-master')).untilReceived(move);
     assert.doesNotMatch(await finish(again), /message/);
   });
 

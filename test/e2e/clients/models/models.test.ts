@@ -85,7 +85,7 @@ async function switchover(store: readonly string[], to: string): Promise<void> {
   assert.equal(code, 0, out + err);
 }
 
-/** A replayed event comes a second after each subscription, so a loop would leave no quiet stretch. */
+/** A replayed event comes within 2 s of each subscription, so a loop would leave no quiet stretch. */
 async function startWithoutLoop(writers: Writers): Promise<void> {
   const clients = [
     await writers.add('nodeRedis', nodeRedis),

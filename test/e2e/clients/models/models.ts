@@ -62,7 +62,8 @@ export async function jedis(application: Application): Promise<Client> {
         if (text.startsWith(`${name} `)) primary = Number(text.split(' ')[4]);
       });
       primary = Number(((await listener.call('SENTINEL', 'get-master-addr-by-name', name)) as string[])[1]);
-      await listener.subscribe('+switch-master');
+      // Jedis writes the command in capitals. This transport cannot, so a second channel tells it from ioredis.
+      await listener.subscribe('+switch-master', 'unused');
       await once(listener, 'end');
     });
   let borrowed = open(primary);
