@@ -1,7 +1,7 @@
 import { backoffMs } from '../../../reconcilers/backoff.ts';
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { Deadline } from '../redis/transport/deadline.ts';
+import { Deadline } from '../time/deadline.ts';
 import { type Delivery, failed } from './delivery.ts';
 
 const firstPauseMs = 1_000;

@@ -1,5 +1,6 @@
 import { refused } from '../../../reconcilers/action.ts';
 import type { Reply } from '../../ports/redis-node.ts';
+import { Deadline } from '../time/deadline.ts';
 import { type Command, list } from './answers.ts';
 import {
   clientCountIn,
@@ -15,7 +16,6 @@ import { failureOf, readAll } from './epoch-claim.ts';
 import type { RedisNodeOptions } from './options.ts';
 import { RedisReason } from './refusals.ts';
 import type { Connection, Wire } from './transport/connection.ts';
-import { Deadline } from './transport/deadline.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 
 /** Every release reads this as epoch 0. The second digit tells it from a claim. */

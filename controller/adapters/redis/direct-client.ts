@@ -2,8 +2,8 @@ import { Redis } from 'ioredis';
 import type { DirectClient, OtherLogin } from '../../ports/direct-client.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import type { Secret } from '../../ports/secret.ts';
+import { Deadline } from '../time/deadline.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
-import { Deadline } from './transport/deadline.ts';
 import { supportedRoundTripMs } from './transport/round-trip.ts';
 import { tlsTerms } from './transport/tls-terms.ts';
 

@@ -1,12 +1,12 @@
 import PQueue from 'p-queue';
 import { type Failure, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import type { Reply } from '../../ports/redis-node.ts';
+import type { Deadline } from '../time/deadline.ts';
 import type { Answer, Answers, Command } from './answers.ts';
 import { controllersIn, type ListedClient, listClients } from './client-list.ts';
 import { RedisReason } from './refusals.ts';
 import { type NoAnswer, reasonOfErrorReply, wordsOfErrorReply } from './transport/classify-fault.ts';
 import type { Wire } from './transport/connection.ts';
-import type { Deadline } from './transport/deadline.ts';
 
 /** A connection that announces the epoch of the last claim, or why nothing may be sent. */
 export type Ready = { readonly kind: 'ready'; readonly connection: Wire } | Failure;

@@ -4,6 +4,7 @@ import { redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
 import type { History } from '../../../reconcilers/lineage/history.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 import type { SignOfLife } from '../../ports/sign-of-life.ts';
+import type { Deadline } from '../time/deadline.ts';
 import { type Answer, type Answers, type Command, list, textOf } from './answers.ts';
 import { fewClients, type ListedClient } from './client-list.ts';
 import { Demotion } from './clients/demotion.ts';
@@ -31,7 +32,6 @@ import { savedFile, startSave } from './snapshot.ts';
 import type { NoAnswer } from './transport/classify-fault.ts';
 import { isStartOnlyReply } from './transport/classify-fault.ts';
 import { type Connection, foreignView, garbledView } from './transport/connection.ts';
-import type { Deadline } from './transport/deadline.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 
 /**

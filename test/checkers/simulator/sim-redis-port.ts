@@ -2,7 +2,7 @@ import type { Command } from '../../../controller/adapters/redis/answers.ts';
 import { EpochClaim, failureOf } from '../../../controller/adapters/redis/epoch-claim.ts';
 import { LastLook } from '../../../controller/adapters/redis/role-change.ts';
 import type { Wire } from '../../../controller/adapters/redis/transport/connection.ts';
-import { Deadline } from '../../../controller/adapters/redis/transport/deadline.ts';
+import { Deadline } from '../../../controller/adapters/time/deadline.ts';
 import type { RedisNodePort, ReplicationPosition, Reply } from '../../../controller/ports/redis-node.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';

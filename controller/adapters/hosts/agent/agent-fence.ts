@@ -7,7 +7,7 @@ import type { FencePort } from '../../../ports/fence.ts';
 import { redactReply, type Secret } from '../../../ports/secret.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { CappedDeadline, Deadline } from '../../redis/transport/deadline.ts';
+import { CappedDeadline, Deadline } from '../../time/deadline.ts';
 import { remoteText } from '../ssh/remote-text.ts';
 import { connectionTrouble } from './connection-trouble.ts';
 import { orderResult } from './order-result.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:tls';
 import { codeOf } from '../../../ports/error-code.ts';
-import type { Deadline } from '../../redis/transport/deadline.ts';
+import type { Deadline } from '../../time/deadline.ts';
 
 /** Where curl, and so an agent, finds the authorities that this machine trusts. Node.js has a list of its own. */
 const trustStores: readonly string[] = [

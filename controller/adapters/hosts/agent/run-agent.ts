@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt, codeOf } from '../../../ports/error-code.ts';
-import type { Deadline } from '../../redis/transport/deadline.ts';
+import type { Deadline } from '../../time/deadline.ts';
 
 /** Where agents are installed. PATH does not count, since only root can write to these. */
 export const agentFolders: readonly string[] = ['/usr/local/sbin', '/usr/sbin'];

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { Deadline } from '../../redis/transport/deadline.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { HostFault } from './host-fault.ts';
 
 /** How long to wait for the lock (ms). Stopping a unit, the longest work under it, never takes longer. */

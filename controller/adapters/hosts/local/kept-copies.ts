@@ -8,7 +8,7 @@ import { wordsOf } from '../../../ports/error-code.ts';
 import { copyOfLine, divide, listedCopies } from '../../../ports/files/copy-index.ts';
 import type { CopiedFile, CopyOrder } from '../../../ports/host.ts';
 import { flushPath } from '../../files/durable-write.ts';
-import { Deadline } from '../../redis/transport/deadline.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { HostFault } from './host-fault.ts';
 
 /** A copy that takes longer than this (ms) goes on in the background. */

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { NodeSSH } from 'node-ssh';
 import type { ClientChannel } from 'ssh2';
-import { Deadline } from '../../redis/transport/deadline.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { loginMs } from './transport/ssh-login.ts';
 
 interface Starting {

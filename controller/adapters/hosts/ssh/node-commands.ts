@@ -1,5 +1,5 @@
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import type { Deadline } from '../../redis/transport/deadline.ts';
+import type { Deadline } from '../../time/deadline.ts';
 import type { NodeScript, ScriptCall, ScriptMode } from './node-script.ts';
 import { failureOf, formerGreeting, greeting, type ScriptReply, scriptReply } from './script-reply.ts';
 import { isScriptWord } from './script-words.ts';

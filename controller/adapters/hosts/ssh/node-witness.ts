@@ -2,7 +2,7 @@ import { isTimer } from '../../../../crd/spec/unit-spec.ts';
 import type { HostView, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { leaseTimes } from '../../../../reconcilers/fencing/watchdog-times.ts';
 import type { LeaseTerms } from '../../../ports/host.ts';
-import type { Deadline } from '../../redis/transport/deadline.ts';
+import type { Deadline } from '../../time/deadline.ts';
 import { type LeaseOptions, type LeaseOrder, leaseOrder } from './lease-order.ts';
 import type { NodeCommands } from './node-commands.ts';
 import { type NodeLook, nodeLook } from './node-look.ts';

@@ -24,7 +24,7 @@ import type { Secret } from '../../../ports/secret.ts';
 import type { HostSource, SignOfLife } from '../../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
-import { Deadline } from '../../redis/transport/deadline.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { leftoversIn, roleAtStartIn } from './config-report.ts';
 import type { RedisAccess } from './lease-order.ts';
 import { NodeCommands } from './node-commands.ts';

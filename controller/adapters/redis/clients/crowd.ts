@@ -1,7 +1,7 @@
+import { Deadline } from '../../time/deadline.ts';
 import type { Answer, Command } from '../answers.ts';
 import { textOf } from '../answers.ts';
 import { type ClientLine, countClients, fieldOf, hasFlag, idOf, linesOf, listById } from '../client-list.ts';
-import { Deadline } from '../transport/deadline.ts';
 
 /** Redis closes about 50 connections in a millisecond, so this many are worth a list. */
 export const crowdSize = 500;

@@ -1,9 +1,9 @@
 import type { AclUsers, Categories } from '../../../../reconcilers/facts/clients/client-view.ts';
 import type { UserAccessPort } from '../../../ports/redis-node.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { type Answer, type Command, list } from '../answers.ts';
 import { type ClientLine, fewClients, fieldOf, hasFlag, idOf, type Lister, linesOf } from '../client-list.ts';
 import { UserList, usersIn } from '../probe/user-list.ts';
-import { Deadline } from '../transport/deadline.ts';
 
 /** A pass waits at most this long (ms) for a list of the clients. */
 const listMs = 2_000;

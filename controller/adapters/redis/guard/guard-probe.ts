@@ -1,6 +1,6 @@
 import type { GuardView } from '../../../../reconcilers/facts/replication/resync-guard.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { type Answer, type Command, textOf } from '../answers.ts';
-import { Deadline } from '../transport/deadline.ts';
 import { countCommands, type GuardOptions, GuardState, listUsers } from './guard-state.ts';
 import { isGuardUser, permissionTrial } from './guard-users.ts';
 

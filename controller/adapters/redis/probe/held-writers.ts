@@ -1,3 +1,4 @@
+import { Deadline } from '../../time/deadline.ts';
 import { type Answer, type Command, textOf } from '../answers.ts';
 import {
   clientCountIn,
@@ -8,7 +9,6 @@ import {
   longListMs,
 } from '../client-list.ts';
 import type { Wire } from '../transport/connection.ts';
-import { Deadline } from '../transport/deadline.ts';
 
 /** A line of CLIENT LIST: a blocked client whose command blocks only in a pause. */
 const heldWriter =

@@ -1,9 +1,9 @@
 import { requiredReplicas } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView, WriteBlock } from '../../../../reconcilers/facts/observation.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { errorOf } from '../answers.ts';
 import { connectTrips, type RedisNodeOptions } from '../options.ts';
 import type { Wire } from '../transport/connection.ts';
-import { Deadline } from '../transport/deadline.ts';
 import { HeldConnection } from '../transport/held-connection.ts';
 import { HeldWriters } from './held-writers.ts';
 

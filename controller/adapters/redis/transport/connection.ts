@@ -1,12 +1,12 @@
 import type { ConnectionOptions } from 'node:tls';
 import { Redis, Command as RedisCommand } from 'ioredis';
+import { Deadline } from '../../time/deadline.ts';
 import { chainOf } from '../../tls/certificate-chain.ts';
 import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
 import { markIn } from '../membership/group-mark.ts';
 import type { Credentials, Standing } from '../membership/membership.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
 import { isClosedByPeer, type NoAnswer, viewOfConnectError, viewOfErrorReply } from './classify-fault.ts';
-import { Deadline } from './deadline.ts';
 import { answersPlainly } from './port-checks.ts';
 import { type RoundTrip, supportedRoundTripMs } from './round-trip.ts';
 import { connectorOver, TcpSocket } from './tcp-socket.ts';

@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Validity } from '../../../../reconcilers/facts/observation.ts';
 import { mostUrgent } from '../../../../reconcilers/findings/certificate.ts';
+import type { Deadline } from '../../time/deadline.ts';
 import { chainOf } from '../../tls/certificate-chain.ts';
 import { type Answers, type Command, list } from '../answers.ts';
 import { withoutMark } from '../membership/group-mark.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
 import type { NoAnswer } from './classify-fault.ts';
 import { type ClientIdentity, Connection, type ConnectionTerms, type Opened } from './connection.ts';
-import type { Deadline } from './deadline.ts';
 import { RoundTrip } from './round-trip.ts';
 import { tlsTerms } from './tls-terms.ts';
 

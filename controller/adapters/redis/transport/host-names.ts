@@ -2,7 +2,7 @@ import type { LookupAddress } from 'node:dns';
 import { ADDRCONFIG } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { isIP, type LookupFunction } from 'node:net';
-import { Deadline } from './deadline.ts';
+import { Deadline } from '../../time/deadline.ts';
 
 type Resolve = (host: string) => Promise<LookupAddress[]>;
 

@@ -1,4 +1,4 @@
-import { Deadline } from './deadline.ts';
+import { Deadline } from '../../time/deadline.ts';
 
 /** The longest round trip (ms) that time limits grow with (docs/requirements.md). So every limit has a fixed upper bound. */
 export const supportedRoundTripMs = 300;

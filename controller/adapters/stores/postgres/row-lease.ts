@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { LeasePort, LeaseRecord, SeenLease } from '../../leadership/lease-port.ts';
-import { Deadline } from '../../redis/transport/deadline.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { DatabaseFault } from './database.ts';
 import type { Mirror } from './mirror.ts';
 import { beatsIn, type Condition, type Row, type RowKey } from './table.ts';

@@ -2,7 +2,7 @@ import { unknown } from '../../../../reconcilers/action.ts';
 import type { FenceExam } from '../../../../reconcilers/doctor/patient.ts';
 import type { GroupFacts } from '../../../../reconcilers/facts/group-facts.ts';
 import { showsLife } from '../../../../reconcilers/facts/power-fence.ts';
-import { Deadline } from '../../../adapters/redis/transport/deadline.ts';
+import { Deadline } from '../../../adapters/time/deadline.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 
 /** `fence.timeoutSeconds` may be longer than the time limit of the whole task. */

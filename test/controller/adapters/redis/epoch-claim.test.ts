@@ -4,7 +4,7 @@ import { setImmediate as settle } from 'node:timers/promises';
 import type { Answer, Answers, Command } from '../../../../controller/adapters/redis/answers.ts';
 import { EpochClaim } from '../../../../controller/adapters/redis/epoch-claim.ts';
 import type { Wire } from '../../../../controller/adapters/redis/transport/connection.ts';
-import { Deadline } from '../../../../controller/adapters/redis/transport/deadline.ts';
+import { Deadline } from '../../../../controller/adapters/time/deadline.ts';
 
 const mutation: Command = ['replicaof', 'NO', 'ONE'];
 /** More steps than the two sides together can take. */

@@ -1,4 +1,4 @@
-import { Deadline } from '../../../redis/transport/deadline.ts';
+import { Deadline } from '../../../time/deadline.ts';
 
 /**
  * By default, fail2ban bans an address for five refusals in ten minutes, which also cuts its open connections. It estimates

@@ -1,5 +1,5 @@
-import type { Deadline } from '../../../redis/transport/deadline.ts';
 import { RoundTrip } from '../../../redis/transport/round-trip.ts';
+import type { Deadline } from '../../../time/deadline.ts';
 import { openSession } from './open-session.ts';
 import type { SshLogin, Unreached } from './ssh-login.ts';
 import { loginName } from './ssh-login.ts';

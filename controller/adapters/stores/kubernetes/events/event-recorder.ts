@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import PQueue from 'p-queue';
-import { Deadline } from '../../../redis/transport/deadline.ts';
+import { Deadline } from '../../../time/deadline.ts';
 import { ApiFault } from '../api-fault.ts';
 import { type KubeAccess, PatchType } from '../kube-access.ts';
 import { type EventTerms, eventName, eventObject, type KubeEvent, type ObjectRef } from './event-object.ts';

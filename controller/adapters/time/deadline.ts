@@ -1,0 +1,66 @@
+/** A patient deadline reads the clock this often (ms). What a gap has beyond `longestGapMs` is this process's own delay. */
+const stepMs = 100;
+const longestGapMs = 120;
+
+/** A point in time, on the monotonic clock, by which a whole call must have ended (docs/design/clocks.md#timeouts). */
+export class Deadline {
+  #readAt = performance.now();
+  #at: number;
+  #isPatient = false;
+  readonly #extraMs: (() => number) | undefined;
+
+  /** `extraMs`: time on top, which may change while the deadline runs. */
+  constructor(milliseconds: number, extraMs?: () => number) {
+    this.#at = this.#readAt + milliseconds;
+    this.#extraMs = extraMs;
+  }
+
+  /** Counts only the time in which this process runs and waits in `race` or `onExpiry`. It then bounds no effect. */
+  patient(): this {
+    this.#isPatient = true;
+    return this;
+  }
+
+  /** Milliseconds left; 0 when it has passed. */
+  get left(): number {
+    const now = performance.now();
+    if (this.#isPatient) this.#at += Math.max(0, now - this.#readAt - longestGapMs);
+    this.#readAt = now;
+    return Math.max(0, this.#at + (this.#extraMs?.() ?? 0) - now);
+  }
+
+  /** Returns what cancels the call. `readsFirst`: the sockets are read before it, since Node runs overdue timers first. */
+  onExpiry(call: () => void, readsFirst = true): () => void {
+    let afterReading: NodeJS.Immediate | undefined;
+    const arm = () => setTimeout(check, this.#isPatient ? Math.min(stepMs, this.left) : this.left);
+    const check = (): void => {
+      // A timer may fire up to 1 ms early.
+      if (this.left > 1) timer = arm();
+      else if (readsFirst) afterReading = setImmediate(call);
+      else call();
+    };
+    let timer = arm();
+    return () => (afterReading === undefined ? clearTimeout(timer) : clearImmediate(afterReading));
+  }
+
+  /** The promise's value, or `late` when the deadline comes first. The promise itself continues. */
+  race<T, L>(promise: Promise<T>, late: L): Promise<T | L> {
+    const expired = Promise.withResolvers<L>();
+    const cancel = this.onExpiry(() => expired.resolve(late), this.#isPatient);
+    return Promise.race([promise, expired.promise]).finally(cancel);
+  }
+}
+
+/** Ends with another deadline, or sooner if a time that may be renewed runs out. */
+export class CappedDeadline extends Deadline {
+  readonly #leftMs: () => number;
+
+  constructor(deadline: Deadline, capMs: () => number = () => Number.POSITIVE_INFINITY) {
+    super(0);
+    this.#leftMs = () => Math.min(deadline.left, capMs());
+  }
+
+  override get left(): number {
+    return this.#leftMs();
+  }
+}
