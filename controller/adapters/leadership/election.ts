@@ -180,7 +180,7 @@ export class Election<Fault> {
     });
     end.abort();
     await leading;
-    if (why === undefined) await this.#release(held, successor);
+    if (why === undefined) await this.#release(held.seen, successor).catch(() => undefined);
     else tell({ kind: 'lost', why });
   }
 
@@ -226,14 +226,19 @@ export class Election<Fault> {
   }
 
   /** Releases the lease so that the next leader need not wait. If that fails, the lease expires by itself. */
-  async #release({ seen: last }: Held, successor: string): Promise<void> {
+  async #release(last: SeenLease, successor: string): Promise<void> {
     const record = {
       ...last.record,
       holderIdentity: successor,
       ...(successor === '' ? { leaseDurationSeconds: 1 } : {}),
       renewTime: microTime(),
     };
-    await this.#lease.write(record, last, Math.min(this.#times.attemptMs, releaseMs)).catch(() => undefined);
+    const timeoutMs = Math.min(this.#times.attemptMs, releaseMs);
+    if ((await this.#lease.write(record, last, timeoutMs)) !== 'conflict') return;
+    // A renewal that timed out may have taken effect.
+    const current = await this.#lease.read(timeoutMs);
+    if (current?.record.holderIdentity === this.#terms.identity)
+      await this.#lease.write(record, current, timeoutMs);
   }
 
   #observe(lease: SeenLease): void {
