@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import PQueue from 'p-queue';
 import type { FailoverGroup, SecretSource } from '../../../../crd/failover-group.ts';
 import { secretSourcesIn } from '../../../../crd/spec/secret-source.ts';
 import { type Masker, Secret } from '../../../ports/secret.ts';
@@ -14,13 +16,20 @@ import type { KubeAccess, KubeObject } from './kube-access.ts';
 import type { PasswordStore } from './password-store.ts';
 import { Reflector } from './reflector.ts';
 
-/** Leaves out types of Secrets that are common in clusters and that no group uses. */
-const uninteresting = 'type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token';
-/** How long (ms) the first look into a namespace may take. */
+/** How long (ms) a read waits for the list of its Secret. */
 const firstListMs = 5_000;
+/** Each Secret needs a TLS connection. Hundreds of handshakes in one turn of the event loop would delay the Lease. */
+const listsPerTurn = 8;
+
+interface Mirror {
+  readonly reflector: Reflector;
+  /** Resolves when the list is requested. The wait for that is our own, so no timeout counts it. */
+  readonly requested: Promise<void>;
+  readonly listed: Promise<void>;
+}
 
 /**
- * Mirrors the cluster's Secrets, namespace by namespace. A group can only use Secrets of its own namespace. It cannot
+ * Mirrors the Secrets that groups name, with a watch each. A group can only use Secrets of its own namespace. It cannot
  * use the controller's files and environment variables: otherwise anybody who may write a group could have the
  * controller's own secrets sent to their host.
  */
@@ -29,7 +38,9 @@ export class KubernetesSecrets implements SecretsPort {
   readonly #access: KubeAccess;
   readonly #masker: Masker | undefined;
   readonly #onFault: ((fault: ApiFault) => void) | undefined;
-  readonly #namespaces = new Map<string, { readonly reflector: Reflector; readonly listed: Promise<void> }>();
+  /** By namespace/name. */
+  readonly #mirrors = new Map<string, Mirror>();
+  readonly #turns = new PQueue({ concurrency: listsPerTurn });
   /** By namespace/name/key. */
   readonly #watched = new Map<string, WatchedSecret>();
   /** Outlasts a term, and serves while the `PasswordStore` cannot be read. */
@@ -50,8 +61,11 @@ export class KubernetesSecrets implements SecretsPort {
       const message = `${field}: in a cluster it comes from {secret: {name, key}} of the group's namespace; files and environment variables of the controller are not read.`;
       throw new UnderstudyError('NotSupported', message);
     }
-    const reflector = await this.#mirrored(namespace, field);
     const place = `${field}: the Secret ${namespace}/${secret.name}`;
+    const { reflector, requested, listed } = this.#mirror(namespace, secret.name);
+    await requested;
+    if ((await new Deadline(firstListMs).patient().race(listed, 'late')) === 'late')
+      throw unavailable(`${place} cannot be read yet.`);
     const object = reflector.get(`${namespace}/${secret.name}`);
     const value = valueIn(object, secret.key);
     const watched = this.#watch(`${namespace}/${secret.name}/${secret.key}`, value, at);
@@ -69,18 +83,23 @@ export class KubernetesSecrets implements SecretsPort {
     return { ...read, former: former.map((password) => new Secret(password)) };
   }
 
+  /** Mirrors a group's Secrets before their first use, which may come while the API server is unreachable. */
+  prefetch(group: FailoverGroup | undefined): void {
+    for (const [, { secret }] of secretSourcesIn(group?.spec))
+      if (secret !== undefined) this.#mirror(group?.metadata.namespace ?? '', secret.name);
+  }
+
   differsInWhitespace({ secret }: SecretSource, namespace?: string): boolean {
     return this.#watched.get(`${namespace}/${secret?.name}/${secret?.key}`)?.differsInWhitespace === true;
   }
 
   /**
    * Secrets read after this call are no older than it, so that a new leader never logs in with an old password. Each
-   * read waits for its own namespace only: one namespace whose Secrets cannot be listed must not hold up every group.
+   * read waits for its own Secret only: one that cannot be listed must not hold up every group.
    */
   refresh(passwords?: PasswordStore): void {
     this.#passwords = passwords;
-    for (const [namespace, { reflector }] of this.#namespaces)
-      this.#namespaces.set(namespace, { reflector, listed: reflector.relist() });
+    for (const [key, { reflector }] of this.#mirrors) this.#list(key, reflector);
   }
 
   version({ spec, metadata }: FailoverGroup): string {
@@ -96,9 +115,8 @@ export class KubernetesSecrets implements SecretsPort {
     this.#listener = listener;
   }
 
-  /** Forgets all other groups and their secrets, and ends the watch of each namespace that has none of these. */
+  /** Forgets all other groups and their secrets, and ends the watch of each Secret that none of these names. */
   keepOnly(groups: readonly FailoverGroup[]): void {
-    const needed = new Set(groups.map(({ metadata }) => metadata.namespace));
     const placesOf = ({ spec, metadata }: FailoverGroup): string[] =>
       secretSourcesIn(spec).map(([, { secret }]) => `${metadata.namespace}/${secret?.name}/${secret?.key}`);
     const named = new Set(groups.flatMap(placesOf));
@@ -108,35 +126,36 @@ export class KubernetesSecrets implements SecretsPort {
       ...passwords,
       ...[...this.#watched.values()].map(({ lastRead }) => lastRead),
     ]);
-    for (const [namespace, { reflector }] of this.#namespaces) {
-      if (needed.has(namespace)) continue;
-      this.#namespaces.delete(namespace);
+    const needed = new Set([...named].map((place) => place.slice(0, place.lastIndexOf('/'))));
+    for (const [key, { reflector }] of this.#mirrors) {
+      if (needed.has(key)) continue;
+      this.#mirrors.delete(key);
       void reflector.stop();
     }
   }
 
   close(): void {
     this.#listener = () => undefined;
-    for (const { reflector } of this.#namespaces.values()) void reflector.stop();
-    this.#namespaces.clear();
+    for (const { reflector } of this.#mirrors.values()) void reflector.stop();
+    this.#mirrors.clear();
   }
 
-  async #mirrored(namespace: string, field: string): Promise<Reflector> {
-    const known = this.#namespaces.get(namespace) ?? this.#mirror(namespace);
-    if ((await new Deadline(firstListMs).race(known.listed, 'late')) === 'late')
-      throw unavailable(`${field}: the Secrets of the namespace ${namespace} cannot be read yet.`);
-    return known.reflector;
-  }
-
-  #mirror(namespace: string): { readonly reflector: Reflector; readonly listed: Promise<void> } {
+  #mirror(namespace: string, name: string): Mirror {
+    const known = this.#mirrors.get(`${namespace}/${name}`);
+    if (known !== undefined) return known;
     const reflector = new Reflector(this.#access, {
       path: `/api/v1/namespaces/${namespace}/secrets`,
-      query: { fieldSelector: uninteresting },
+      query: { fieldSelector: `metadata.name=${name}` },
       onChange: (key, object) => this.#take(key, object),
       ...(this.#onFault === undefined ? {} : { onFault: this.#onFault }),
     });
-    const mirror = { reflector, listed: reflector.start() };
-    this.#namespaces.set(namespace, mirror);
+    return this.#list(`${namespace}/${name}`, reflector);
+  }
+
+  #list(key: string, reflector: Reflector): Mirror {
+    const requested = this.#turns.add(() => nextTurn());
+    const mirror = { reflector, requested, listed: requested.then(() => reflector.start()) };
+    this.#mirrors.set(key, mirror);
     return mirror;
   }
 

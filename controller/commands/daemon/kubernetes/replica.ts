@@ -180,8 +180,8 @@ export class Replica {
     await this.#publisher.stop();
     await this.#pods.stop();
     clearInterval(this.#sweep);
-    this.secrets.close();
     await this.store.close();
+    this.secrets.close();
   }
 }
 

@@ -102,7 +102,10 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => lease.problem });
   const directory = new Directory({ store, isStale: () => !isMirrorFresh(store.staleMs) });
   served.directory = directory;
-  store.onSeen((key) => directory.refresh(key));
+  store.onSeen((key) => {
+    directory.refresh(key);
+    secrets.prefetch(store.get(key)?.group);
+  });
   const ending = new AbortController();
   const ended = endSignal(log).then(() => ending.abort());
   const { http: place = '[::]:8080', httpCertFrom, httpHost } = options;

@@ -14,11 +14,13 @@ const source = { secret: { name: 'redis', key: 'password' } };
 /** Namespaces that have such a Secret each; those that are shut refuse to be listed. */
 class Vault {
   password = 'old';
+  readonly selectors: unknown[] = [];
   readonly shut = new Set<string>();
   readonly watches = new Map<string, AbortSignal>();
 
   get access(): KubeAccess {
-    const call = async ({ path }: ApiCall): Promise<unknown> => {
+    const call = async ({ path, query }: ApiCall): Promise<unknown> => {
+      this.selectors.push(query?.fieldSelector);
       const namespace = path.split('/')[4] ?? '';
       if (this.shut.has(namespace)) throw new ApiFault('Forbidden', 'secrets is forbidden');
       const data = { password: Buffer.from(this.password).toString('base64') };
@@ -33,6 +35,11 @@ class Vault {
   }
 }
 
+const groupIn = (namespace: string) =>
+  ({
+    metadata: { namespace, name: 'redis' },
+    spec: { redis: { auth: { passwordFrom: source } } },
+  }) as FailoverGroup;
 const at = (namespace: string) => ({ field: 'password', namespace });
 
 test('who leads anew reads no old password, and one namespace that cannot be listed holds up nobody but its own groups', async () => {
@@ -70,17 +77,28 @@ test('what cannot be a password is refused in a Secret as in a file', async () =
   }
 });
 
-test('a namespace is watched only while it has a group, and read afresh when it gets one again', async (t) => {
+test('a Secret is watched only while a group names it, and read afresh when one does again', async (t) => {
   const vault = new Vault();
   const secrets = new KubernetesSecrets(vault.access);
   t.after(() => secrets.close());
   for (const namespace of ['kept', 'left']) await secrets.read(source, at(namespace));
   await until('both are watched', async () => vault.watches.size === 2);
-  secrets.keepOnly([{ metadata: { namespace: 'kept', name: 'redis' }, spec: {} } as FailoverGroup]);
+  secrets.keepOnly([groupIn('kept')]);
   assert.deepEqual(
     [...vault.watches].flatMap(([namespace, { aborted }]) => (aborted ? [] : namespace)),
     ['kept'],
   );
   vault.password = 'new';
   assert.equal((await secrets.read(source, at('left'))).current.reveal(), 'new');
+});
+
+test('only the named Secret is listed, and its first use needs no API server', async (t) => {
+  const vault = new Vault();
+  const secrets = new KubernetesSecrets(vault.access);
+  t.after(() => secrets.close());
+  secrets.prefetch(groupIn('shop'));
+  await until('it is watched', async () => vault.watches.size === 1);
+  vault.shut.add('shop');
+  assert.equal((await secrets.read(source, at('shop'))).current.reveal(), 'old');
+  assert.deepEqual(vault.selectors, ['metadata.name=redis']);
 });
