@@ -5,14 +5,14 @@ type Dispatcher = NonNullable<ReturnType<RequestContext['getDispatcher']>>;
 /** Requests still running on abandoned connections get this long (ms) to finish. */
 const graceMs = 10_000;
 
+const oneLease = /\/coordination\.k8s\.io\/v1\/namespaces\/[^/]+\/leases\//;
+
 /**
- * The connections to the API server. The library would open new ones for every call; here all calls share the first
- * ones. A call that gets no answer in time, or no trusted one, abandons them, and later calls use new ones. Two reasons:
- * the kernel would wait long for a connection that died silently, and the cluster's certificate authority may have been
- * replaced (the library reads its file again for each call).
+ * The connections to the API server. The library would open new ones for every call; here they are reused. The Lease has
+ * its own: a renewal that finds all others busy would need a TLS handshake, which takes seconds in an overloaded process.
  */
 export class KeptConnections {
-  #kept: Dispatcher | undefined;
+  #pools: { lease?: Dispatcher | undefined; shared?: Dispatcher | undefined } = {};
   #givenUp = new AbortController();
 
   /** Every request that uses this config from now on shares the connections. */
@@ -21,8 +21,9 @@ export class KeptConnections {
     const apply = config.applySecurityAuthentication.bind(config);
     config.applySecurityAuthentication = async (context: RequestContext): Promise<void> => {
       await apply(context);
-      this.#kept ??= context.getDispatcher();
-      if (this.#kept !== undefined) context.setDispatcher(this.#kept);
+      const pool = oneLease.test(context.getUrl()) ? 'lease' : 'shared';
+      this.#pools[pool] ??= context.getDispatcher();
+      if (this.#pools[pool] !== undefined) context.setDispatcher(this.#pools[pool]);
     };
   }
 
@@ -31,21 +32,20 @@ export class KeptConnections {
     return this.#givenUp.signal;
   }
 
-  /** Abandons the connections that a request used, unless that was done already. Other requests on them may still finish. */
-  giveUp(signal: AbortSignal): void {
-    const dispatcher = this.#kept;
-    if (signal !== this.#givenUp.signal || dispatcher === undefined) return;
+  /**
+   * Abandons the connections that a request used, unless that was done already. Other requests on them may still finish.
+   * New connections read the file of the cluster's certificate authority again.
+   */
+  giveUp(signal = this.givenUp): void {
     const over = this.#givenUp;
-    this.#kept = undefined;
+    if (signal !== over.signal) return;
+    for (const pool of Object.values(this.#pools)) {
+      setTimeout(() => pool?.destroy().catch(() => undefined), graceMs).unref();
+      pool?.close().catch(() => undefined);
+    }
+    this.#pools = {};
     this.#givenUp = new AbortController();
     over.abort();
-    const end = (): void => void dispatcher.destroy().catch(() => undefined);
-    const timer = setTimeout(end, graceMs);
-    timer.unref();
-    dispatcher.close().then(
-      () => clearTimeout(timer),
-      () => undefined,
-    );
   }
 }
 

@@ -1,6 +1,7 @@
 import type PQueue from 'p-queue';
 import { backoffMs } from '../../../../reconcilers/backoff.ts';
 import type { Leadership } from '../../leadership/leadership.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { ApiFault, unlessNotFound } from './api-fault.ts';
 import { belongsTo, epochOn, type OwnedObject } from './endpoints/endpoint-objects.ts';
 import { type ApiCall, type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
@@ -32,8 +33,12 @@ export interface KeeperTerms {
   readonly tell: (event: KeptEvent) => void;
 }
 
-/** Timeout of a request (ms). None is sent with less time left on the lease, so none outlasts it. */
+/** Timeout of a first attempt (ms). No request is sent with less time left on the lease. */
 const callMs = 2_000;
+/** The timeout doubles with each failure, up to this (ms): an admission webhook may take 30 s. */
+const longestCallMs = 32_000;
+/** A slow write leaves its place in the queue after this long (ms), so that it delays no other namespace. */
+const placeMs = 500;
 const firstBackoffMs = 50;
 const longestBackoffMs = 5_000;
 /** How long (ms) to wait after a change by somebody else, so that the watch catches up with our own writes. */
@@ -120,7 +125,7 @@ export class KeptObject {
     };
     this.#begin = () => void begin();
     if (urgent) void begin();
-    else void this.#terms.queue.add(begin);
+    else void this.#terms.queue.add(() => new Deadline(placeMs).patient().race(begin(), undefined));
   }
 
   #ended(): void {
@@ -199,7 +204,8 @@ export class KeptObject {
   /** False when the object has changed or gone since the request was decided. */
   async #send(call: ApiCall): Promise<boolean> {
     try {
-      const answer = await this.#terms.access.call({ ...call, timeoutMs: callMs });
+      const timeoutMs = backoffMs(this.#failures + 1, callMs, longestCallMs);
+      const answer = await this.#terms.access.call({ ...call, timeoutMs });
       this.#live = call.method === 'DELETE' ? undefined : answer;
       this.#terms.tell({ kind: 'written', method: call.method });
       return true;

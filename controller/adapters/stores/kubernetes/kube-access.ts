@@ -1,16 +1,10 @@
 import type { Cluster, User } from '@kubernetes/client-node';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Stopwatch } from '../../leadership/leadership.ts';
+import { Deadline } from '../../time/deadline.ts';
 import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } from './api-fault.ts';
 import { KeptConnections } from './kept-connections.ts';
-import {
-  HttpMethod,
-  IsomorphicFetchHttpLibrary,
-  KubeConfig,
-  RequestContext,
-  type ResponseContext,
-  Watch,
-} from './kube-library.ts';
+import { HttpMethod, IsomorphicFetchHttpLibrary, KubeConfig, RequestContext, Watch } from './kube-library.ts';
 
 /** The Content-Type of a patch (https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply). */
 export const PatchType = {
@@ -137,24 +131,33 @@ export class KubeAccess {
     const { givenUp } = this.#connections;
     const note = (code: string): void =>
       this.#note({ method: call.method, resource: resourceOf(call.path), code });
+    const request = new AbortController();
+    const deadline = new Deadline(call.timeoutMs ?? this.#timeoutMs);
+    // A write must not outlast the Lease, so only a read gets back the time that this process was stalled.
+    const isPatient = call.method === 'GET' && call.timeoutMs === undefined;
+    // This closes one connection: a late answer, as from a slow webhook, says nothing about the others.
+    const cancel = (isPatient ? deadline.patient() : deadline).onExpiry(() => request.abort());
     try {
-      const response = await this.#send(call);
-      const text = await response.body.text();
-      note(String(response.httpStatusCode));
-      if (response.httpStatusCode < 200 || response.httpStatusCode > 299)
-        throw faultOfAnswer(response.httpStatusCode, text, what);
+      const { status, text } = await this.#send(call, request.signal).finally(cancel);
+      note(String(status));
+      if (status < 200 || status > 299) throw faultOfAnswer(status, text, what);
       return JSON.parse(text) as T;
     } catch (cause) {
       const fault = faultOfNoAnswer(cause, what);
-      if (isLate(cause) || isUntrusted(cause)) this.#connections.giveUp(givenUp);
+      if (isUntrusted(cause)) this.#connections.giveUp(givenUp);
       if (fault !== cause) note(fault.code);
       throw fault;
     }
   }
 
+  /** Ends every watch with a fault. Later requests use new connections. */
+  reconnect(): void {
+    this.#connections.giveUp();
+  }
+
   /**
    * Resolves when the server ends the watch or `signal` is aborted; rejects with ApiFault when the watch fails. The server
-   * is asked for bookmarks. A dead connection is noticed within 30 s, or as soon as another request on it gets no answer.
+   * is asked for bookmarks. A dead connection is noticed within 30 s.
    * `cut`: it did not end at the requested time, because the server has shut down or this process was frozen.
    */
   async watch(
@@ -210,15 +213,8 @@ export class KubeAccess {
     }
   }
 
-  async #send({
-    method,
-    path,
-    query = {},
-    body,
-    patch,
-    accept = 'application/json',
-    timeoutMs = this.#timeoutMs,
-  }: ApiCall): Promise<ResponseContext> {
+  async #send(call: ApiCall, signal: AbortSignal): Promise<{ status: number; text: string }> {
+    const { method, path, query = {}, body, patch, accept = 'application/json' } = call;
     const url = new URL(this.#server + path);
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, String(value));
     const context = new RequestContext(url.toString(), HttpMethod[method]);
@@ -228,15 +224,11 @@ export class KubeAccess {
       context.setHeaderParam('Content-Type', patch ?? 'application/json');
       context.setBody(JSON.stringify(body));
     }
-    context.setSignal(AbortSignal.timeout(Math.ceil(timeoutMs)));
+    context.setSignal(signal);
     await this.#config.applySecurityAuthentication(context);
-    return this.#library.send(context).toPromise();
+    const response = await this.#library.send(context).toPromise();
+    return { status: response.httpStatusCode, text: await response.body.text() };
   }
-}
-
-/** Whether the request timed out. */
-function isLate(cause: unknown): boolean {
-  return cause instanceof Error && cause.name === 'TimeoutError';
 }
 
 function watchFault(cause: unknown, what: string): ApiFault {

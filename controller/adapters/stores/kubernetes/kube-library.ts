@@ -24,6 +24,5 @@ export {
   HttpMethod,
   IsomorphicFetchHttpLibrary,
   RequestContext,
-  type ResponseContext,
 } from '@kubernetes/client-node/dist/gen/http/http.js';
 export { Watch } from '@kubernetes/client-node/dist/watch.js';

@@ -308,7 +308,7 @@ export class KubernetesStore implements StorePort {
    */
   #takeAnswer(key: string, answer: KubeObject, { seen, listed }: Flight): void {
     const version = answer.metadata.resourceVersion;
-    if (listed) {
+    if (listed && !seen.has(version)) {
       // That list may be older or newer than the answer. A new list settles it.
       this.#reflector.relist().catch(() => undefined);
       return;
@@ -328,7 +328,8 @@ export class KubernetesStore implements StorePort {
     for (const { seen } of flights) seen.add(version);
     const awaited = this.#awaited.get(key);
     if (this.#reflector.isListing) {
-      for (const flight of flights) flight.listed = true;
+      // A list without news needs no second one, which would meet the next writes in turn.
+      for (const flight of flights) flight.listed ||= version !== this.#known.get(key)?.object.version;
     } else if (awaited !== undefined && object !== undefined) {
       if (awaited === version) this.#awaited.delete(key);
       return;

@@ -7,6 +7,9 @@ import { Reflector } from './reflector.ts';
 /** client-go's own figures (k8s.io/client-go/tools/leaderelection, core components' defaults). */
 const times: ElectionTimes = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2_000, attemptMs: 4_000 };
 
+/** If the server has accepted this many renewals and the watch has reported none, the watches' connections are dead. */
+const mostUnreported = 3;
+
 /** The election among the replicas in a cluster. */
 export class LeaderElection extends Election<ApiFault> {
   constructor(access: KubeAccess, terms: LeaseName & Omit<ElectionTerms<ApiFault>, 'times'>) {
@@ -24,6 +27,7 @@ class LeaderLease implements LeasePort<ApiFault> {
   readonly #access: KubeAccess;
   readonly #name: string;
   readonly #namespace: string;
+  #unreported = 0;
 
   constructor(access: KubeAccess, { namespace, name }: LeaseName) {
     this.#access = access;
@@ -48,11 +52,14 @@ class LeaderLease implements LeasePort<ApiFault> {
       spec: record,
     };
     try {
-      return seen(
+      const written = seen(
         before === undefined
           ? await this.#access.call({ method: 'POST', path: this.#collection, body, timeoutMs })
           : await this.#access.call({ method: 'PUT', path: this.#path, body, timeoutMs }),
       );
+      this.#unreported += 1;
+      if (this.#unreported === mostUnreported) this.#access.reconnect();
+      return written;
     } catch (cause) {
       if (cause instanceof ApiFault && cause.code === 'Conflict') return 'conflict';
       throw cause;
@@ -63,7 +70,10 @@ class LeaderLease implements LeasePort<ApiFault> {
     const reflector = new Reflector(this.#access, {
       path: this.#collection,
       query: { fieldSelector: `metadata.name=${this.#name}` },
-      onChange: (_key, object) => onChange(object && seen(object)),
+      onChange: (_key, object) => {
+        this.#unreported = 0;
+        onChange(object && seen(object));
+      },
     });
     const watching = reflector.start();
     return async () => {

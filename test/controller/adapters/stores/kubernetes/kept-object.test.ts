@@ -16,6 +16,7 @@ import type {
   KubeAccess,
   KubeObject,
 } from '../../../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import { until } from '../../../../support/redis/until.ts';
 
 const uid = 'u-1';
 const path = '/apis/discovery.k8s.io/v1/namespaces/prod/endpointslices/g-primary-ipv4';
@@ -197,6 +198,26 @@ test('what the server refuses is told', async () => {
     ['refused'],
   );
   keeper.stop();
+});
+
+test('a write behind a slow webhook gets more time, and leaves its place to others', async (t) => {
+  const shelf = new Shelf();
+  const timeouts: unknown[] = [];
+  const call = async ({ timeoutMs }: ApiCall): Promise<never> => {
+    if (timeouts.push(timeoutMs) < 3) throw new ApiFault('Unknown', 'no answer in time');
+    return new Promise(() => undefined);
+  };
+  const leadership = { leftMs: () => 15_000 };
+  const slow = new KeptObject(
+    { access: { call }, leadership, queue: shelf.queue, path, tell: () => undefined },
+    undefined,
+  );
+  t.after(() => slow.stop());
+  slow.want({ uid, object: slice('10.0.0.1', 1) });
+  await until('the third attempt', async () => timeouts.length === 3);
+  assert.deepEqual(timeouts, [2_000, 4_000, 8_000]);
+  shelf.keeper(undefined).want({ uid, object: slice('10.0.0.2', 1) });
+  await until('the other is written', async () => shelf.ip === '10.0.0.2');
 });
 
 test('an urgent wish passes all that waits', async () => {

@@ -141,6 +141,22 @@ test('an answer that a list overtook is settled by a fresh list', async (context
   assert.deepEqual([store.get(key)?.group.spec.primary, store.get(key)?.status.epoch], ['a', 5]);
 });
 
+for (const when of ['before', 'after'])
+  test(`a list that shows the object just ${when} our write causes no second list`, async (context) => {
+    const { api, store, take, write } = await stage(context);
+    api.answer = async (call) => {
+      const written = take(call);
+      if (when === 'after') api.objects = [written];
+      api.end('cut');
+      await api.until(`watch ${api.version}`);
+      return written;
+    };
+    await write(5);
+    await new Promise(setImmediate);
+    assert.equal(store.get(key)?.status.epoch, 5);
+    assert.equal(api.asked.filter((one) => one === 'list {}').length, 2);
+  });
+
 test('a conflict is refused as one, a timeout is unknown, and an outage says that nothing is changed', async (context) => {
   const { api, write } = await stage(context);
   const outcomes = [];
