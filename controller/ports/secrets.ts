@@ -30,6 +30,8 @@ export interface SecretsPort {
    * text cannot be the secret because it is still encrypted or a template.
    */
   read(source: SecretSource, place: SecretPlace): Promise<SecretValue>;
+  /** The groups belong to a cluster's users, who may not use the controller's own credentials. */
+  readonly inCluster?: boolean;
   /** The file that a secret is read from, if any. */
   pathOf?(source: SecretSource): string | undefined;
   /** By host, the SSH adapter's record of refused keys. It is one for the process, since a host bans the whole address. */

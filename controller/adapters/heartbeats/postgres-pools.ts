@@ -25,9 +25,9 @@ export class PostgresPools {
   >();
 
   /** The first row of the query: an age in seconds, and perhaps the name of a node. */
-  async ask(connection: Secret, query: string): Promise<Reply<SignOfLife>> {
+  async ask(connection: Secret, query: string, inCluster = false): Promise<Reply<SignOfLife>> {
     try {
-      return await this.#read(connection.reveal(), query);
+      return await this.#read(connection.reveal(), query, inCluster);
     } catch (cause) {
       if (cause instanceof UnderstudyError) return unreadable(cause.message);
       return unreadable(`the database says: ${plain(connection.redact(wordsOf(firstError(cause))))}`);
@@ -42,8 +42,8 @@ export class PostgresPools {
     );
   }
 
-  async #read(connection: string, query: string): Promise<Reply<SignOfLife>> {
-    const pool = this.#pool(connection);
+  async #read(connection: string, query: string, inCluster: boolean): Promise<Reply<SignOfLife>> {
+    const pool = this.#pool(connection, inCluster);
     const client = await pool
       .then((opened) => opened.connect())
       .catch((cause: unknown) => {
@@ -82,26 +82,26 @@ export class PostgresPools {
     return state;
   }
 
-  #pool(connectionString: string): Promise<Pool> {
-    const known = this.#pools.get(connectionString);
+  #pool(connection: string, inCluster: boolean): Promise<Pool> {
+    const known = this.#pools.get(connection);
     if (known !== undefined) return known;
-    const made: Promise<Pool> = this.#open(connectionString, () => this.#discard(connectionString, made));
-    this.#pools.set(connectionString, made);
+    const made: Promise<Pool> = this.#open(connection, inCluster, () => this.#discard(connection, made));
+    this.#pools.set(connection, made);
     return made;
   }
 
   /** The next query chooses host and transport again, since either may have changed. */
-  #discard(connectionString: string, pool: Promise<Pool>): void {
-    if (this.#pools.get(connectionString) !== pool) return;
-    this.#pools.delete(connectionString);
+  #discard(connection: string, pool: Promise<Pool>): void {
+    if (this.#pools.get(connection) !== pool) return;
+    this.#pools.delete(connection);
     pool.then(endWhenServed).catch(() => undefined);
   }
 
   /** The library is loaded only by who needs it. */
-  async #open(connectionString: string, onLost: () => void): Promise<Pool> {
+  async #open(connection: string, inCluster: boolean, onLost: () => void): Promise<Pool> {
     const { default: pg } = await import('pg');
-    const { client: first, config } = await connectPostgres(connectionString, limitMs, { onlyReads: true });
-    void first.end().catch(() => undefined);
+    const { client, config } = await connectPostgres(connection, limitMs, { onlyReads: true, inCluster });
+    void client.end().catch(() => undefined);
     const pool = new pg.Pool({
       ...config,
       max: mostConnections,
@@ -112,7 +112,7 @@ export class PostgresPools {
     // An idle connection that ends is no fault: the next question opens another.
     pool.on('error', onLost);
     // Nor is one that ends in the middle of a question: that is answered, and an event that nobody hears would end the process.
-    pool.on('connect', (client) => void client.on('error', () => undefined));
+    pool.on('connect', (opened) => void opened.on('error', () => undefined));
     // Its last connection ends when nobody asks through it any more, as after a change of password.
     pool.on('remove', () => pool.totalCount === 0 && onLost());
     return pool;

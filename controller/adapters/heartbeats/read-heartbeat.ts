@@ -21,7 +21,7 @@ export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
   ): Promise<Reply<SignOfLife>> => {
     const place = { field: 'heartbeat.postgres.connectionFrom', isPassword: true, namespace };
     const { current } = await secrets.read(connectionFrom, place);
-    return pools.ask(current, query);
+    return pools.ask(current, query, connectionFrom.secret !== undefined);
   };
   return {
     read: async (group, { heartbeat }, primary) => {

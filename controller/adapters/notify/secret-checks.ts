@@ -28,8 +28,9 @@ export async function checkSecrets(
       const text = value.current.reveal().trim();
       if (field.endsWith('.smtpFrom')) return found('mail-without-tls', plainLoginWarning(smtpUrl(text)));
       if (!field.endsWith('.postgres.connectionFrom')) return [];
+      const isLax = await skipsVerification(text, connectMs, source.secret !== undefined);
       return [
-        ...found('postgres-unverified', (await skipsVerification(text, connectMs)) ? unverified : undefined),
+        ...found('postgres-unverified', isLax ? unverified : undefined),
         ...found('SettingIgnored', connectionWarning(text)),
       ];
     } catch (cause) {

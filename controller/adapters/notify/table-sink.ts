@@ -68,7 +68,7 @@ export class TableSink implements Sink {
   #write(content: TableContent, isTrial: boolean): Promise<Delivery> {
     return attempted('written', async () => {
       const connection = await this.#context.secrets.text(this.#settings.connectionFrom, 'connectionFrom');
-      return writeTable(connection, content, isTrial);
+      return writeTable(connection, content, isTrial, this.#settings.connectionFrom.secret !== undefined);
     });
   }
 }
@@ -110,10 +110,11 @@ export async function writeTable(
   connectionString: string,
   content: TableContent,
   isTrial = false,
+  inCluster = false,
 ): Promise<Delivery> {
   let client: Client | undefined;
   try {
-    ({ client } = await connectPostgres(connectionString, limitMs));
+    ({ client } = await connectPostgres(connectionString, limitMs, { inCluster }));
     const deadline = performance.now() + limitMs - 1000;
     for (;;) {
       try {

@@ -3,12 +3,20 @@ import { invalidString } from './connection-string.ts';
 import type { ConnectionParameters } from './protection.ts';
 
 /** A client that enforces require_auth and channel_binding=require, which node-postgres does not. */
-export async function clientClassFor(parameters: ConnectionParameters): Promise<typeof Client> {
+export async function clientClassFor(
+  given: ConnectionParameters,
+  inCluster: boolean,
+): Promise<typeof Client> {
   const { default: pg } = await import('pg');
   return class extends pg.Client {
     constructor(config?: string | ClientConfig) {
       super(config);
-      checkLogin(this.connection, parameters);
+      checkLogin(this.connection, given);
+      if (!inCluster) return;
+      // The library fills these from the environment and .pgpass, even if they are given as empty.
+      const { options, password = () => Promise.reject(invalidString('has no password.')) } = given;
+      Object.assign(this, { password });
+      Object.assign(Reflect.get(this, 'connectionParameters') as object, { options });
     }
   };
 }

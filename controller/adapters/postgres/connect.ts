@@ -18,6 +18,8 @@ interface Purpose {
   readonly mustWrite?: boolean;
   /** A standby will do, if the string prefers one. */
   readonly onlyReads?: boolean;
+  /** The string is from a group's Kubernetes Secret. */
+  readonly inCluster?: boolean;
 }
 
 /** Parameters that node-postgres takes under the same name. */
@@ -49,7 +51,8 @@ export async function connectPostgres(
   limitMs: number,
   purpose: Purpose = {},
 ): Promise<Connection> {
-  return connect(parseConnectionString(connectionString), limitMs, purpose).catch((cause: unknown) => {
+  const parameters = parseConnectionString(connectionString, purpose.inCluster);
+  return connect(parameters, limitMs, purpose).catch((cause: unknown) => {
     if (cause instanceof UnderstudyError || !mayBeMisread(connectionString)) throw cause;
     // The errors of Node.js and of the server name the host, the port or the database.
     const { code = 'no answer' } = cause as NodeJS.ErrnoException;
@@ -60,10 +63,11 @@ export async function connectPostgres(
 }
 
 /** Whether the string asks for TLS without full verification, although the server would pass it. */
-export async function skipsVerification(connectionString: string, limitMs: number): Promise<boolean> {
-  const parameters = parseConnectionString(connectionString);
+export async function skipsVerification(text: string, limitMs: number, inCluster = false): Promise<boolean> {
+  const parameters = parseConnectionString(text, inCluster);
   if (!['allow', 'prefer', 'require', 'verify-ca'].includes(requestedSslMode(parameters) ?? '')) return false;
-  const verified = await connect({ ...parameters, sslmode: 'verify-full' }, limitMs).catch(() => undefined);
+  const strict = { ...parameters, sslmode: 'verify-full' };
+  const verified = await connect(strict, limitMs, { inCluster }).catch(() => undefined);
   await verified?.client.end();
   return verified !== undefined && verified.config.ssl !== false;
 }
@@ -71,10 +75,10 @@ export async function skipsVerification(connectionString: string, limitMs: numbe
 async function connect(
   parameters: ConnectionParameters,
   limitMs: number,
-  { mustWrite = false, onlyReads = false }: Purpose = {},
+  { mustWrite = false, onlyReads = false, inCluster = false }: Purpose = {},
 ): Promise<Connection> {
   const common: Connection['config'] = {
-    Client: await clientClassFor(parameters),
+    Client: await clientClassFor(parameters, inCluster),
     application_name: parameters.fallback_application_name ?? 'understudy',
     ...Object.fromEntries(Object.entries(parameters).filter(([name]) => passedOn.includes(name))),
     database: parameters.dbname,

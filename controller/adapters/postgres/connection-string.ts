@@ -20,7 +20,20 @@ const variables = {
 };
 
 /** Parses a URI or keyword/value pairs as libpq does, and node-postgres's two socket forms. Throws UnderstudyError. */
-export const parseConnectionString = (written: string): ConnectionParameters => read(written).parameters;
+export const parseConnectionString = (written: string, inCluster = false): ConnectionParameters =>
+  inCluster ? confined(read(written).parameters) : read(written).parameters;
+
+/** For a group in a cluster, which must not log in as the controller or read its files. Throws UnderstudyError. */
+function confined(parameters: ConnectionParameters): ConnectionParameters {
+  const { user, hostaddr, host = hostaddr ?? '', sslrootcert } = parameters;
+  const files = ['sslkey', 'sslcert', 'sslcrl', 'sslcrldir', sslrootcert === 'system' ? [] : 'sslrootcert'];
+  const file = files.flat().find((keyword) => parameters[keyword] !== undefined);
+  if (file !== undefined)
+    throw invalidString(`has ${file}, but a group in a cluster cannot use the controller's files.`);
+  if (user === undefined || `${host},${hostaddr ?? host}`.split(',').some((one) => /^(\/|$)/.test(one)))
+    throw invalidString('must name a user and a TCP host in a cluster: postgres://user:password@host/db');
+  return { port: '5432', dbname: user, ...parameters, sslcertmode: 'disable' };
+}
 
 /** What is ignored or read in another way, in sentences. A string that cannot be used has none. */
 export const connectionWarning = (written: string): string | undefined =>

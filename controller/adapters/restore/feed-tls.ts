@@ -17,7 +17,7 @@ import type { RestoreContext } from './restore-work.ts';
 
 interface Terms extends Pick<RestoreContext, 'group' | 'nodes'> {
   readonly restore: Pick<RestoreContext['restore'], 'members' | 'supplied'>;
-  readonly secrets: Pick<SecretsPort, 'read'>;
+  readonly secrets: Pick<SecretsPort, 'read' | 'inCluster'>;
 }
 
 const certField = 'spec.redis.tls.restoreCertFrom';
@@ -84,7 +84,7 @@ async function identityOf(terms: Terms): Promise<SecureContextOptions> {
 /** The certificate of a node on this machine. A key is never fetched from another one. */
 async function localIdentity(terms: Terms, ca: SecureContextOptions['ca']): Promise<SecureContextOptions> {
   let fault: string | undefined;
-  for (const node of membersOf(terms)) {
+  for (const node of terms.secrets.inCluster ? [] : membersOf(terms)) {
     const route = await routeTo(node.endpoint).catch(() => undefined);
     if (route === undefined || (route.local !== route.remote && !isLoopback(route.remote))) continue;
     try {

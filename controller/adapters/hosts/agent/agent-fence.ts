@@ -13,7 +13,7 @@ import { connectionTrouble } from './connection-trouble.ts';
 import { orderResult } from './order-result.ts';
 import { type AgentRun, findAgent, notInstalled, runAgent } from './run-agent.ts';
 
-export interface AgentFenceOptions {
+export interface AgentFenceOptions extends Pick<SecretsPort, 'inCluster'> {
   readonly agent: FenceAgentSpec;
   /** The place of `agent` in the spec, for messages. */
   readonly field: string;
@@ -43,13 +43,14 @@ const unusable = (message: string): Failure => refused('FenceUnusable', message)
 export function agentFenceOf(
   { spec, metadata: { namespace } }: FailoverGroup,
   node: NodeSpec,
-  secrets: Pick<SecretsPort, 'read'>,
+  secrets: Pick<SecretsPort, 'read' | 'inCluster'>,
 ): AgentFence | undefined {
   if (node.fence?.agent === undefined) return undefined;
   return new AgentFence({
     agent: node.fence.agent,
     field: `spec.nodes[${spec.nodes.indexOf(node)}].fence.agent`,
     readSecret: async (source, field) => (await secrets.read(source, { field, namespace })).current,
+    inCluster: secrets.inCluster === true,
     limitMs: fenceLimitMs(node.fence),
   });
 }
@@ -147,7 +148,7 @@ export class AgentFence implements FencePort {
   }
 
   async #prepare(): Promise<Call | Failure> {
-    const { agent, field, limitMs, folders } = this.#options;
+    const { agent, field, limitMs, folders, inCluster } = this.#options;
     const deadline = new Deadline(limitMs);
     const path = findAgent(agent.name, folders);
     if (path === undefined) return unusable(notInstalled(agent.name));
@@ -155,6 +156,8 @@ export class AgentFence implements FencePort {
       const secrets = await deadline.race(this.#readSecrets(), undefined);
       if (secrets === undefined) return unusable(`${field}.parametersFrom could not be read in time.`);
       const lines = [...Object.entries(agent.parameters ?? {}), ...secrets].flatMap(lineOf);
+      if (inCluster && usesMachineLogin(agent.name, lines))
+        return unusable(`${field} needs its own credentials: in a cluster it cannot use the controller's.`);
       return { path, lines, secrets: secrets.map(([, value]) => value), deadline };
     } catch (cause) {
       if (cause instanceof UnderstudyError) return unusable(cause.message);
@@ -174,6 +177,14 @@ export class AgentFence implements FencePort {
     });
     return Promise.all(reads);
   }
+}
+
+/** Whether the agent would log in with this machine's cloud identity or files. IBM's agents read a key from `@FILE`. */
+function usesMachineLogin(name: string, lines: readonly string[]): boolean {
+  const has = (pattern: RegExp): boolean => lines.some((line) => pattern.test(line));
+  if (/^fence_(gce|kubevirt)$/.test(name) || has(/^(msi=|ram_role=|(apikey|token)=@)/)) return true;
+  if (/^fence_(aws|aliyun)$/.test(name)) return !has(/^access_key=/) || !has(/^secret_key=/);
+  return name === 'fence_openstack' && has(/^cloud=/);
 }
 
 const isFalse = (value: string): boolean => /^(0|no|off|false)$/i.test(value);

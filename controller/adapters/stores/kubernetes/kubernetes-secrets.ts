@@ -34,6 +34,7 @@ interface Mirror {
  * controller's own secrets sent to their host.
  */
 export class KubernetesSecrets implements SecretsPort {
+  readonly inCluster = true;
   readonly loginBackoffs = new Map<string, object>();
   readonly #access: KubeAccess;
   readonly #masker: Masker | undefined;

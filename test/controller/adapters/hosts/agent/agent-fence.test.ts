@@ -167,3 +167,27 @@ test('a missing agent does not fail the connection, and its outcome names the pa
 test('an agent that shares its package is pointed to that one', () => {
   assert.match(notInstalled('fence_idrac'), / apt install fence-agents-ipmilan$/);
 });
+
+test("in a cluster, an agent that would use the controller's identity or files is not started", async (t) => {
+  const isStarted = async (name: string, parameters: Record<string, string>, inCluster = true) => {
+    const { fence, file, read } = stage(t, { status: isOn }, { agent: { name, parameters }, inCluster });
+    writeFileSync(file(name), read('fence_test'), { mode: 0o755 });
+    await fence.isOff();
+    return read('actions') !== '';
+  };
+  const borrowing = {
+    fence_gce: {},
+    fence_kubevirt: {},
+    fence_aws: { access_key: 'id' },
+    fence_aliyun: { ram_role: 'role' },
+    fence_azure_arm: { msi: '1' },
+    fence_openstack: { cloud: 'own' },
+    fence_ibm_vpc: { apikey: '@/key' },
+  };
+  for (const [name, parameters] of Object.entries(borrowing)) {
+    assert.equal(await isStarted(name, parameters), false, name);
+    assert.equal(await isStarted(name, parameters, false), true, name);
+  }
+  assert.ok(await isStarted('fence_aws', { access_key: 'id', secret_key: 'key' }));
+  assert.ok(await isStarted('fence_azure_arm', { msi: '0', cloud: 'china', password: '@word' }));
+});
