@@ -5163,6 +5163,22 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
+                    nameOwners:
+                      description: Who has the names by which clients would ask for this group
+                      type: array
+                      items:
+                        description: One name
+                        type: object
+                        required:
+                          - name
+                          - owner
+                        properties:
+                          name:
+                            description: metadata.name or spec.redis.masterName
+                            type: string
+                          owner:
+                            description: The group for which it is reserved
+                            type: string
                     cleanStop:
                       description: The primary is about to stop cleanly, or has stopped
                       type: object

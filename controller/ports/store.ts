@@ -16,6 +16,7 @@ export interface StoredGroup {
   readonly status: Status;
   /** Opaque; a status write is refused with reason Conflict when status changed since. */
   readonly version: string;
+  readonly creationTime?: string;
   /** The problem of the newest document, while an older valid one is still in use. */
   readonly problem?: string;
   /** Files in the same folder that hold no usable group. They have no status of their own. */

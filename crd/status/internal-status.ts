@@ -97,6 +97,12 @@ export const internalSchema = z
     })
       .optional()
       .describe('The data of unreachable pods, to judge whether the group can do without their volumes'),
+    nameOwners: listOf('One name', {
+      name: z.string().describe('metadata.name or spec.redis.masterName'),
+      owner: z.string().describe('The group for which it is reserved'),
+    })
+      .optional()
+      .describe('Who has the names by which clients would ask for this group'),
     cleanStop: cleanStopSchema.optional(),
     vacated: z
       .array(z.string().describe('Name of the node'))

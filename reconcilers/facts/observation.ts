@@ -544,6 +544,7 @@ export interface Observation {
   readonly snapshotReports?: readonly SnapshotReport[];
   /** What the controller's other parts report about this group. */
   readonly findings?: readonly Finding[];
+  readonly nameOwners?: { name: string; owner: string }[];
   /** By node, for those that are pods. Absent: unknown. */
   readonly pods?: Readonly<Record<string, PodView>>;
   /** The repository that the controller follows. Absent: a command's probe, which cannot know. */

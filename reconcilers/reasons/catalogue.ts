@@ -138,6 +138,7 @@ export const catalogue = {
   "PasswordWhitespace": {},
   "PortNotServed": {"title":"A port of the controller is not served"},
   "SettingIgnored": {"title":"A setting has a mistake"},
+  "MasterNameTaken": {"title":"Another group has this group's name"},
   "CertificateExpiring": {"title":"A TLS certificate needs renewal"},
   "NoPersistence": {"title":"Redis has no persistence","advice":"safe","inDoctor":{"subject":"save","urgency":2}},
   "ScriptsBypassFence": {"title":"Scripts bypass the write fence","severity":"critical","setup":"warns"},

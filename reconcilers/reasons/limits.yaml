@@ -54,6 +54,11 @@ reasons:
     meaning: A variable of the controller, a keyword of a connection string, a schedule or a time zone cannot be used as written. Failover still works.
     remedy: Correct it as the message says.
     repaired: { ground: reach }
+  MasterNameTaken:
+    title: Another group has this group's name
+    meaning: On the Sentinel port and in HTTP checks, the name is reserved for the group that had it first. In a cluster without the Sentinel port, this is only a note.
+    remedy: Give clients the name in the message, or choose another `spec.redis.masterName`.
+    repaired: { ground: choice }
   CertificateExpiring:
     title: A TLS certificate needs renewal
     meaning: A TLS certificate, or that of an authority in its chain, has less than 14 days, and less than a fifth of its lifetime, left.

@@ -57,7 +57,8 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
   const judged = { ...status, conditions };
   const primary = verdict.settled ? nodeOf(group, verdict.current ?? '') : undefined;
   const lags = (status.nodes ?? []).map((node) => node.lagBytes ?? 0);
-  const recorded = withInternal(status, { ...record, members });
+  const { nameOwners = status.internal?.nameOwners } = group.reports;
+  const recorded = withInternal(status, { ...record, members, nameOwners });
   return withFields<Status>(
     { ...recorded, ...lineage },
     {

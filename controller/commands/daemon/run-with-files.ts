@@ -85,6 +85,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     });
   const controller = new Controller({
     specSource: follower,
+    namesOf: (stored) => directory.names.report(stored, 'warning'),
     masker: log.masker,
     store,
     secrets,

@@ -55,6 +55,7 @@ export interface ControllerOptions extends Connecting {
   readonly findingSources?: readonly FindingSource[];
   /** Where a group's pods run. Called on every pass, so it does no I/O. */
   readonly podsOf?: (group: StoredGroup) => Observation['pods'];
+  readonly namesOf?: ((group: StoredGroup) => Pick<Observation, 'nameOwners' | 'findings'>) | undefined;
   readonly specSource?: SpecSource | undefined;
   readonly tell: (event: ControllerEvent) => void;
 }
@@ -417,14 +418,16 @@ export class Controller {
 }
 
 function contributions(
-  { findingSources = [], specSource, podsOf }: ControllerOptions,
+  { findingSources = [], specSource, podsOf, namesOf }: ControllerOptions,
   stored: StoredGroup,
-): Pick<Observation, 'findings' | 'source' | 'pods'> {
+): Pick<Observation, 'findings' | 'source' | 'pods' | 'nameOwners'> {
   const { source = 'none', findings = [] } = specSource?.report(stored) ?? {};
   const pods = podsOf?.(stored);
+  const names = namesOf?.(stored);
   return {
+    ...names,
     source,
-    findings: [...findingSources.flatMap((one) => one(stored)), ...findings],
+    findings: [...findingSources.flatMap((one) => one(stored)), ...findings, ...(names?.findings ?? [])],
     ...(pods && { pods }),
   };
 }

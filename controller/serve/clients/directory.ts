@@ -7,11 +7,13 @@ import { promotedRoutes, type Routes, routesOf } from '../../../reconcilers/rout
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 import { Doubt } from './doubt.ts';
+import { GroupNames } from './group-names.ts';
 
 /** A group as its clients need to know it. */
 export interface ListedGroup extends Routes {
   readonly key: string;
   readonly name: string;
+  readonly aliases: readonly string[];
 }
 
 export interface Move {
@@ -31,7 +33,6 @@ export interface ReplicaChange {
 /** What is kept about one group. */
 interface Entry {
   readonly doubt: Doubt;
-  name?: string;
   routes?: Routes;
   /** The last pass of this controller, while it leads. */
   pass?: Knowledge | undefined;
@@ -68,6 +69,7 @@ export const settleMs = 1_000;
 
 /** Keeps the routes of each group (reconcilers/routing/routes.ts) for the ports that serve them, and reports their changes. */
 export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaChange] }> {
+  readonly names: GroupNames;
   readonly #terms: DirectoryTerms;
   readonly #entries = new Map<string, Entry>();
   /** Wakes those who wait for the primary of a group, by its key. */
@@ -76,25 +78,24 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   constructor(terms: DirectoryTerms) {
     super();
     this.#terms = terms;
+    this.names = new GroupNames(terms.store);
   }
 
   note(event: ControllerEvent): void {
     const { key } = event;
     if (event.kind === 'decided') {
       const { spec, observation } = event.situation;
-      this.#entry(key).doubt.settle(event.situation);
-      this.#decided(key, { spec, status: event.decision.status, probe: observation.nodes });
+      const entry = this.#entry(key);
+      entry.doubt.settle(event.situation);
+      entry.pass = { spec, status: event.decision.status, probe: observation.nodes };
+      entry.routes = routesOf(entry.pass, entry.routes);
+      this.refresh(key);
     } else if (event.kind === 'promoted') this.#moved(key, event.node, event.epoch);
     else if (event.kind === 'acted' && event.action.kind === 'promote' && event.outcome.kind === 'done')
       this.#moved(key, event.action.node, event.epoch);
     else if (event.kind === 'lost' || event.kind === 'demoting') this.#entry(key).doubt.raise(event.node);
     else if (event.kind === 'waiting') this.#entry(key).pass = undefined;
     else if (event.kind === 'gone' || event.kind === 'retired') this.#entries.delete(key);
-  }
-
-  /** The store has heard of a change: a controller that does not lead learns of a new primary by that. */
-  refresh(key: string): void {
-    this.#tell(key);
   }
 
   /** This process no longer leads: what it saw grows old. */
@@ -111,23 +112,16 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   /** `stored`: the group as it was before the probe. */
   probed({ key, status }: StoredGroup, probe: RedisProbe): void {
     this.#entry(key).probed = { probe, status };
-    this.#tell(key);
+    this.refresh(key);
   }
 
   groups(): readonly ListedGroup[] {
-    return this.#named(this.#terms.store.keys());
+    return this.#terms.store.keys().flatMap((key) => this.#listed(key) ?? []);
   }
 
-  /** By its master name, its own name or NAMESPACE/NAME. */
   find(name: string): ListedGroup | undefined {
-    const keys = this.#terms.store.keys();
-    const bare = name.slice(name.lastIndexOf('/') + 1);
-    const hasOwnName = (key: string): boolean => key === bare || key.endsWith(`/${bare}`);
-    const namesakes = keys.filter((key) => hasOwnName(key) || this.#entries.get(key)?.name === bare);
-    // A master name is known only once its group has been read.
-    const groups = this.#named(namesakes.length > 0 ? namesakes : keys);
-    const only = namesakes.length === 1 && name === bare ? groups[0] : undefined;
-    return groups.find((group) => group.name === name || group.key === name) ?? only;
+    const group = this.#listed(this.names.ownerOf(name) ?? name);
+    return group?.name === name || group?.aliases.includes(name) ? group : undefined;
   }
 
   /** Each group's last move, if it came between these times (ms). Status has one from before this process began. */
@@ -137,7 +131,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
       const { from, completionTime = '' } =
         this.#entry(key).lastMove ?? store.get(key)?.status.lastTransition ?? {};
       const at = Date.parse(completionTime);
-      const group = start < at && at <= end ? this.find(key) : undefined;
+      const group = start < at && at <= end ? this.#listed(key) : undefined;
       return from && group?.primary && from !== group.primary ? [{ group, from, to: group.primary }] : [];
     });
   }
@@ -183,22 +177,14 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     return (view ?? recorded)?.role ?? 'unknown';
   }
 
-  /** Groups of the same name have NAMESPACE/NAME instead: redis-py would take any one of them for its own. */
-  #named(keys: readonly string[]): readonly ListedGroup[] {
-    const listed = keys.flatMap((key) => this.#listed(key) ?? []);
-    const last = new Map(listed.map(({ name, key }) => [name, key]));
-    const shared = new Set(listed.flatMap(({ name, key }) => (last.get(name) === key ? [] : [name])));
-    return listed.map((group) => (shared.has(group.name) ? { ...group, name: group.key } : group));
-  }
-
   #listed(key: string): ListedGroup | undefined {
     const stored = this.#terms.store.get(key);
     if (stored === undefined) return undefined;
     const entry = this.#entry(key);
     if (entry.pass === undefined || entry.routes === undefined)
       entry.routes = routesOf(this.#recorded(stored), entry.routes);
-    entry.name = stored.group.spec.redis.masterName ?? stored.group.metadata.name;
-    return { ...entry.routes, key, name: entry.name };
+    const [name = key, ...aliases] = this.names.of(stored);
+    return { ...entry.routes, key, name, aliases };
   }
 
   /** What a controller knows that does not lead. A probe from before the last change of primary would undo that. */
@@ -227,21 +213,15 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     return entry;
   }
 
-  #decided(key: string, pass: Knowledge): void {
-    const entry = this.#entry(key);
-    entry.pass = pass;
-    entry.routes = routesOf(pass, entry.routes);
-    this.#tell(key);
-  }
-
   #moved(key: string, primary: string, epoch: number): void {
     const entry = this.#entry(key);
     if (entry.routes === undefined) return;
     entry.routes = promotedRoutes(entry.routes, primary, epoch);
-    this.#tell(key);
+    this.refresh(key);
   }
 
-  #tell(key: string): void {
+  /** Reports the group's changes. A controller that does not lead calls this when its store hears of one. */
+  refresh(key: string): void {
     const group = this.#listed(key);
     if (group === undefined) return;
     const entry = this.#entry(key);
@@ -253,7 +233,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     this.#changed.emit(key);
     if (from !== undefined && to !== undefined && from !== to) {
       entry.lastMove = { from, completionTime: new Date().toISOString() };
-      this.emit('move', { group: this.find(key) ?? group, from, to });
+      this.emit('move', { group, from, to });
     }
     if (changedReplicas(group, entry).length === 0) return;
     // A change of primary takes replicas away for a moment only.
@@ -263,7 +243,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
 
   #tellReplicas(key: string, entry: Entry): void {
     entry.replicaTimer = undefined;
-    const [group, primary] = [this.find(key), entry.told];
+    const [group, primary] = [this.#listed(key), entry.told];
     if (group === undefined || primary === undefined) return;
     for (const { name: node, hasData } of changedReplicas(group, entry)) {
       entry.down = hasData ? entry.down.filter((name) => name !== node) : [...entry.down, node];

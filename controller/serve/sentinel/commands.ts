@@ -142,7 +142,9 @@ const all: Answer = async (desk) => {
   const [only, second] = desk.directory.groups();
   if (only !== undefined && second === undefined)
     await desk.directory.findWithPrimary(only.key, { ...patience, longestMs: patience.briefMs });
-  return desk.directory.groups().map((group) => primary(desk, group));
+  const groups = desk.directory.groups();
+  const aliased = groups.flatMap((group) => group.aliases.map((name) => ({ ...group, name })));
+  return [...groups, ...aliased].map((group) => primary(desk, group));
 };
 
 const replicas = about((_desk, group) => listedReplicas(group).map((fields) => ({ fields })));

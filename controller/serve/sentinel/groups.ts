@@ -100,17 +100,18 @@ export function moveNews({ group, from, to }: Move): readonly MoveNews[] {
   const [before, after] = [redisOf(group, from), redisOf(group, to)];
   if (before === undefined || after === undefined) return [];
   const [old, now] = [`${before.host} ${before.port}`, `${after.host} ${after.port}`];
-  return [
-    { channel: '+switch-master', text: `${group.name} ${old} ${now}`, afterMs: 0 },
-    { channel: '+slave', text: replicaText(group, before, after), afterMs: settleMs },
-  ];
+  return [group.name, ...group.aliases].flatMap((name) => [
+    { channel: '+switch-master', text: `${name} ${old} ${now}`, afterMs: 0 },
+    { channel: '+slave', text: replicaText(name, before, after), afterMs: settleMs },
+  ]);
 }
 
-const replicaText = ({ name }: ListedGroup, { host, port }: Endpoint, primary: Endpoint): string =>
+const replicaText = (name: string, { host, port }: Endpoint, primary: Endpoint): string =>
   `slave ${host}:${port} ${host} ${port} @ ${name} ${primary.host} ${primary.port}`;
 
 export function replicaNews({ group, node, primary, isDown }: ReplicaChange): readonly MoveNews[] {
   const [replica, of] = [redisOf(group, node), redisOf(group, primary)];
   if (replica === undefined || of === undefined) return [];
-  return [{ channel: isDown ? '+sdown' : '-sdown', text: replicaText(group, replica, of), afterMs: 0 }];
+  const texts = [group.name, ...group.aliases].map((name) => replicaText(name, replica, of));
+  return texts.map((text) => ({ channel: isDown ? '+sdown' : '-sdown', text, afterMs: 0 }));
 }

@@ -146,6 +146,7 @@ export class KubernetesStore implements StorePort {
     const [namespace, name] = key.split('/');
     known.stored = this.#inForce({
       key,
+      creationTime: String(known.raw.metadata.creationTimestamp),
       commandOptions: optionsOf({ namespace, group: name }),
       group: { ...good, metadata: { ...good.metadata, generation: object.generation } },
       status,

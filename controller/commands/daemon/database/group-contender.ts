@@ -25,7 +25,7 @@ import { type Member, Roster } from '../../../adapters/stores/postgres/roster.ts
 import { RowLease } from '../../../adapters/stores/postgres/row-lease.ts';
 import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../../loop/connect/connect-group.ts';
 import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
-import type { ControllerEvent } from '../../../loop/pass/controller.ts';
+import type { ControllerEvent, ControllerOptions } from '../../../loop/pass/controller.ts';
 import { ownNode } from '../../../loop/pass/own-machine.ts';
 import type { FindingSource } from '../../../ports/finding-source.ts';
 import type { SpecSource } from '../../../ports/store.ts';
@@ -50,6 +50,7 @@ export interface ContenderOptions {
   readonly loginBackoffs: FileSecrets['loginBackoffs'];
   readonly findingSources: readonly FindingSource[];
   readonly portFindings: () => readonly Finding[];
+  readonly namesOf?: ControllerOptions['namesOf'];
   readonly specSource?: SpecSource | undefined;
   readonly hasDatabase: () => boolean;
   readonly flapping: () => string | undefined;
@@ -201,7 +202,7 @@ export class GroupContender {
       term.handOver(next.to.identity);
     }, successionMs);
     await runTerm(term, {
-      ...{ secrets, commandTimeoutMs, probeMs, log, identity, specSource },
+      ...{ secrets, commandTimeoutMs, probeMs, log, identity, specSource, namesOf: this.#options.namesOf },
       store: new PostgresStore(mirror, { group: key, identity }),
       firstMemory: (now) => this.#sightings.memory(now),
       connect: expectingSilence(over(logins.connect), seen),

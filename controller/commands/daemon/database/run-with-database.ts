@@ -122,6 +122,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     ],
     portFindings: ports.findings,
     specSource: follower,
+    namesOf: (stored) => directory.names.report(stored, 'warning'),
     hasDatabase: () => watch.isHere,
     flapping: () => outage.flapping,
     onLook: (key, look) => {

@@ -15,7 +15,7 @@ import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../../loop
 import { withoutLocalHosts } from '../../../loop/connect/no-local-hosts.ts';
 import { guardedStore } from '../../../loop/guarded/guarded-store.ts';
 import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
-import type { ControllerEvent } from '../../../loop/pass/controller.ts';
+import type { ControllerEvent, ControllerOptions } from '../../../loop/pass/controller.ts';
 import type { FindingSource } from '../../../ports/finding-source.ts';
 import type { PerformTask } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -27,7 +27,7 @@ import type { Metrics } from '../../../serve/telemetry/metrics.ts';
 import { runTerm } from '../run-term.ts';
 import { type ShardStore, shardStore } from './shard-store.ts';
 
-export interface ReplicaTerms {
+export interface ReplicaTerms extends Pick<ControllerOptions, 'namesOf'> {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
   /** Absent: all groups, without claims. */
@@ -144,6 +144,7 @@ export class Replica {
     await runTerm(term, {
       ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
       identity: this.#terms.identity,
+      namesOf: this.#terms.namesOf,
       podsOf: (stored) => this.#pods.of(stored),
       onEnd: () => passwords?.stop(),
     });

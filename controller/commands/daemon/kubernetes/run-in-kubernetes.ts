@@ -83,6 +83,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
         probeMs,
       }),
     ],
+    namesOf: (stored) => directory.names.report(stored, options.sentinel === undefined ? 'info' : 'warning'),
     performTask: (task, context) => performTask(task, context, { over: over ?? withoutLocalHosts }),
     namespace,
     shard: selector === undefined ? undefined : shardOf(selector, ownNamespace),

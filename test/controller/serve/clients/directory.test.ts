@@ -131,7 +131,7 @@ test('while an unreachable primary is being replaced, every query gets it', asyn
   const [address, one, all] = await Promise.all(queries.map((query) => ask(`SENTINEL ${query}`)));
   assert.deepEqual(address, ['127.0.0.1', String(ownPort())]);
   assert.partialDeepStrictEqual(one, { fields: { port: String(ownPort()), flags: 'master' } });
-  assert.deepEqual(all, [one]);
+  assert.deepEqual(all, [one, { fields: { ...(one as { fields: object }).fields, name: key } }]);
 });
 
 test('a replaced primary that still answers is not named: the query waits on, and the list calls it down', async () => {
@@ -201,37 +201,6 @@ test('a probe counts only until status names another primary', () => {
     { name: 'b', redis: replicaOf('a') },
   ]);
   assert.equal(directory.find('quantshift')?.primary, 'b');
-});
-
-test('groups of the same name in two namespaces are not taken for each other', () => {
-  const keys = ['live/quantshift', 'trial/quantshift', 'live/birds'];
-  const get = (key: string) =>
-    ({ key, group: { metadata: { name: key.split('/')[1] }, spec }, status: ruledBy('a') }) as StoredGroup;
-  const directory = new Directory({ store: { keys: () => keys, get } });
-  assert.deepEqual(
-    directory.groups().map(({ name }) => name),
-    ['live/quantshift', 'trial/quantshift', 'birds'],
-  );
-  assert.equal(directory.find('quantshift'), undefined);
-  assert.equal(directory.find('trial/quantshift')?.key, 'trial/quantshift');
-  assert.equal(directory.find('live/birds')?.name, 'birds');
-});
-
-test('finding one group among a thousand reads only that one from the store', () => {
-  const keys = Array.from({ length: 1_000 }, (_, index) => `market/group-${index}`);
-  const read = new Set<string>();
-  const get = (key: string) => {
-    read.add(key);
-    return {
-      key,
-      group: { metadata: { name: key.split('/')[1] }, spec },
-      status: ruledBy('a'),
-    } as StoredGroup;
-  };
-  const directory = new Directory({ store: { keys: () => keys, get } });
-  assert.equal(directory.find('group-7')?.primary, 'a');
-  assert.equal(directory.find('market/group-7')?.name, 'group-7');
-  assert.deepEqual([...read], ['market/group-7']);
 });
 
 test('a query and a proxy check that come before the groups have been read wait for them', async () => {

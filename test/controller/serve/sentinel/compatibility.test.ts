@@ -102,6 +102,17 @@ describe('the Sentinel port', { concurrency: true }, () => {
       assert.equal((await healthAnswer(directory, `/${name}/b/primary`))?.status, 200);
   });
 
+  test('every name of a group is listed and gets events, while INFO counts the group once', async (t) => {
+    const { record, connect, ask } = await serve(t, { masterName: 'My_Master' });
+    assert.match(await ask('SENTINEL MASTERS'), / name My_Master .* name g .* name market\/g /);
+    assert.match(await ask('INFO'), /sentinel_masters:1 /);
+    const early = await connect('PSUBSCRIBE *');
+    record(withPrimary('b', 5));
+    await early.untilReceived(`@ ${key} ${host} 7002`);
+    for (const client of [early, await connect('SUBSCRIBE +switch-master')])
+      for (const name of ['My_Master', 'g', key]) await client.untilReceived(`\n${name} ${move}`);
+  });
+
   test("a late subscriber gets the last move, but nothing that matches node-redis's patterns", async (t) => {
     const { record, connect } = await serve(t);
     const early = await connect('PSUBSCRIBE *');

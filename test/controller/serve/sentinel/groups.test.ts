@@ -5,7 +5,7 @@ import { routesOf } from '../../../../reconcilers/routing/routes.ts';
 import { simSpec } from '../../../support/world/sim-group.ts';
 
 const routes = routesOf({ spec: simSpec(['a', 'b']), status: { currentPrimary: 'b' } });
-const group = { ...routes, key: 'market/quantshift', name: 'quantshift' };
+const group = { ...routes, key: 'market/quantshift', name: 'quantshift', aliases: [] };
 
 test('+slave comes later than +switch-master: node-redis would begin again on its way', () => {
   const [switched, replica] = moveNews({ group, from: 'a', to: 'b' });
