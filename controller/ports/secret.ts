@@ -41,6 +41,10 @@ const base64PartsOf = (secret: string): string[] =>
     ];
   });
 
+const formsOf = (secret: string): string[] => [
+  ...new Set([...spellingsOf(secret), ...base64PartsOf(secret)]),
+];
+
 /** Returns a function that removes these secrets from a text, in every encoding. */
 function remover(secrets: readonly string[]): (text: string) => string {
   // The longest first, since one may contain another.
@@ -114,15 +118,37 @@ const withDecoded = (secrets: readonly string[]): string[] =>
 
 interface KnownSecret {
   readonly holders: Set<object>;
-  readonly remove: (text: string) => string;
+  readonly forms: readonly string[];
   usedAt: number;
+}
+
+/** A hash of the four characters at this position. No form of a known secret is shorter. */
+const prefixAt = (text: string, at: number): number =>
+  (text.charCodeAt(at) << 21) ^
+  (text.charCodeAt(at + 1) << 14) ^
+  (text.charCodeAt(at + 2) << 7) ^
+  text.charCodeAt(at + 3);
+
+/** Returns a function that lists the secrets in a text. It reads the text once, however many secrets there are. */
+function finder(known: ReadonlyMap<string, KnownSecret>): (text: string) => Map<string, KnownSecret> {
+  const all = [...known].flatMap(([secret, use]) => use.forms.map((form) => ({ form, secret, use })));
+  const index = Map.groupBy(all, ({ form }) => prefixAt(form, 0));
+  return (text) => {
+    const found = new Map<string, KnownSecret>();
+    for (let at = 0; at + shortestSecret <= text.length; at += 1) {
+      const candidates = index.get(prefixAt(text, at));
+      if (candidates === undefined) continue;
+      for (const { form, secret, use } of candidates) if (text.startsWith(form, at)) found.set(secret, use);
+    }
+    return found;
+  };
 }
 
 /** Removes secrets from text that leaves the process: those that it was told of, and those that their form gives away. */
 export class Masker {
   readonly #known = new Map<string, KnownSecret>();
   readonly #now: () => number;
-  #remove: ((text: string) => string) | undefined;
+  #find: ReturnType<typeof finder> | undefined;
 
   constructor(now: () => number = () => performance.now()) {
     this.#now = now;
@@ -140,7 +166,7 @@ export class Masker {
       if (!kept.has(secret) && use.holders.delete(holder)) use.usedAt = this.#now();
       if (use.holders.size > 0 || this.#now() - use.usedAt < unusedMs) continue;
       this.#known.delete(secret);
-      this.#remove = undefined;
+      this.#find = undefined;
     }
   }
 
@@ -154,14 +180,11 @@ export class Masker {
 
   /** A JSON document is masked string by string, so it stays valid. */
   mask(text: string): string {
-    this.#remove ??= remover([...this.#known.keys()]);
-    const remove = this.#remove;
     const maskString = (one: string): string => {
-      const safe = remove(one);
-      if (safe !== one)
-        for (const use of this.#known.values())
-          if (use.holders.size === 0 && use.remove(one) !== one) use.usedAt = this.#now();
-      return maskText(safe);
+      this.#find ??= finder(this.#known);
+      const found = this.#find(one);
+      for (const use of found.values()) use.usedAt = this.#now();
+      return maskText(found.size === 0 ? one : remover([...found.keys()])(one));
     };
     try {
       const document: unknown = text.startsWith('{"') ? JSON.parse(text) : undefined;
@@ -176,9 +199,10 @@ export class Masker {
   #add(secrets: readonly string[], holder: object): void {
     const { size } = this.#known;
     for (const secret of withDecoded(secrets).filter(isDistinctive)) {
-      const { holders = new Set<object>(), remove = remover([secret]) } = this.#known.get(secret) ?? {};
-      this.#known.set(secret, { holders: holders.add(holder), remove, usedAt: this.#now() });
+      const use = this.#known.get(secret) ?? { holders: new Set(), forms: formsOf(secret), usedAt: 0 };
+      use.holders.add(holder);
+      this.#known.set(secret, use);
     }
-    if (this.#known.size > size) this.#remove = undefined;
+    if (this.#known.size > size) this.#find = undefined;
   }
 }

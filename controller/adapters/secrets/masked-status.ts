@@ -1,5 +1,6 @@
 import { mapStrings } from '../../../crd/mask.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { opensToWrites } from '../../../reconcilers/plan/settings/write-fence.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
 import { Masker } from '../../ports/secret.ts';
@@ -24,13 +25,12 @@ export function withoutSecrets(
   { status: recorded, wall }: Pick<Situation, 'status' | 'wall'>,
   masker: Masker = new Masker(),
 ): Decision {
-  const [first, ...rest] = decision.actions;
-  if (first?.kind !== 'record') return decision;
-  const status = mapStrings(first.status, (text, field) => (prose.has(field) ? masker.mask(text) : text));
-  if (status === first.status) return decision;
-  return {
-    ...decision,
-    status,
-    actions: isWorthWriting(recorded, status, wall) ? [{ ...first, status }, ...rest] : rest,
-  };
+  const record = decision.actions.find((action) => action.kind === 'record');
+  if (record === undefined) return decision;
+  const status = mapStrings(record.status, (text, field) => (prose.has(field) ? masker.mask(text) : text));
+  if (status === record.status) return decision;
+  // The lift of a write fence may need the write as proof that this controller still leads.
+  const isNeeded = decision.actions.some(opensToWrites) || isWorthWriting(recorded, status, wall);
+  const masked = isNeeded ? [{ ...record, status }] : [];
+  return { ...decision, status, actions: decision.actions.flatMap((one) => (one === record ? masked : one)) };
 }

@@ -47,3 +47,12 @@ test('a secret is masked when it is URL-encoded, or in base64 after any user nam
   for (const form of [value, ...logins].flatMap((one) => [one, encodeURIComponent(one)]))
     assert.equal(masker.mask(`got (${form}).`), 'got ([redacted]).');
 });
+
+test('each of many secrets is masked, also if they begin alike or one contains another', () => {
+  const masker = new Masker();
+  for (let team = 0; team < 120; team += 1) {
+    const value = `密码-team-${team}`;
+    masker.add(new Secret(value));
+    assert.equal(masker.mask(`${value} 密码-team ${value}`), '[redacted] 密码-team [redacted]');
+  }
+});
