@@ -34,6 +34,7 @@ import { fenceNow } from './fencing/fence-answers.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
 import { lastRenewalNow, leaseToldNow, mayLackWatchNow } from './fencing/lease.ts';
 import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
+import { hasExited } from './fencing/unreplicated-writes.ts';
 import { filledFrom } from './fields.ts';
 import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
@@ -114,6 +115,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     run,
     redisHeardAt: data === undefined ? before.redisHeardAt : begunAt,
     redisDownSince: data === undefined ? (before.redisDownSince ?? downSince(node, begunAt)) : undefined,
+    exitedSince: hasExited(node) ? (before.exitedSince ?? now) : undefined,
     redisSilentAt: silentAt(node, begunAt),
     loadingSince: loadingSince(node, begunAt),
     busySince: busySince(node, begunAt),

@@ -192,6 +192,8 @@ interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory,
   readonly podAbsence?: PodAbsence | undefined;
   /** Since when its Redis has not answered (ms). */
   readonly redisDownSince?: number | undefined;
+  /** Since when (ms) every probe has found its port closed, and no host a running Redis. */
+  readonly exitedSince?: number | undefined;
   /** Since when it has loaded its data set: whatever ran there before has ended (ms). */
   readonly loadingSince?: number | undefined;
   /** Since when a script has run there that keeps it from answering (ms). */

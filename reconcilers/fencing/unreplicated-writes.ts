@@ -5,6 +5,7 @@ import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { addressOf } from '../facts/observation.ts';
 import { type Clocks, instantOf, pastInstantOf, type Wall } from '../facts/time/wall-clock.ts';
+import { watchedMs } from '../facts/time/watched-time.ts';
 import { isWatched, refusesWritesAt } from './lease.ts';
 import { lastReplicaContact } from './replica-contact.ts';
 import { leaseTimes } from './watchdog-times.ts';
@@ -24,7 +25,7 @@ type Terms = Pick<GroupFacts, 'now' | 'wall' | 'spec' | 'status'>;
  * How long (ms) the old primary may have accepted writes that neither this node nor the controller saw. Infinity when the
  * start of that time is unknown. Data that it was seen with does not count here: its offset shows that.
  */
-export function unreplicatedMs(node: NodeFacts, from: NodeFacts, terms: Terms): number {
+export function unreplicatedMs(node: NodeFacts, from: NodeFacts, terms: Terms, end = Infinity): number {
   if (node.data === undefined) return Number.POSITIVE_INFINITY;
   // While the node was the primary itself, nobody else took writes.
   const since = Math.max(
@@ -32,7 +33,26 @@ export function unreplicatedMs(node: NodeFacts, from: NodeFacts, terms: Terms): 
     seenUntil(from, terms),
     seenUntil(node, terms),
   );
-  return Math.max(0, wroteUntil(from, terms) - since);
+  return Math.max(0, Math.min(end, wroteUntil(from, terms)) - since);
+}
+
+/**
+ * When (ms) the old primary's writes had ended, by its replicas' own account of their links. That does not depend on how
+ * late the controller asks them. It does depend on their wall clocks, so it chooses a node, and is no fencing proof.
+ */
+export function endByLinks(group: GroupFacts, from: NodeFacts): number {
+  const { now } = group;
+  const { replicaContact, exitedSince } = from.memory;
+  if (replicaContact === undefined) return now;
+  const contacts = Object.entries(replicaContact).map(([name, { until }]) => {
+    const { follows, replica } = group.nodes.find((node) => node.name === name) ?? {};
+    const downSeconds = follows === from.name && replica?.link === 'down' ? replica.linkDownSeconds : 0;
+    return Math.min(until, now - (downSeconds ?? 0) * 1000 + roundingMs);
+  });
+  // Redis may have run again while the controller was absent.
+  const exitedAt = now - watchedMs(group, exitedSince ?? now);
+  const aloneSince = Math.max(...contacts);
+  return Math.min(refusedSince(from, group, aloneSince) ?? now, Math.max(exitedAt, aloneSince));
 }
 
 /** Whether the node was linked to the old primary until that stopped. Then a clean stop has sent it everything. */
@@ -96,8 +116,11 @@ function endedWith(from: NodeFacts, lostAt: number, now: number): boolean {
   const restarted = restartedAt(from, now);
   // safeguard: ended-by-restart
   if (restarted !== undefined) return lostAt <= restarted + silentMs;
-  // A closed port shows that the process has ended, not when.
-  const { redis, host } = from;
+  return hasExited(from);
+}
+
+/** A closed port shows that the process has ended, not when. */
+export function hasExited({ redis, host }: NodeFacts): boolean {
   const isThere = host.state === 'answers' && host.redisUnit?.state === 'running';
   return redis.state === 'refused' && !isThere;
 }
@@ -118,7 +141,7 @@ export function wroteUntil(from: NodeFacts, clocks: Clocks): number {
   const ends = [
     endedAt(from, now),
     offSince(from, wall),
-    refusedSince(from, clocks),
+    refusedSince(from, clocks, lastReplicaContact(from, now)),
     from.memory.loadingSince,
   ];
   return Math.min(now, ...ends.filter((end) => end !== undefined));
@@ -144,10 +167,9 @@ function offSince({ off, fence }: NodeFacts, wall: Wall): number | undefined {
 }
 
 /** When (ms) it has certainly begun to refuse writes, because no replica acknowledges them or because of its watch. */
-function refusedSince(from: NodeFacts, clocks: Clocks): number | undefined {
-  const { now } = clocks;
-  if (from.lastSeen?.refusesAlone !== true) return refusesWritesAt(from, now);
-  const aloneAt = lastReplicaContact(from, now) + (maxLagSeconds + 1) * 1000;
+function refusedSince(from: NodeFacts, clocks: Clocks, lastContact: number): number | undefined {
+  if (from.lastSeen?.refusesAlone !== true) return refusesWritesAt(from, clocks.now);
+  const aloneAt = lastContact + (maxLagSeconds + 1) * 1000;
   if (!isWatched(from)) return aloneAt;
   // A dormant fence is woken only once the controller has lost Redis too.
   return Math.max(

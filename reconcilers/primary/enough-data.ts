@@ -8,7 +8,7 @@ import { redisCommands } from '../facts/redis-command.ts';
 import { resyncObstacle } from '../facts/replication/full-resync.ts';
 import { isOlder, missingModules } from '../facts/replication/server-abilities.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
-import { unreplicatedMs } from '../fencing/unreplicated-writes.ts';
+import { endByLinks, unreplicatedMs } from '../fencing/unreplicated-writes.ts';
 import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
@@ -143,7 +143,7 @@ export const heardEnough: Check<Candidacy> = ({ group, node, from, accepted }) =
   // Otherwise a long wait for another replica would itself disqualify every candidate.
   const tolerated = toleratedMs(group.spec) + (group.spec.failover.waitForReplicaSeconds ?? 0) * 1000;
   // safeguard: unreplicated-time
-  if (unreplicatedMs(node, from, group) <= tolerated) return undefined;
+  if (unreplicatedMs(node, from, group, endByLinks(group, from)) <= tolerated) return undefined;
   return {
     reason: Reason.CandidateStalenessUnknown,
     ...say`${name} may be missing recent writes: ${from.name} may have taken some after ${name} lost contact with it. Start ${from.name}. To give those writes up and continue with ${name}, run: ${acceptDataOf(group, name)}`,

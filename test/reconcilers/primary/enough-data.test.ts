@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { heardEnough, isCloseBehind } from '../../../reconcilers/primary/enough-data.ts';
 import type { GroupTerms } from '../group-of.ts';
-import { ago, crashed, groupOf, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
+import { ago, crashed, groupOf, now, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
 
 interface Terms extends GroupTerms {
   readonly node?: string;
@@ -47,10 +47,38 @@ const cameBackWith = (offset: number) => ({
   ct100: { ...seenWith(3_000_000).ct100, redis: replicaOf('ct101', { offset }) },
 });
 
+/** ct101 lost its link two minutes ago, just after the last probe that reached both nodes. */
+const late = (refusesAlone: boolean, exitedSeconds: number, ct102?: ReturnType<typeof silentFor>): Terms => ({
+  nodes: {
+    ct100: {
+      redis: { state: 'refused' },
+      host: { state: 'none' },
+      memory: {
+        lastSeen: { replicationId: 'id-1', offset: 5_000, refusesAlone, time: ago(121) },
+        replicaContact: {
+          ct101: { until: now, isOver: true },
+          ...(ct102 && { ct102: { until: now, isOver: false } }),
+        },
+        exitedSince: now - exitedSeconds * 1000,
+      },
+    },
+    ct101: { redis: replicaOf('ct100', { link: 'down', linkDownSeconds: 120 }) },
+    ...(ct102 && { ct102 }),
+  },
+});
+
 /** maxLagBytes is 1 MB; silence is tolerated for 50 s: 30 s, unreachableAfterSeconds and leaseSeconds. */
 const cases: readonly (readonly [string, Terms, string | undefined])[] = [
   ['ct100 was last seen with 1 MB more', { nodes: seenWith(1_005_000) }, undefined],
   ['ct100 was last seen with 1 MB and a byte more', { nodes: seenWith(1_005_001) }, 'CandidateTooFarBehind'],
+  ['the controller is late, and the write fence closed when the link did', late(true, 0), undefined],
+  ['the controller is late, and has seen the port closed all the while', late(false, 119), undefined],
+  ['the controller is late, and ct100 may have run on alone', late(false, 0), 'CandidateStalenessUnknown'],
+  [
+    'the controller is late, and ct102 may have acknowledged writes',
+    late(true, 0, silentFor(120)),
+    'CandidateStalenessUnknown',
+  ],
   ['a person accepts that', { nodes: seenWith(1_005_001), accepted: true }, undefined],
   ['ct101 holds what ct100 lost by a restart', { nodes: seenWith(1_005_001), rescues: true }, undefined],
   ['ct100 was last seen with another history', { nodes: seenWith(5_000, 'id-9') }, 'CandidateHistoryUnknown'],
