@@ -25,35 +25,27 @@ export const formerNames: ReadonlyMap<string, string> = new Map(
   Object.entries(renamed).map(([former, name]) => [name, former]),
 );
 
-type Entry = [string, unknown];
-
 /** A copy of stored status with the present names only. If it has former names, they count: an older version writes only those. */
 export function withoutFormerNames(stored: unknown): unknown {
   const hasFormer = Object.hasOwn(Object(stored), 'handledPrimary');
-  return mapEntries(stored, ([name, value]) => {
-    if (hasFormer && formerNames.has(name)) return [];
-    return [[renamed[name] ?? name, value]];
-  });
+  return mapNames(stored, (name) => (hasFormer && formerNames.has(name) ? [] : [renamed[name] ?? name]));
 }
 
 /** Status as it is stored and printed: with both names of every renamed field. */
 export function withFormerNames<Stored>(status: Stored): WithFormerNames<Stored> {
-  const both = mapEntries(status, ([name, value]) => {
+  const both = mapNames(status, (name) => {
     const former = formerNames.get(name);
-    return former === undefined
-      ? [[name, value]]
-      : [
-          [name, value],
-          [former, value],
-        ];
+    return former === undefined ? [name] : [name, former];
   });
   return both as WithFormerNames<Stored>;
 }
 
-/** A deep copy in which every entry of a map is replaced by those that `change` gives. */
-function mapEntries(value: unknown, change: (entry: Entry) => Entry[]): unknown {
-  if (Array.isArray(value)) return value.map((item) => mapEntries(item, change));
+/** A deep copy in which every field has the names that `namesOf` gives. Each read and write of status makes one. */
+function mapNames(value: unknown, namesOf: (name: string) => string[]): unknown {
+  if (Array.isArray(value)) return value.map((item) => mapNames(item, namesOf));
   if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value).map(([name, inner]): Entry => [name, mapEntries(inner, change)]);
-  return Object.fromEntries(entries.flatMap(change));
+  const copy: Record<string, unknown> = {};
+  for (const [field, inner] of Object.entries(value))
+    for (const name of namesOf(field)) if (name !== '__proto__') copy[name] = mapNames(inner, namesOf);
+  return copy;
 }

@@ -21,7 +21,7 @@ export class PrunedStatuses {
 
   /** Takes the answer to a write of status, by key. */
   note(key: string, written: Status, kept: Status): void {
-    const field = missingIn(JSON.parse(JSON.stringify(written)), kept, 'status');
+    const field = missingIn(written, kept, 'status');
     if (field === undefined) this.#pruned.delete(key);
     else {
       const { primaryLastSeen, ...others } = written;
@@ -50,6 +50,7 @@ export class PrunedStatuses {
 
 /** The path of the first part of `whole` that `part` lacks. */
 function missingIn(whole: unknown, part: unknown, path: string): string | undefined {
+  if (part === whole || whole === undefined) return undefined;
   if (part === undefined) return path;
   if (typeof whole !== 'object' || whole === null) return undefined;
   for (const [name, value] of Object.entries(whole)) {
