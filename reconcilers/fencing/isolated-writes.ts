@@ -1,5 +1,6 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
+import type { Status } from '../../crd/status.ts';
 import { hasWriteFence, maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { PrimaryView } from '../facts/observation.ts';
@@ -30,6 +31,13 @@ export function shouldRefuseAlone(node: NodeFacts, view: PrimaryView): boolean {
   if (!isAcknowledged(view)) return false;
   return hasWriteFence(view) || node.memory.quietAt === undefined;
 }
+
+/** Whether the primary has a write fence and no standby in sync. Its clients then wait for the lift, or soon will. */
+export const awaitsLift = ({ primaryLastSeen, currentPrimary, nodes = [] }: Status): boolean =>
+  primaryLastSeen?.refusesAlone === true &&
+  nodes.every(({ name, reachable, inSync }) =>
+    name === currentPrimary ? reachable : !(reachable && inSync),
+  );
 
 function isAcknowledged(view: PrimaryView): boolean {
   const patience = hasWriteFence(view) ? maxLagSeconds - 1 : 1;

@@ -6,6 +6,7 @@ import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Overrides, Situation } from '../../../reconcilers/facts/situation.ts';
 import { agreedWall, type Clocks } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { awaitsLift } from '../../../reconcilers/fencing/isolated-writes.ts';
 import { renewals } from '../../../reconcilers/fencing/lease.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
@@ -241,9 +242,13 @@ export class Controller {
     const tracker = this.#trackerOf(key);
     const { wall } = tracker;
     let isSkipped = false;
+    let deadline = Number.POSITIVE_INFINITY;
     const note = (event: PassEvent): void => {
       if (event.kind === 'decided') {
         tracker.decided = event.decision;
+        const { verdict, plan } = event.decision;
+        deadline =
+          event.situation.now + Math.min(verdict.decidesInMs ?? Infinity, plan.retryInMs ?? Infinity);
         held.passwordRefused = isRefused(event.situation.observation);
         this.#queue.setFailing(key, isFailing(event.decision));
         programs.rehearsals.noteStarts(group.spec, event.decision.memory);
@@ -307,7 +312,7 @@ export class Controller {
     held.failures = result === 'failed' || held.busy > mostBusy ? held.failures + 1 : 0;
     if (held.failures > 0 && !owesRenewal) this.#scheduleRetry(key, held, lookAgainInMs);
     else if (result === 'acted' || owesRenewal) this.#queue.add(key);
-    else this.#scheduleProbe(key, held, lookAgainInMs);
+    else this.#scheduleProbe(key, held, deadline - clock.now(), lookAgainInMs);
   }
 
   #trackerOf(key: string): WallTracker {
@@ -340,11 +345,12 @@ export class Controller {
     this.#queue.addAfter(key, Math.min(backoffMs(failures, firstBackoffMs, periodMs), lookAgainInMs));
   }
 
-  #scheduleProbe(key: string, { phase }: ConnectedGroup, lookAgainInMs?: number): void {
+  #scheduleProbe(key: string, { phase }: ConnectedGroup, deadlineInMs: number, lookAgainInMs?: number): void {
     const [{ count }, { probeMs }] = [this.#groups, this.#options];
     const periodMs = periodOf(count, probeMs);
     const dueInMs = untilPhase(batchedPhase(phase, count), periodMs, this.#timers.now());
-    if (lookAgainInMs !== undefined) this.#queue.addAfter(key, Math.min(lookAgainInMs, dueInMs));
+    if (lookAgainInMs !== undefined)
+      this.#queue.addPoll(key, lookAgainInMs, Math.min(Math.max(lookAgainInMs, deadlineInMs), dueInMs));
     else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), yieldOf(count, probeMs));
   }
 
@@ -446,7 +452,7 @@ function isRefused({ nodes }: Observation): boolean {
   return nodes.some((node) => node.redis.state === 'unauthorised');
 }
 
-/** The primary is in doubt, or is being replaced. */
-function isFailing({ verdict: { analysis } }: Decision): boolean {
-  return analysis !== undefined && analysis.verdict !== 'alive';
+/** The primary is in doubt, is being replaced, or needs its write fence lifted. */
+function isFailing({ verdict: { analysis }, plan, status }: Decision): boolean {
+  return (analysis?.verdict ?? 'alive') !== 'alive' || plan.lift !== undefined || awaitsLift(status);
 }

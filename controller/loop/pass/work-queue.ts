@@ -4,6 +4,8 @@ import type { Timers } from '../../ports/clock.ts';
 const precedenceMs = 1_000;
 /** How often (ms) routine work that waits for a failure checks whether that is over. */
 const recheckMs = 100;
+/** So many keys can poll at the rate that they ask for. */
+const fullRatePolls = 2;
 
 /**
  * Keys waiting for work, as in controller-runtime. Only one worker at a time works on a key. A key that is added during its
@@ -17,6 +19,7 @@ export class WorkQueue {
   readonly #running = new Map<string, Promise<void>>();
   /** When the failure of a key began (ms). */
   readonly #failing = new Map<string, number>();
+  readonly #polling = new Set<string>();
   readonly #timing: Timers;
   #closed = false;
 
@@ -39,8 +42,16 @@ export class WorkQueue {
     this.#arm(key, milliseconds, () => this.add(key));
   }
 
+  /** Like `addAfter`, for a key that only waits. Such keys share one rate, but none is added later than `latestMs`. */
+  addPoll(key: string, milliseconds: number, latestMs: number): void {
+    if (milliseconds < latestMs) this.#polling.add(key);
+    const slowdown = Math.max(1, this.#polling.size / fullRatePolls);
+    this.addAfter(key, Math.min(milliseconds * slowdown, latestMs));
+  }
+
   /** Like `addAfter`, but while another key has just failed, this one waits for up to `yieldMs` more. */
   addRoutine(key: string, milliseconds: number, yieldMs: number): void {
+    this.#polling.delete(key);
     const latest = this.#timing.now() + milliseconds + yieldMs;
     const onDue = (): void => {
       const leftMs = yieldMs > 0 ? latest - this.#timing.now() : 0;
@@ -60,6 +71,7 @@ export class WorkQueue {
     this.#disarm(key);
     this.#admission.withdraw(key);
     this.#again.delete(key);
+    this.#polling.delete(key);
     this.#failing.delete(key);
   }
 
@@ -111,6 +123,8 @@ export class WorkQueue {
 const batchSize = 16;
 /** Work that takes longer than this (ms) is waiting for a node, and no longer counts. */
 const turnMs = 5;
+/** After so many urgent keys another one begins, since only its probe can show that it is urgent too. */
+const mostUrgentInARow = 3;
 
 /**
  * Lets work begin in batches, urgent keys first. Without a limit, the answers to a thousand probes fill one turn of the event
@@ -122,6 +136,7 @@ class AdmissionControl {
   readonly #urgent = new Set<string>();
   readonly #waiting = new Set<string>();
   readonly #batch = new Set<string>();
+  #urgentInARow = 0;
   #disarm: (() => void) | undefined;
 
   constructor(begin: (key: string) => void, timers: Timers) {
@@ -155,16 +170,19 @@ class AdmissionControl {
   }
 
   #admit(): void {
-    for (const keys of [this.#urgent, this.#waiting])
-      for (const key of keys) {
-        if (this.#batch.size >= batchSize) {
-          this.#disarm ??= this.#timers.after(turnMs, () => this.#nextTurn());
-          return;
-        }
-        keys.delete(key);
-        this.#batch.add(key);
-        this.#begin(key);
+    for (;;) {
+      const [[urgent], [waiting]] = [this.#urgent, this.#waiting];
+      const key = this.#urgentInARow < mostUrgentInARow ? (urgent ?? waiting) : (waiting ?? urgent);
+      if (key === undefined) return;
+      if (this.#batch.size >= batchSize) {
+        this.#disarm ??= this.#timers.after(turnMs, () => this.#nextTurn());
+        return;
       }
+      this.#urgentInARow = key === urgent ? this.#urgentInARow + 1 : 0;
+      this.withdraw(key);
+      this.#batch.add(key);
+      this.#begin(key);
+    }
   }
 
   #nextTurn(): void {

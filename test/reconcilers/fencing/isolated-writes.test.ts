@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import { awaitsLift } from '../../../reconcilers/fencing/isolated-writes.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
 import { fenceOf } from '../group-of.ts';
@@ -111,4 +112,20 @@ test('status tells of a standby that is gone within 5 s, at once when its proces
   group.world.get('b').process = 'crashed';
   await group.pass();
   assert.equal(inSync(), 'False');
+});
+
+test('a lift is urgent while a fenced primary has no reachable standby', () => {
+  const awaits = (refusesAlone: boolean, primary: boolean, standby: boolean): boolean =>
+    awaitsLift({
+      currentPrimary: 'a',
+      primaryLastSeen: { replicationId: 'id-1', offset: 0, time: '', refusesAlone },
+      nodes: [
+        { name: 'a', role: 'primary', reachable: primary },
+        { name: 'b', role: 'replica', reachable: standby, inSync: true },
+      ],
+    });
+  assert.equal(awaits(true, true, false), true);
+  assert.equal(awaits(true, true, true), false);
+  assert.equal(awaits(true, false, false), false);
+  assert.equal(awaits(false, true, false), false);
 });

@@ -4,6 +4,7 @@ import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { Status } from '../../../../crd/status.ts';
 import type { Outcome } from '../../../../reconcilers/action.ts';
 import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
+import { awaitsLift } from '../../../../reconcilers/fencing/isolated-writes.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../../ports/store.ts';
 import { groupsInForce } from '../groups-in-force.ts';
 import { ApiFault, crowded, nothingThere, outcomeOf } from './api-fault.ts';
@@ -66,6 +67,7 @@ export class KubernetesStore implements StorePort {
   readonly #flights = new Map<Flight, string>();
   readonly #writtenAt = new Map<string, number>();
   readonly #refreshes = new Map<string, Promise<Outcome>>();
+  readonly #parsed = new WeakMap<KubeObject, GroupObject>();
   #dropsSpec = false;
   readonly #pruned = new PrunedStatuses();
   readonly #queue = new PQueue({ concurrency: writesAtOnce });
@@ -215,11 +217,11 @@ export class KubernetesStore implements StorePort {
     const validSpec = this.#known.get(key)?.spec;
     const body = { apiVersion, kind, metadata, spec, status: toStored(status, validSpec) };
     this.#writtenAt.set(key, performance.now());
-    // Clients wait until a change of primary has finished.
-    const hurry = status.transition !== undefined;
+    // Clients wait until a change of primary has finished, or a write fence is lifted.
+    const hurry = status.transition !== undefined || awaitsLift(status);
     const send = async (): Promise<KubeObject> => {
       const answer = await this.#access.call({ method: 'PUT', path, body });
-      const kept = readGroupObject(answer);
+      const kept = this.#read(answer);
       this.#pruned.note(key, status, kept.status);
       if (validSpec !== undefined) this.#dropsSpec = kept.lastValidSpec === undefined;
       return answer;
@@ -345,8 +347,14 @@ export class KubernetesStore implements StorePort {
     this.#onChange(key);
   }
 
+  #read(object: KubeObject): GroupObject {
+    const read = this.#parsed.get(object) ?? readGroupObject(object);
+    this.#parsed.set(object, read);
+    return read;
+  }
+
   #note(key: string, object: KubeObject): 'checked' | 'changed' {
-    const read = readGroupObject(object);
+    const read = this.#read(object);
     const before = this.#known.get(key);
     if (before !== undefined && isOnlyChecked(before.raw, object)) {
       this.#known.set(key, { ...before, raw: object, object: read });

@@ -193,3 +193,26 @@ test('keys that wait for their turn never begin once they are forgotten, or the 
   await closed;
   assert.deepEqual(await until(100), []);
 });
+
+test('failing keys leave every fourth turn to the probes of the others', async () => {
+  const { queue, until } = crowded();
+  await until(0);
+  for (let index = 0; index < 100; index += 1) {
+    queue.setFailing(`failed-${index}`, true);
+    queue.add(`failed-${index}`);
+  }
+  assert.equal((await until(5)).filter((key) => key.startsWith('key')).length, 4);
+});
+
+test('keys that only wait share one rate of polls, and each keeps its deadline', async () => {
+  const { queue, until } = clocked();
+  const keys = Array.from({ length: 30 }, (_, index) => `key-${index}`);
+  for (const key of keys) queue.addPoll(key, 100, 1_000);
+  queue.addPoll('deadline', 100, 120);
+  assert.deepEqual(await until(100), ['key-0', 'key-1']);
+  assert.deepEqual(await until(120), ['deadline']);
+  assert.equal((await until(1_000)).length, 28);
+  for (const key of keys) queue.addRoutine(key, 1_000, 0);
+  queue.addPoll('alone', 5, 1_000);
+  assert.deepEqual(await until(1_005), ['alone']);
+});
