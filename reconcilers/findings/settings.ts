@@ -7,7 +7,7 @@ import type { Unwritable } from '../facts/memory.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { withheldOn } from '../plan/settings/costly-settings.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
-import { carriedOver } from './reported.ts';
+import { carriedOver, type Pass } from './reported.ts';
 
 /** Why the node would come back in an old role after a restart, or nothing. */
 export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Finding | undefined {
@@ -60,4 +60,19 @@ export function withheldSettings(group: GroupFacts): Finding[] {
       ...say`${name} is "${shown}" on ${node.name}. The controller does not apply the spec's "${wanted}", because Redis would ${cost.effect}. To keep the value, set spec.redis.config.${name} to it. To accept the cost instead, run on ${node.name}: ${redisCommand(spec, node, ['CONFIG', 'SET', name, wanted])}`,
     }));
   });
+}
+
+/** Helm and Flux take the first Ready of a generation for success. Once it has been given, a repair does not take it back. */
+export function pendingSetting({ group, plan }: Pass): Finding | undefined {
+  const ready = conditionOf(group.status, 'Ready');
+  if (ready?.status === 'True' && ready.observedGeneration === group.generation) return undefined;
+  const changes = plan.actions.filter((action) => action.kind === 'applyConfig');
+  const untried = Object.entries(group.spec.redis.config).filter(([name, value]) =>
+    changes.some(
+      ({ node, settings }) =>
+        settings[name] === value && group.memory.nodes[node]?.acceptedConfig?.[name]?.wanted !== value,
+    ),
+  );
+  const message = `Redis has yet to accept ${untried.map(([name]) => name).join(', ')} from spec.redis.config.`;
+  return untried.length === 0 ? undefined : { reason: Reason.SettingPending, message };
 }

@@ -87,6 +87,11 @@ reasons:
     meaning: A switchover is running, or its programs are in their `switchover.trialSeconds`. `Ready` uses it for any change of primary.
     remedy: Wait.
     repaired: notAFault
+  SettingPending:
+    severity: info
+    meaning: Redis has yet to accept or reject a value of `spec.redis.config`.
+    remedy: Wait. If it lasts, `understudy events` shows why the command fails.
+    repaired: notAFault
   SwitchoverCompleted:
     meaning: A planned change of primary finished.
     repaired: notAFault

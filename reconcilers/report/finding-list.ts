@@ -24,7 +24,7 @@ import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
 import { criticalGraceMs, type Found, isLatent, type Pass, severityOf } from '../findings/reported.ts';
 import { scriptFindings } from '../findings/script-writes.ts';
 import { setbackFindings } from '../findings/setbacks.ts';
-import { withheldSettings } from '../findings/settings.ts';
+import { pendingSetting, withheldSettings } from '../findings/settings.ts';
 import { unguardedUnits } from '../findings/unguarded-units.ts';
 import { unitFault, unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
@@ -101,6 +101,7 @@ const checks: readonly Check[] = [
   { keeps: 'Ready', find: ({ group, primary }) => primary && whyNotReached(group, primary) },
   { keeps: 'Ready', find: (pass, earlier) => (earlier.some(keepsReady) ? [] : changeInProgress(pass)) },
   { keeps: 'Ready', find: ({ group: { problem } }) => (isOldCrd(problem) ? problem : []) },
+  { keeps: 'Ready', find: (pass, earlier) => (earlier.some(keepsReady) ? [] : pendingSetting(pass)) },
 ];
 
 /**

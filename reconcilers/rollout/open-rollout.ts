@@ -73,6 +73,7 @@ const tolerated: readonly string[] = [
   Reason.ProgramHung,
   Reason.UnitsNotRunning,
   Reason.UnitsStarting,
+  Reason.SettingPending,
 ];
 
 /** FailoverReady is not required: after a failed rollout it is False until the next one has loaded the fix. */

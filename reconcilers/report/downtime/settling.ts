@@ -122,7 +122,9 @@ function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: re
   });
   const isStuck =
     awaited.some(({ until }) => instantOf(clocks.wall, until) <= clocks.now) ||
-    status.findings?.some(needsPerson) === true;
+    // A pending setting is reported only if no other finding keeps the group from being Ready.
+    (status.findings?.some(needsPerson) === true &&
+      conditionOf(status, 'Ready')?.reason !== Reason.SettingPending);
   return { ...status, settling: { state: isStuck ? 'Stuck' : 'Waiting', awaited } };
 }
 

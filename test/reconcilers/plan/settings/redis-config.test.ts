@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import type { EffectOf } from '../../../../reconcilers/action.ts';
+import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
 import { derive } from '../../../../reconcilers/facts/derive.ts';
 import { emptyMemory, nodeMemory } from '../../../../reconcilers/facts/memory.ts';
 import { noteOutcome } from '../../../../reconcilers/note-outcome.ts';
+import { isAlarming } from '../../../../reconcilers/notices/troubles.ts';
 import { refuseConfig, refusedSetting } from '../../../../reconcilers/plan/settings/redis-config.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import { settledGroup } from '../../../support/world/sim-steps.ts';
@@ -175,3 +177,52 @@ for (const [place, host, advice] of [
     assert.match(said('maxmemory', []), /Fix that value/);
     assert.match(said('maxmemmory'), /Fix that name/);
   });
+
+async function withEditedSetting() {
+  const group = await settledGroup(['a', 'b']);
+  for (const node of ['a', 'b']) group.world.get(node).config.hz = '10';
+  group.edit({ redis: { ...group.spec.redis, config: { hz: '20' } } });
+  return group;
+}
+
+test('an edited setting delays Ready until Redis has accepted it, and alarms nobody', async () => {
+  const group = await withEditedSetting();
+  await group.pass();
+  assert.equal(group.condition('Ready')?.reason, 'SettingPending');
+  assert.equal(group.status.settling?.state, 'Waiting');
+  assert.deepEqual(
+    group.status.findings?.filter((one) => one.condition === 'Ready' && isAlarming(one)),
+    [],
+  );
+  await group.pass();
+  assert.equal(group.condition('Ready')?.status, 'True');
+  group.restart();
+  group.world.get('b').config.hz = '10';
+  await group.pass();
+  assert.equal(group.condition('Ready')?.status, 'True', 'a repair does not take it back');
+});
+
+for (const isNew of [false, true])
+  test(`${isNew ? 'a new' : 'an edited'} group is never Ready with a setting that times out and is then refused`, async () => {
+    let seen = await (await withEditedSetting()).situation();
+    if (isNew) seen = { ...seen, status: {}, memory: emptyMemory };
+    const timeout = { kind: 'unknown', message: 'timed out' } as const;
+    const refusal = { kind: 'refused', reason: 'InvalidSetting', message: 'ERR no' } as const;
+    const reasons = [timeout, refusal, refusal].map((outcome) => {
+      let { status, memory, actions, epoch } = reconcile(seen);
+      for (const action of actions.filter(({ kind }) => kind === 'applyConfig'))
+        memory = noteOutcome(memory, action, outcome, { endedAt: seen.now, epoch });
+      seen = { ...seen, status, memory };
+      return conditionOf(status, 'Ready')?.reason;
+    });
+    assert.deepEqual(reasons, ['SettingPending', 'SettingPending', 'SettingRefused']);
+  });
+
+test('a setting is not awaited on a node that is unreachable', async () => {
+  const group = await withEditedSetting();
+  group.world.get('b').process = 'hung';
+  await group.pass();
+  await group.pass();
+  assert.equal(group.world.get('a').config.hz, '20');
+  assert.ok(group.status.findings?.every(({ reason }) => reason !== 'SettingPending'));
+});
