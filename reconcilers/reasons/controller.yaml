@@ -83,6 +83,7 @@ reasons:
       ground: reach
       detail: no controller manages a deleted group
   ServiceNameTaken:
+    title: The name of a Service is taken
     meaning: A Service or endpoint object with the required name does not belong to this group.
     remedy: 'Delete or rename it, or annotate the group with `understudy.dev/services: "off"`.'
     repaired:
@@ -102,8 +103,9 @@ reasons:
     remedy: Use an address that pods can reach.
     repaired: { ground: reach }
   EndpointsNotWritten:
+    title: A Service cannot be written
     meaning: A Service or its endpoints could not be written, or carry a higher epoch.
-    remedy: Check RBAC. For a higher epoch with no other controller, delete the object; it is recreated.
+    remedy: Fix the quota, admission policy or RBAC rule that the message names. For a higher epoch with no other controller, delete the object; it is recreated.
     repaired:
       partly: retries
       left: a higher epoch, which may be that of another controller

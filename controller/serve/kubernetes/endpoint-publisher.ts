@@ -1,5 +1,6 @@
 import PQueue from 'p-queue';
 import { servicesAnnotation } from '../../../crd/annotations.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { areSameRoutes, promotedRoutes, routesOf } from '../../../reconcilers/routing/routes.ts';
 import type { Leadership } from '../../adapters/leadership/leadership.ts';
 import type { ApiFault } from '../../adapters/stores/kubernetes/api-fault.ts';
@@ -46,6 +47,7 @@ export class EndpointPublisher {
   readonly #groups = new Map<string, PublishedGroup>();
   #leadership = noLeadership;
   #mirrored = false;
+  #listRefusal: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(access: KubeAccess, terms: PublisherTerms) {
@@ -54,8 +56,14 @@ export class EndpointPublisher {
     this.#mirror = new OwnedMirror(access, {
       namespace: terms.namespace,
       // Somebody changed or deleted an object, or the watch reports our own write.
-      onChange: (id, object, owner) => this.#groups.get(owner)?.saw(id, object),
-      onFault: (fault) => terms.onFault?.(fault),
+      onChange: (id, object, service) => {
+        for (const [key, group] of this.#groups)
+          if (group.services.includes(service) && !group.saw(id, object)) this.#publish(key, group, false);
+      },
+      onFault: (fault) => {
+        if (fault.code === 'Forbidden') this.#listRefusal ??= fault.message;
+        terms.onFault?.(fault);
+      },
     });
     this.#context = {
       access,
@@ -84,6 +92,17 @@ export class EndpointPublisher {
   /** The API version of EndpointSlices; empty until it is known. */
   get sliceVersion(): string {
     return this.#mirror.sliceVersion;
+  }
+
+  /** Why the group's Services are not as wanted. Until this term has checked them, the findings on record stay. */
+  findings({ key, group, status }: StoredGroup): readonly Finding[] {
+    if (group.metadata.annotations?.[servicesAnnotation] === 'off') return [];
+    if (!this.#mirrored && this.#listRefusal !== undefined)
+      return [{ reason: Reason.EndpointsNotWritten, message: `No Service is written: ${this.#listRefusal}` }];
+    const recorded = (status.findings ?? []).flatMap(({ reason, message }) =>
+      reason === Reason.EndpointsNotWritten || reason === Reason.ServiceNameTaken ? { reason, message } : [],
+    );
+    return this.#groups.get(key)?.findings ?? recorded;
   }
 
   /** Begins to write, for as long as the leadership lasts. */
@@ -185,13 +204,10 @@ export class EndpointPublisher {
     this.#groups.delete(key);
   }
 
-  /** Host names may resolve to other addresses now, and an object's name that was taken may be free. */
+  /** Host names may resolve to other addresses now. */
   async #resync(): Promise<void> {
     const specs = [...this.#groups.values()].map(({ endpoints }) => endpoints.spec);
     await this.#hosts.refresh(new Set(specs.flatMap(({ nodes }) => nodes.map(({ redis }) => redis.host))));
-    for (const [key, group] of this.#groups) {
-      this.#publish(key, group, false);
-      group.recheck();
-    }
+    for (const [key, group] of this.#groups) this.#publish(key, group, false);
   }
 }

@@ -295,3 +295,70 @@ test('a name that makes no name of a Service is shortened and told', () =>
     },
     `1st.${'x'.repeat(80)}`,
   ));
+
+test('restored objects are adopted, and a slice of the backup that arrives later is deleted', () =>
+  staged(async (stage) => {
+    const owner = { name: stage.name, namespace: stage.namespace, uid: 'earlier' };
+    const old = [{ ip: '10.66.0.1', port: 7000 }];
+    const backup = {
+      owner,
+      names: serviceNames(stage.name),
+      epoch: 50,
+      primary: old,
+      replicas: old,
+      nodes: old,
+    };
+    const restore = async (names: RegExp): Promise<void> => {
+      for (const { kind, name, body } of ownedObjects(backup, endpointSliceApi())) {
+        const metadata = { ...(body.metadata as object), ownerReferences: undefined };
+        const collection = stage.collection(kind === 'Service' ? 'services' : 'endpointslices');
+        if (names.test(name))
+          await stage.access.call({ method: 'POST', path: collection, body: { ...body, metadata } });
+      }
+    };
+    await restore(/./);
+    await led(stage);
+    await stage.until('the owners', async () =>
+      (await stage.list('services')).every(({ metadata }) => metadata.ownerReferences !== undefined),
+    );
+    await restore(/-7000$/);
+    await untilSlices(stage, settled);
+    await stage.patchGroup({ spec: { primary: 'b' } });
+    await untilSlices(stage, moved);
+  }));
+
+test('a used-up quota is one steady warning, also for the next leader, until there is room', () =>
+  staged(async (stage) => {
+    const quotas = `/api/v1/namespaces/${stage.namespace}/resourcequotas`;
+    const hard = { services: '5' };
+    await stage.access.call({
+      method: 'POST',
+      path: quotas,
+      body: { metadata: { name: 'team' }, spec: { hard } },
+    });
+    const use = (services: string) =>
+      stage.access.call({
+        method: 'PATCH',
+        path: `${quotas}/team/status`,
+        patch: PatchType.Merge,
+        body: { status: { hard, used: { services } } },
+      });
+    const warning = () =>
+      stage.store.get(stage.key)?.status.findings?.find(({ reason }) => reason === 'EndpointsNotWritten');
+    await use('5');
+    await led(stage);
+    const first = await stage.until('the warning', async () => warning());
+    assert.equal(first.severity, 'warning');
+    assert.match(first.message, /quantshift-primary could not be written: .*exceeded quota/);
+    const mark = stage.events.length;
+    stage.publisher.lead({ leftMs: () => stage.leftMs });
+    await delay(mendMs);
+    await use('6');
+    await delay(mendMs);
+    for (const { event } of stage.events.slice(mark))
+      if (event.kind === 'decided')
+        assert.ok(event.decision.status.findings?.some(({ message }) => message === first.message));
+    await use('0');
+    await stage.until('its end', async () => warning() === undefined);
+    assert.equal((await stage.list('services')).length, 3);
+  }));

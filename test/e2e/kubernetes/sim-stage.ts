@@ -81,6 +81,7 @@ export class SimStage {
       clock: simClock(this.world),
       commandTimeoutMs: 500,
       probeMs: 50,
+      findingSources: [(stored) => this.publisher.findings(stored)],
       tell: (event) => {
         this.events.push({ event, at: performance.now() });
         told.note(event);

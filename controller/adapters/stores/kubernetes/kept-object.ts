@@ -3,7 +3,7 @@ import { backoffMs } from '../../../../reconcilers/backoff.ts';
 import type { Leadership } from '../../leadership/leadership.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { ApiFault, unlessNotFound } from './api-fault.ts';
-import { belongsTo, epochOn, type OwnedObject } from './endpoints/endpoint-objects.ts';
+import { belongsTo, epochOn, isOrphan, type OwnedObject } from './endpoints/endpoint-objects.ts';
 import { type ApiCall, type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
 import { patchFor } from './object-patch.ts';
 
@@ -11,6 +11,8 @@ import { patchFor } from './object-patch.ts';
 export interface Wish {
   readonly uid: string;
   readonly object: OwnedObject | undefined;
+  /** A group without Services adopts nothing: somebody may have taken them over. */
+  readonly sparesOrphan?: boolean;
 }
 
 export type KeptEvent =
@@ -19,7 +21,7 @@ export type KeptEvent =
   | { readonly kind: 'taken' }
   /** The object was written under a higher epoch than ours. */
   | { readonly kind: 'newer'; readonly epoch: number }
-  /** The server refuses the request, and would refuse it again. */
+  /** The server refuses the request, or keeps failing on it. */
   | { readonly kind: 'refused'; readonly fault: ApiFault }
   | { readonly kind: 'well' };
 
@@ -47,6 +49,8 @@ const settleMs = 100;
 const unledMs = 1_000;
 /** After this many conflicts in a row the write waits for a later try. */
 const mostConflicts = 5;
+/** A server error or timeout is reported after this many failures in a row. A broken admission webhook causes both. */
+const mostFailures = 6;
 
 /**
  * Keeps one object of the cluster as wanted, and writes only when it differs. Every write is conditional on the version
@@ -81,11 +85,6 @@ export class KeptObject {
     this.#live = live;
     if (this.#busy) return;
     this.#later(settleMs);
-  }
-
-  /** Tries again: a name that was taken may be free, and a write may have been put off. */
-  recheck(): void {
-    this.#go(false);
   }
 
   stop(): void {
@@ -149,12 +148,14 @@ export class KeptObject {
       }
       this.#failures = 0;
       tell(this.#standing());
-      // Somebody else keeps writing it.
-      if (this.#wish !== undefined && this.#next(this.#wish) !== undefined) this.#later(longestBackoffMs);
+      // Somebody else has the name, or keeps writing the object.
+      if (this.#isTaken() || (this.#wish && this.#next(this.#wish))) this.#later(longestBackoffMs);
     } catch (cause) {
       const fault = cause instanceof ApiFault ? cause : new ApiFault('Unknown', 'unexpected', { cause });
       this.#failures += 1;
-      if (fault.code === 'Invalid' || fault.code === 'Forbidden') tell({ kind: 'refused', fault });
+      const isLasting = fault.code === 'Unknown' && this.#failures >= mostFailures;
+      if (isLasting || fault.code === 'Invalid' || fault.code === 'Forbidden')
+        tell({ kind: 'refused', fault });
       this.#later(backoffMs(this.#failures, firstBackoffMs, longestBackoffMs));
     }
   }
@@ -164,14 +165,14 @@ export class KeptObject {
   }
 
   /** The request that is due, or nothing: the object is right, belongs to somebody else, or a newer leader has written it. */
-  #next({ uid, object }: Wish): ApiCall | undefined {
+  #next({ uid, object, sparesOrphan }: Wish): ApiCall | undefined {
     const { path } = this.#terms;
     const live = this.#live;
     if (live === undefined) {
       if (object === undefined) return undefined;
       return { method: 'POST', path: path.slice(0, path.lastIndexOf('/')), body: object.body };
     }
-    if (!belongsTo(live, uid)) return undefined;
+    if (isOrphan(live) ? sparesOrphan : !belongsTo(live, uid)) return undefined;
     const { resourceVersion } = live.metadata;
     if (object === undefined) {
       const preconditions = { uid: live.metadata.uid, resourceVersion };
@@ -187,7 +188,7 @@ export class KeptObject {
   /** Whether another owner's object has the name. Our mirrors may not show that object. */
   #isTaken(): boolean {
     if (this.#wish?.object === undefined || this.#live === undefined) return false;
-    return !belongsTo(this.#live, this.#wish.uid);
+    return !belongsTo(this.#live, this.#wish.uid) && !isOrphan(this.#live);
   }
 
   #standing(): KeptEvent {
@@ -221,8 +222,8 @@ export class KeptObject {
   }
 }
 
-/** The higher epoch that the live object was written under, or nothing. */
+/** The higher epoch that the live object was written under, or nothing. An orphan's epoch is that of an earlier group. */
 function newerThan({ epoch }: OwnedObject, live: KubeObject): number | undefined {
-  const written = epochOn(live);
+  const written = isOrphan(live) ? undefined : epochOn(live);
   return epoch !== undefined && written !== undefined && written > epoch ? written : undefined;
 }

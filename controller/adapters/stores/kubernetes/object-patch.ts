@@ -1,4 +1,4 @@
-import { epochOn, type OwnedObject } from './endpoints/endpoint-objects.ts';
+import { epochOn, isOrphan, type OwnedObject } from './endpoints/endpoint-objects.ts';
 import type { KubeObject } from './kube-access.ts';
 
 /**
@@ -6,7 +6,9 @@ import type { KubeObject } from './kube-access.ts';
  * and a type of Service that others have set are left alone. A newer epoch alone is no reason to write.
  */
 export function patchFor(live: KubeObject, wanted: OwnedObject): object | undefined {
-  return wanted.kind === 'Service' ? servicePatch(live, wanted) : slicePatch(live, wanted);
+  const patch = wanted.kind === 'Service' ? servicePatch(live, wanted) : slicePatch(live, wanted);
+  // One write adopts an orphan and replaces its epoch.
+  return isOrphan(live) ? { ...patch, metadata: wanted.body.metadata } : patch;
 }
 
 type Labelled = { readonly labels: Readonly<Record<string, string>> };

@@ -139,7 +139,8 @@ export class Replica {
     this.#publisher.lead(term);
     const passwords = this.#passwordStore();
     secrets.refresh(passwords);
-    const { performTask, findingSources = [] } = this.#terms;
+    const { performTask, findingSources: others = [] } = this.#terms;
+    const findingSources: FindingSource[] = [...others, (stored) => this.#publisher.findings(stored)];
     const store = this.#shardStore ?? guardedStore(this.store, term);
     await runTerm(term, {
       ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },

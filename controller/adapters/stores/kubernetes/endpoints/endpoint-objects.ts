@@ -141,7 +141,7 @@ function metadata(owner: Published['owner'], name: string, labels: Readonly<Reco
   };
 }
 
-/** Whether the object belongs to the group with that uid. No other object is ever written or deleted. */
+/** Whether the object belongs to the group with that uid. */
 export function belongsTo(live: KubeObject, uid: string): boolean {
   const { ownerReferences } = live.metadata;
   return (
@@ -151,6 +151,21 @@ export function belongsTo(live: KubeObject, uid: string): boolean {
     )
   );
 }
+
+const labelsOf = ({ metadata }: KubeObject) => (metadata.labels ?? {}) as Readonly<Record<string, string>>;
+
+/** Whether the object has our labels and no owner at all, as after a restore from a backup. */
+export function isOrphan(live: KubeObject): boolean {
+  const labels = labelsOf(live);
+  return (
+    ((live.metadata.ownerReferences ?? []) as readonly unknown[]).length === 0 &&
+    Object.entries(managedBy).every(([name, value]) => labels[name] === value) &&
+    (labels[sliceManagedByLabel] ?? apiGroup) === apiGroup
+  );
+}
+
+/** The name of the Service that the object is, or is a slice of. */
+export const serviceOf = (live: KubeObject): string => labelsOf(live)[serviceNameLabel] ?? live.metadata.name;
 
 /** The epoch under which the object was written; undefined when it has none, or one that is not a number. */
 export function epochOn(live: KubeObject): number | undefined {

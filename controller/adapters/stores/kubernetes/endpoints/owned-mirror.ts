@@ -1,9 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { kind as groupKind } from '../../../../../crd/failover-group.ts';
 import { ApiFault } from '../api-fault.ts';
 import type { KubeAccess, KubeObject } from '../kube-access.ts';
 import { Reflector } from '../reflector.ts';
-import { managedBy, type OwnedKind } from './endpoint-objects.ts';
+import { managedBy, type OwnedKind, serviceOf } from './endpoint-objects.ts';
 
 const resources: Readonly<Record<OwnedKind, string>> = {
   Service: 'services',
@@ -18,18 +17,18 @@ export const idOf = (kind: OwnedKind, namespace: string, name: string): string =
 export interface MirrorTerms {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
-  /** `owner`: the key of the group that the object names as its owner, or named before. */
-  readonly onChange: (id: string, object: KubeObject | undefined, owner: string) => void;
+  /** `service`: NAMESPACE/NAME of the Service that the object is part of, or was before. */
+  readonly onChange: (id: string, object: KubeObject | undefined, service: string) => void;
   readonly onFault: (fault: ApiFault) => void;
 }
 
-/** Mirrors the Services and EndpointSlices with our label, and finds them by the group that owns them. */
+/** Mirrors the Services and EndpointSlices with our label, and finds them by their Service: a restored one names no owner. */
 export class OwnedMirror {
   readonly #access: KubeAccess;
   readonly #terms: MirrorTerms;
   readonly #objects = new Map<string, KubeObject>();
-  /** Ids by the uid of the owner. */
-  readonly #owned = new Map<string, Set<string>>();
+  /** Ids by NAMESPACE/NAME of their Service. */
+  readonly #parts = new Map<string, Set<string>>();
   readonly #reflectors: Reflector[] = [];
   readonly #stopping = new AbortController();
   #sliceVersion = '';
@@ -64,8 +63,8 @@ export class OwnedMirror {
     return this.#objects.get(id);
   }
 
-  ownedBy(uid: string): readonly string[] {
-    return [...(this.#owned.get(uid) ?? [])];
+  partsOf(service: string): readonly string[] {
+    return [...(this.#parts.get(service) ?? [])];
   }
 
   /** Path of the object with that id. */
@@ -96,20 +95,17 @@ export class OwnedMirror {
   /** Items of a list come without kind; nothing here needs it. */
   #take(id: string, object: KubeObject | undefined): void {
     const before = this.#objects.get(id);
-    for (const { uid } of ownersOf(before)) {
-      const ids = this.#owned.get(uid);
+    const [was, is] = [before, object].map((one) => one && `${one.metadata.namespace}/${serviceOf(one)}`);
+    if (was !== undefined) {
+      const ids = this.#parts.get(was);
       ids?.delete(id);
-      if (ids?.size === 0) this.#owned.delete(uid);
+      if (ids?.size === 0) this.#parts.delete(was);
     }
+    if (is !== undefined) this.#parts.set(is, (this.#parts.get(is) ?? new Set()).add(id));
     if (object === undefined) this.#objects.delete(id);
-    else {
-      this.#objects.set(id, object);
-      for (const { uid } of ownersOf(object))
-        this.#owned.set(uid, (this.#owned.get(uid) ?? new Set()).add(id));
-    }
-    const [owner] = [...ownersOf(object), ...ownersOf(before)];
-    const namespace = id.slice(id.indexOf(' ') + 1, id.indexOf('/'));
-    if (owner !== undefined) this.#terms.onChange(id, object, `${namespace}/${owner.name}`);
+    else this.#objects.set(id, object);
+    for (const service of new Set([was, is]))
+      if (service !== undefined) this.#terms.onChange(id, object, service);
   }
 
   /** EndpointSlices are v1 since Kubernetes 1.21. v1beta1 has all the fields that are used here. */
@@ -133,16 +129,4 @@ export class OwnedMirror {
 
 interface ApiGroup {
   readonly versions?: readonly { readonly version: string }[];
-}
-
-interface Owner {
-  readonly name: string;
-  readonly uid: string;
-}
-
-function ownersOf(object: KubeObject | undefined): readonly Owner[] {
-  const references = object?.metadata.ownerReferences;
-  return Array.isArray(references)
-    ? references.filter((one: { kind?: unknown }) => one.kind === groupKind)
-    : [];
 }

@@ -1,8 +1,9 @@
 import { isIP } from 'node:net';
 import type PQueue from 'p-queue';
 import { servicesAnnotation } from '../../../../../crd/annotations.ts';
+import { joined } from '../../../../../reconcilers/facts/advice.ts';
 import type { Observation } from '../../../../../reconcilers/facts/observation.ts';
-import { Reason } from '../../../../../reconcilers/reasons.ts';
+import { type Finding, Reason } from '../../../../../reconcilers/reasons.ts';
 import { offeredReplicas, type Routes } from '../../../../../reconcilers/routing/routes.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import type { KubeEvent, ObjectRef } from '../events/event-object.ts';
@@ -39,6 +40,8 @@ export interface PublisherContext {
 /** The Services and slices of one group, as its endpoints require them. */
 export class PublishedGroup {
   readonly uid: string;
+  /** Each as NAMESPACE/NAME. */
+  readonly services: readonly string[];
   endpoints: Routes;
   /** False: the group has no Services. */
   on: boolean;
@@ -47,6 +50,8 @@ export class PublishedGroup {
   readonly #leadership: Leadership;
   /** The objects that must be there, and those that must not, by id. */
   readonly #kept = new Map<string, KeptObject>();
+  /** By id, once an object was checked: what is wrong with it, if anything. */
+  readonly #faults = new Map<string, Finding | undefined>();
   /** The news that was already reported, by subject. */
   readonly #reported = new Map<string, string>();
   /** By node: the address at which a probe last reached its host name. */
@@ -59,6 +64,8 @@ export class PublishedGroup {
     context: PublisherContext,
   ) {
     this.uid = identity.uid;
+    const { primary, replicas, nodes } = serviceNames(identity.name);
+    this.services = [primary, replicas, nodes].map((name) => `${identity.namespace}/${name}`);
     this.endpoints = endpoints;
     this.on = on;
     this.#identity = identity;
@@ -74,8 +81,8 @@ export class PublishedGroup {
     const wanted = new Map<string, OwnedObject>();
     for (const object of objects) wanted.set(idOf(object.kind, namespace, object.name), object);
     for (const [id, object] of wanted) this.#keeper(id).want({ uid, object }, urgent);
-    for (const id of new Set([...this.#kept.keys(), ...mirror.ownedBy(uid)]))
-      if (!wanted.has(id)) this.#keeper(id).want({ uid, object: undefined }, urgent);
+    for (const id of new Set([...this.#kept.keys(), ...this.services.flatMap((one) => mirror.partsOf(one))]))
+      if (!wanted.has(id)) this.#keeper(id).want({ uid, object: undefined, sparesOrphan: !this.on }, urgent);
   }
 
   /** Returns whether a node has answered at another address than before. */
@@ -90,14 +97,20 @@ export class PublishedGroup {
     return isChanged;
   }
 
-  /** One of the group's objects changed, or was deleted (undefined). */
-  saw(id: string, live: Parameters<KeptObject['saw']>[0]): void {
+  /** One of the group's objects changed, or was deleted (undefined). Returns whether it was known. */
+  saw(id: string, live: Parameters<KeptObject['saw']>[0]): boolean {
     this.#kept.get(id)?.saw(live);
+    return this.#kept.has(id);
   }
 
-  /** Tries again: a name that was taken may be free. */
-  recheck(): void {
-    for (const keeper of this.#kept.values()) keeper.recheck();
+  /** One finding for each reason; undefined until every object was checked. */
+  get findings(): Finding[] | undefined {
+    if (this.#kept.size === 0 || this.#faults.size < this.#kept.size) return undefined;
+    const faults = [...this.#kept.keys()].flatMap((id) => this.#faults.get(id) ?? []);
+    return [...Map.groupBy(faults, ({ reason }) => reason)].map(([reason, all]) => ({
+      reason,
+      ...joined(all, '\n'),
+    }));
   }
 
   stop(): void {
@@ -144,7 +157,8 @@ export class PublishedGroup {
 
   #note(id: string, event: KeptEvent): void {
     if (event.kind !== 'written') {
-      this.#tell(id, objectNews(id, event));
+      const [known, fault] = [this.#faults.get(id), objectFault(id, event)];
+      this.#faults.set(id, withoutFigures(known) === withoutFigures(fault) ? known : fault);
       return;
     }
     const { method } = event;
@@ -187,18 +201,22 @@ function hostNews(
   return { type: 'Warning', reason: Reason.HostNotPublishable, message };
 }
 
+/** A refusal may quote a quota's usage or a request ID. Neither is worth a status write. */
+const withoutFigures = (fault: Finding | undefined) =>
+  fault?.message.replace(/\S+/g, (word) => (/\d/.test(word) ? '' : word));
+
 /** The reason why the object with that id cannot be kept as wanted, or nothing. */
-function objectNews(id: string, event: Exclude<KeptEvent, { kind: 'written' }>): KubeEvent | undefined {
+function objectFault(id: string, event: Exclude<KeptEvent, { kind: 'written' }>): Finding | undefined {
   if (event.kind === 'well') return undefined;
   if (event.kind === 'taken') {
     const message = `There is a ${id} that does not belong to this group: it is left unchanged, so clients do not find this group through it. Delete or rename it, or set the annotation ${servicesAnnotation}: "off".`;
-    return { type: 'Warning', reason: Reason.ServiceNameTaken, message };
+    return { reason: Reason.ServiceNameTaken, message };
   }
   const message =
     event.kind === 'newer'
       ? `${id} was written in epoch ${event.epoch}, which is higher than the group's own, so it is left unchanged. If no other controller manages this group (for example, after its status was restored from a backup), delete the object: the controller creates it again.`
       : `${id} could not be written: ${event.fault.message}`;
-  return { type: 'Warning', reason: Reason.EndpointsNotWritten, message };
+  return { reason: Reason.EndpointsNotWritten, message };
 }
 
 /** Reports the Services' names when they do not begin with the group's name. */

@@ -96,7 +96,6 @@ test('what is missing is made, what differs is patched, and what is right is lef
   keeper.want({ uid, object: slice('10.0.0.1', 1) });
   assert.deepEqual(await shelf.settled(), ['POST']);
   keeper.want({ uid, object: slice('10.0.0.1', 2) });
-  keeper.recheck();
   assert.deepEqual(await shelf.settled(), []);
   keeper.want({ uid, object: slice('10.0.0.2', 2) });
   assert.deepEqual(await shelf.settled(), ['PATCH']);
@@ -141,19 +140,21 @@ test('a deposed leader does not complain of what a newer one wrote', async () =>
   keeper.stop();
 });
 
-test('without time left to lead nothing is sent', async () => {
+test('without time left to lead nothing is sent', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
   const shelf = new Shelf();
   shelf.leftMs = 1_999;
   const keeper = shelf.keeper(shelf.put(slice('10.0.0.1', 1)));
   keeper.want({ uid, object: slice('10.0.0.2', 2) }, true);
   assert.deepEqual(await shelf.settled(), []);
   shelf.leftMs = 2_000;
-  keeper.recheck();
+  t.mock.timers.tick(1_000);
   assert.deepEqual(await shelf.settled(), ['PATCH']);
   keeper.stop();
 });
 
-test("another's object is left alone and told of, until the name is free", async () => {
+test("another's object is left alone and told of, until the name is free", async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
   const shelf = new Shelf();
   shelf.put(slice('10.0.0.9', 1, 'another'));
   // The object lacks our label, so the mirror does not show it.
@@ -161,14 +162,14 @@ test("another's object is left alone and told of, until the name is free", async
   keeper.want({ uid, object: slice('10.0.0.1', 1) });
   assert.deepEqual(await shelf.settled(), ['POST', 'GET']);
   assert.deepEqual(shelf.events, [{ kind: 'taken' }]);
-  keeper.recheck();
+  t.mock.timers.tick(5_000);
   assert.deepEqual(await shelf.settled(), ['GET']);
   keeper.want({ uid, object: undefined });
   assert.deepEqual(await shelf.settled(), []);
   keeper.want({ uid, object: slice('10.0.0.1', 1) });
   assert.deepEqual(await shelf.settled(), ['GET']);
   shelf.put(undefined);
-  keeper.recheck();
+  t.mock.timers.tick(5_000);
   assert.deepEqual(await shelf.settled(), ['GET', 'POST']);
   assert.equal(shelf.ip, '10.0.0.1');
   assert.equal(shelf.events.at(-1)?.kind, 'well');
@@ -259,5 +260,73 @@ test('what waits for its turn goes at once when it becomes urgent, and once only
   assert.deepEqual(await shelf.settled(), []);
   keeper.want({ uid, object: slice('10.0.0.4', 4) });
   assert.deepEqual(await shelf.settled(), ['PATCH']);
+  keeper.stop();
+});
+
+function restored(ip: string, metadata: object = {}): OwnedObject {
+  const { body, ...rest } = slice(ip, 9);
+  return {
+    ...rest,
+    body: { ...body, metadata: { ...(body.metadata as object), ownerReferences: undefined, ...metadata } },
+  };
+}
+
+for (const ip of ['10.0.0.1', '10.0.0.9'])
+  test(`a restored slice for ${ip} is adopted in one write, and its higher epoch stops no later one`, async () => {
+    const shelf = new Shelf();
+    const keeper = shelf.keeper(shelf.put(restored(ip)));
+    for (const [epoch, wanted] of ['10.0.0.1', '10.0.0.2'].entries()) {
+      keeper.want({ uid, object: slice(wanted, epoch) });
+      assert.deepEqual([await shelf.settled(), shelf.ip], [['PATCH'], wanted]);
+    }
+    keeper.stop();
+  });
+
+for (const [what, metadata] of Object.entries({
+  'lacks our label': { labels: {} },
+  'has an owner that is no controller': { ownerReferences: [{ kind: 'ConfigMap', uid: 'theirs' }] },
+  'has another manager': {
+    labels: {
+      'app.kubernetes.io/managed-by': 'understudy',
+      'endpointslice.kubernetes.io/managed-by': 'mesh',
+    },
+  },
+}))
+  test(`a slice that ${what} is neither adopted nor deleted`, async () => {
+    const shelf = new Shelf();
+    const keeper = shelf.keeper(shelf.put(restored('10.0.0.9', metadata)));
+    keeper.want({ uid, object: slice('10.0.0.1', 10) });
+    assert.deepEqual([await shelf.settled(), shelf.events], [['GET'], [{ kind: 'taken' }]]);
+    keeper.want({ uid, object: undefined });
+    assert.deepEqual(await shelf.settled(), []);
+    keeper.stop();
+  });
+
+test('a restored slice that is not needed is deleted, except by a group without Services', async () => {
+  const shelf = new Shelf();
+  const keeper = shelf.keeper(shelf.put(restored('10.0.0.9')));
+  keeper.want({ uid, object: undefined, sparesOrphan: true });
+  assert.deepEqual(await shelf.settled(), []);
+  keeper.want({ uid, object: undefined });
+  assert.deepEqual(await shelf.settled(), ['DELETE']);
+  keeper.stop();
+});
+
+test('a server error is reported only when it lasts, and until the write succeeds', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const shelf = new Shelf();
+  let failures = 0;
+  shelf.before = function fail() {
+    failures += 1;
+    if (failures < 6) shelf.before = fail;
+    throw new ApiFault('Unknown', 'failed calling webhook');
+  };
+  const keeper = shelf.keeper(undefined);
+  keeper.want({ uid, object: slice('10.0.0.1', 1) });
+  while ((await shelf.settled()).length > 0) t.mock.timers.tick(5_000);
+  assert.deepEqual(
+    shelf.events.map(({ kind }) => kind),
+    ['refused', 'written', 'well'],
+  );
   keeper.stop();
 });
