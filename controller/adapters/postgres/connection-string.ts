@@ -23,11 +23,10 @@ const variables = {
 export const parseConnectionString = (written: string, inCluster = false): ConnectionParameters =>
   inCluster ? confined(read(written).parameters) : read(written).parameters;
 
-/** For a group in a cluster, which must not log in as the controller or read its files. Throws UnderstudyError. */
+/** For a group in a cluster, which must not log in as the controller. A CA file is no credential. Throws UnderstudyError. */
 function confined(parameters: ConnectionParameters): ConnectionParameters {
-  const { user, hostaddr, host = hostaddr ?? '', sslrootcert } = parameters;
-  const files = ['sslkey', 'sslcert', 'sslcrl', 'sslcrldir', sslrootcert === 'system' ? [] : 'sslrootcert'];
-  const file = files.flat().find((keyword) => parameters[keyword] !== undefined);
+  const { user, hostaddr, host = hostaddr ?? '' } = parameters;
+  const file = ['sslkey', 'sslcert'].find((keyword) => parameters[keyword] !== undefined);
   if (file !== undefined)
     throw invalidString(`has ${file}, but a group in a cluster cannot use the controller's files.`);
   if (user === undefined || `${host},${hostaddr ?? host}`.split(',').some((one) => /^(\/|$)/.test(one)))

@@ -70,8 +70,9 @@ test("a group in a cluster gets neither the controller's password file nor its c
   assert.doesNotMatch(JSON.stringify(await tlsAttempts(parameters, 'db')), /canary/);
 });
 
-test('in a cluster, a connection string names no file or socket, and relies on no default login', () => {
-  for (const keyword of ['sslkey', 'sslcert', 'sslrootcert', 'sslcrl', 'sslcrldir', 'ssl_ca'])
+test('in a cluster, a connection string names no key or socket, and relies on no default login', () => {
+  assert.equal(parseConnectionString('host=db user=u sslrootcert=/ca', true).sslrootcert, '/ca');
+  for (const keyword of ['sslkey', 'sslcert'])
     assert.throws(() => parseConnectionString(`host=db user=u ${keyword}=/x`, true), /controller's files/);
   const strings = ['/x db', 'socket://u@/x', 'postgres://u@db,%2Fx', 'user=u host=db hostaddr=/x'];
   for (const text of [...strings, 'user=u', 'user=u host=db,', 'host=db'])
