@@ -238,9 +238,11 @@ function toldOfWorkAt({ memory, redis, data }: NodeFacts, begunAt: number): numb
 }
 
 /** Silence counts from the last answer. A long pause between two looks does not count as silence. */
-function downSince({ memory: { redisHeardAt }, redis }: NodeFacts, begunAt: number): number {
-  if (redis.state !== 'silent' || redisHeardAt === undefined) return begunAt;
-  return Math.max(redisHeardAt, begunAt - longestUnseenMs);
+function downSince({ memory: { redisHeardAt }, redis, redisAt }: NodeFacts, begunAt: number): number {
+  // Only the controller's own delay makes a probe last over 2.5 s, and its login may have reached Redis meanwhile.
+  const askedAt = Math.max(begunAt, (redisAt ?? begunAt) - 2_500);
+  if (redis.state !== 'silent' || redisHeardAt === undefined) return askedAt;
+  return Math.max(redisHeardAt, askedAt - longestUnseenMs);
 }
 
 function silentAt({ memory, redis, data }: NodeFacts, begunAt: number): number | undefined {

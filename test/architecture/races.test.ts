@@ -8,7 +8,6 @@ const shortLived = /^controller\/commands\/(?:access|cli|demo|operations)\//;
 /** Races in which every promise soon settles or is dropped, or which run once for each term or process. */
 const reviewed: readonly string[] = [
   'adapters/hosts/ssh/ssh-fence.ts: [concluded, alongside]',
-  'adapters/postgres/connect.ts: [attempt, delay',
   'adapters/redis/direct-client.ts: clients.map',
   'adapters/redis/transport/connection.ts: [accepted, connected]',
   'adapters/redis/transport/connection.ts: [connected, plain]',

@@ -137,3 +137,9 @@ for (const [what, nodes = {}, name, field, seconds] of cases)
     const found = noteLook({ ...groupOf({ nodes }), begunAt }).nodes[name]?.[field];
     assert.equal(typeof found === 'number' ? (now - found) / 1000 : found, seconds);
   });
+
+test('a probe that the controller delayed does not date the silence back to its start', () => {
+  const group = groupOf({ nodes: { ct100: { ...silent, ...known({ redisHeardAt: before(21) }) } } });
+  const nodes = group.nodes.map((node) => ({ ...node, redisAt: now }));
+  assert.equal(noteLook({ ...group, nodes, begunAt: before(20) }).nodes.ct100?.redisDownSince, before(4));
+});

@@ -8,10 +8,11 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { remoteText } from '../hosts/ssh/remote-text.ts';
 import { connectPostgres } from '../postgres/connect.ts';
 import { sqlStateOf } from '../postgres/sql-state.ts';
+import { Deadline } from '../time/deadline.ts';
 
 /** However many groups ask one database. */
 const mostConnections = 4;
-/** Neither a connection nor a query may take longer (ms). */
+/** Neither a connection nor a query may take longer (ms). The server gives up just before, and says why. */
 const limitMs = 5_000;
 /** Queries this close together (ms) share one question about the server's state. */
 const stateMs = 1_000;
@@ -44,19 +45,17 @@ export class PostgresPools {
 
   async #read(connection: string, query: string, inCluster: boolean): Promise<Reply<SignOfLife>> {
     const pool = this.#pool(connection, inCluster);
-    const client = await pool
-      .then((opened) => opened.connect())
-      .catch((cause: unknown) => {
-        this.#discard(connection, pool);
-        throw cause;
-      });
+    const client = await pool.then(clientOf).catch((cause: unknown) => {
+      this.#discard(connection, pool);
+      throw cause;
+    });
     let fault: Error | undefined;
     try {
       // First, so that the row is at least as new as this says.
       const state = await this.#stateOf(pool, client);
       if (state.hindrance !== undefined) this.#discard(connection, pool);
       await client.query('BEGIN READ ONLY');
-      await client.query(`SET LOCAL statement_timeout = ${limitMs}`);
+      await client.query(`SET LOCAL statement_timeout = ${limitMs - 200}`);
       // Extended: the server refuses a text with several statements, which could end the read-only transaction.
       const { rows } = await client.query({ text: query, rowMode: 'array', queryMode: 'extended' } as {
         text: string;
@@ -105,7 +104,6 @@ export class PostgresPools {
     const pool = new pg.Pool({
       ...config,
       max: mostConnections,
-      query_timeout: limitMs + 1_000,
       idleTimeoutMillis: 60_000,
       allowExitOnIdle: true,
     });
@@ -117,6 +115,14 @@ export class PostgresPools {
     pool.on('remove', () => pool.totalCount === 0 && onLost());
     return pool;
   }
+}
+
+async function clientOf(pool: Pool): Promise<PoolClient> {
+  const connecting = pool.connect();
+  const client = await new Deadline(limitMs).patient().race(connecting, undefined);
+  if (client !== undefined) return client;
+  connecting.then((unused) => unused.release()).catch(() => undefined);
+  throw new Error('timeout exceeded when trying to connect');
 }
 
 /** A pool that has ended would never answer those who still wait for a connection. */

@@ -1,10 +1,12 @@
 import type { Client, ClientConfig, Connection } from 'pg';
+import { Deadline } from '../time/deadline.ts';
 import { invalidString } from './connection-string.ts';
 import type { ConnectionParameters } from './protection.ts';
 
-/** A client that enforces require_auth and channel_binding=require, which node-postgres does not. */
+/** A client that enforces require_auth and channel_binding=require, which node-postgres does not. `ms`: its timeout. */
 export async function clientClassFor(
   given: ConnectionParameters,
+  ms: number,
   inCluster: boolean,
 ): Promise<typeof Client> {
   const { default: pg } = await import('pg');
@@ -12,6 +14,14 @@ export async function clientClassFor(
     constructor(config?: string | ClientConfig) {
       super(config);
       checkLogin(this.connection, given);
+      // The library's own timers would discard an answer that has arrived.
+      const failLater = (why: string) =>
+        new Deadline(ms).patient().onExpiry(() => this.connection.stream.destroy(new Error(why)));
+      const cancel = failLater('timeout expired');
+      this.connection.once('readyForQuery', cancel).once('end', cancel);
+      this.query = new Proxy(this.query, {
+        apply: (...call) => Reflect.apply(...call).finally(failLater('Query read timeout')),
+      });
       if (!inCluster) return;
       // The library fills these from the environment and .pgpass, even if they are given as empty.
       const { options, password = () => Promise.reject(invalidString('has no password.')) } = given;

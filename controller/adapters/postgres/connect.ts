@@ -1,6 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Client, ClientConfig } from 'pg';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { Deadline } from '../time/deadline.ts';
 import { clientClassFor } from './checked-login.ts';
 import { invalidString, mayBeMisread, parseConnectionString, tlsAttempts } from './connection-string.ts';
 import { type ConnectionParameters, requestedSslMode } from './protection.ts';
@@ -78,12 +78,10 @@ async function connect(
   { mustWrite = false, onlyReads = false, inCluster = false }: Purpose = {},
 ): Promise<Connection> {
   const common: Connection['config'] = {
-    Client: await clientClassFor(parameters, inCluster),
+    Client: await clientClassFor(parameters, limitMs, inCluster),
     application_name: parameters.fallback_application_name ?? 'understudy',
     ...Object.fromEntries(Object.entries(parameters).filter(([name]) => passedOn.includes(name))),
     database: parameters.dbname,
-    connectionTimeoutMillis: limitMs,
-    query_timeout: limitMs,
     enableChannelBinding: ['require', 'prefer'].includes(parameters.channel_binding ?? ''),
   };
   const servers = serversOf(parameters);
@@ -171,7 +169,7 @@ async function chooseServer(
     for (const open of openers) {
       const attempt = open();
       attempts.push(attempt);
-      if (isSettledBy(await Promise.race([attempt, delay(turnMs, undefined, { ref: false })]))) return chosen;
+      if (isSettledBy(await new Deadline(turnMs).patient().race(attempt, undefined))) return chosen;
     }
     for (const attempt of attempts)
       if ((chosen !== undefined && !mustWrite) || isSettledBy(await attempt)) break;

@@ -52,7 +52,6 @@ export class RedisNode implements Required<RedisNodePort> {
   #promotion: PromotionNotice | undefined;
   readonly #lastLook = new LastLook();
   readonly #commandTimeoutMs: number;
-  readonly #connectTimeoutMs: number;
   readonly #look: Look;
   readonly #writes: WriteTrial | undefined;
   readonly #guard: ResyncGuard;
@@ -84,7 +83,6 @@ export class RedisNode implements Required<RedisNodePort> {
       this.#controllers.read(connection, first, deadline),
     );
     this.#commandTimeoutMs = options.commandTimeoutMs ?? defaultTimeoutMs;
-    this.#connectTimeoutMs = options.connectTimeoutMs ?? defaultTimeoutMs;
     const { password, formerPasswords = [], username, isRotating = false } = options;
     this.#login = password === undefined ? undefined : new ReplicationLogin(username ?? '', password);
     this.password =
@@ -116,15 +114,13 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   async #observe(mayRecall: boolean): Promise<RedisView> {
-    const deadline = this.#held.roundTrip.deadline(
-      this.#connectTimeoutMs + this.#commandTimeoutMs,
-      connectTrips,
-    );
+    const floorMs = (this.#options.connectTimeoutMs ?? defaultTimeoutMs) + this.#commandTimeoutMs;
+    const deadline = this.#held.roundTrip.deadline(floorMs, connectTrips).patient();
     for (let attempt = 1; attempt <= 3; attempt += 1) {
       const opened = await this.#held.get(deadline);
       if (opened.kind === 'none') return opened.view;
       const timeoutMs = Math.min(this.#commandTimeoutMs + this.allowanceMs(), deadline.left);
-      // No time is left, because this controller was busy. Nothing was asked, so nothing is known about the server.
+      // The login took all the time. Nothing was asked, so nothing is known about the server.
       if (timeoutMs <= 0) return { state: 'silent' };
       const { connection } = opened;
       const { changes } = this.#look;
@@ -169,7 +165,7 @@ export class RedisNode implements Required<RedisNodePort> {
   /** The options for a further connection to the very server that was checked. Rejects if there is none. */
   async checkedOptions(): Promise<RedisNodeOptions> {
     const { host, tls } = this.#options;
-    const opened = await this.#held.get(this.#deadline(checkTimeoutMs));
+    const opened = await this.#held.get(this.#deadline(checkTimeoutMs).patient());
     if (opened.kind === 'none') throw new Error(`it ${redisTrouble(opened.view)}`);
     const secure = tls && { tls: { serverName: host, ...tls } };
     return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
@@ -181,15 +177,15 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   claim(epoch: number): Promise<Outcome> {
-    return this.#controllers.patiently(() => this.#claim.claim(epoch, this.#deadline()));
+    return this.#controllers.patiently(() => this.#claim.claim(epoch, this.#deadline().patient()));
   }
 
   /** The controllers' connections, ours included. Only a controller that `hasArrived` waits for a scan. */
   async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
-    const opened = await this.#claim.connected(this.#deadline());
+    const opened = await this.#claim.connected(this.#deadline().patient());
     if (opened.kind !== 'ready') return opened;
     const { connection } = opened;
-    const read = () => this.#controllers.read(connection, [], this.#deadline());
+    const read = () => this.#controllers.read(connection, [], this.#deadline().patient());
     if (hasArrived) this.#controllers.forgetUnlessRecent();
     const reply = await (hasArrived ? this.#controllers.patiently(read) : read());
     if (reply.kind !== 'done') return reply;
@@ -199,7 +195,7 @@ export class RedisNode implements Required<RedisNodePort> {
 
   async position(): Promise<Reply<ReplicationPosition>> {
     // After a timeout in a handover, this has to connect first.
-    const deadline = this.#held.roundTrip.deadline(this.#commandTimeoutMs, connectTrips + 1);
+    const deadline = this.#held.roundTrip.deadline(this.#commandTimeoutMs, connectTrips + 1).patient();
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
     const own: Command[] = [...positionQuestions, ['info', 'stats']];

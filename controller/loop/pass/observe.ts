@@ -4,6 +4,7 @@ import type {
   Observation,
   RedisView,
 } from '../../../reconcilers/facts/observation.ts';
+import { absentMs } from '../../../reconcilers/facts/time/watched-time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { LeaseTerms } from '../../ports/host.ts';
@@ -15,6 +16,10 @@ const graceForSilentMs = 20;
 
 /** One look in this many asks each Redis for everything. All nodes at once: their settings are compared with each other. */
 const completeEvery = 5;
+
+/** Answers are too old after an absence of this length (ms), or after a timeout that our delays stretched this far. */
+const oldAfterMs = { absence: 1_500, timeout: 5_000 };
+const mostAttempts = 3;
 
 /** Looks at every Redis and every host at the same time. One that was silent last time gets only a short time to answer. */
 export class Observer {
@@ -35,30 +40,35 @@ export class Observer {
 
   /**
    * `leases`: the leases that this look renews, by node. A timeout during the controller's own absence says nothing about a
-   * node, so that look is repeated once. Its `askedAt` is that of the repetition, which sent the last renewals.
+   * node, so that look is repeated, like one with old answers. `askedAt` is that of the last attempt and its renewals.
    */
   async observe(
     nodes: Iterable<GroupNode>,
     leases: ReadonlyMap<string, LeaseTerms> = new Map(),
   ): Promise<Observation> {
     const all = [...nodes];
-    const absentUntil = this.#absentUntil();
-    let seen = await this.#observeOnce(all, leases);
-    if (this.#absentUntil() > absentUntil && seen.nodes.some(hasTimedOut)) {
-      for (const look of this.#looks.values()) look.wasSilent = false;
-      seen = await this.#observeOnce(all, leases);
+    for (let attempt = 1; ; attempt += 1) {
+      // Reading the absences ends one that came before this probe.
+      this.#clock.absences?.();
+      const now = this.#clock.now();
+      const since = Math.min(now, ...this.#looks.values().map((look) => look.pendingSince ?? now));
+      const seen = await this.#observeOnce(all, leases);
+      const absences = this.#clock.absences?.() ?? [];
+      const isLate = seen.nodes.some(
+        ({ redis, host }) => redis.state === 'silent' || host.state === 'silent',
+      );
+      const isStretched = isLate && this.#clock.now() - now > oldAfterMs.timeout;
+      const isOld = isStretched || absentMs(absences, since, Infinity) > oldAfterMs.absence;
+      if (attempt === 1 && isLate && absentMs(absences, now, Infinity) > 0)
+        for (const look of this.#looks.values()) look.wasSilent = false;
+      else if (!isOld || attempt === mostAttempts)
+        return absences.length === 0 ? seen : { ...seen, absences };
     }
-    const absences = this.#clock.absences?.() ?? [];
-    return absences.length === 0 ? seen : { ...seen, absences };
   }
 
   /** Makes the next look a complete one. */
   forget(): void {
     this.#count = 0;
-  }
-
-  #absentUntil(): number {
-    return this.#clock.absences?.().at(-1)?.to ?? Number.NEGATIVE_INFINITY;
   }
 
   async #observeOnce(
@@ -107,7 +117,7 @@ export class Observer {
     const known = this.#looks.get(key) as Look<T> | undefined;
     const look = known ?? new Look<T>();
     if (known === undefined) this.#looks.set(key, look);
-    const answer = look.ask(begin);
+    const answer = look.ask(begin, this.#clock.now());
     if (!look.wasSilent) return answer;
     const grace = this.#clock.sleep(graceForSilentMs).then(() => look.silence);
     const first = await Promise.race([answer, grace]);
@@ -115,9 +125,6 @@ export class Observer {
     return first;
   }
 }
-
-const hasTimedOut = ({ redis, host }: NodeObservation): boolean =>
-  redis.state === 'silent' || host.state === 'silent';
 
 /**
  * Two addresses of the spec may lead to one server, such as 127.0.0.1 and localhost, or a node's own address and one that
@@ -144,10 +151,13 @@ class Look<T extends { readonly state: string }> {
   /** The last silent view, with its cause. */
   silence: T | { state: 'silent' } = { state: 'silent' };
   #pending: Promise<T> | undefined;
+  pendingSince: number | undefined;
 
-  ask(begin: () => Promise<T>): Promise<T> {
+  ask(begin: () => Promise<T>, now: number): Promise<T> {
+    this.pendingSince ??= now;
     this.#pending ??= begin().then((view) => {
       this.#pending = undefined;
+      this.pendingSince = undefined;
       this.wasSilent = view.state === 'silent';
       if (this.wasSilent) this.silence = view;
       return view;

@@ -22,6 +22,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test:all', 'controller/adapters/stores/file/full-disk'],
   ['test:all', 'controller/adapters/stores/kubernetes/{http-version,rotated-authority}'],
   ['test:all', 'controller/adapters/stores/postgres/**'],
+  ['test:all', 'controller/adapters/time/stalled-controller'],
   ['test:all', 'controller/serve/telemetry/metrics'],
   // These mostly wait for processes and timeouts.
   [
@@ -103,7 +104,7 @@ const slow: readonly string[] = [
   'controller/adapters/hosts/agent/{agent-fence,real-agents}',
   'controller/adapters/hosts/local/{append-only-proof,left-behind,local-host,redis-unit}',
   'controller/adapters/hosts/ssh/{distant-host,login-backoff,slow-login,ssh-fence,ssh-session}',
-  'controller/{conformance/local-host,adapters/redis/{distant-redis,late-orders}}',
+  'controller/{conformance/local-host,adapters/{redis/{distant-redis,late-orders},time/stalled-controller}}',
   'controller/adapters/{backup/{load-queue,schedule,verification},notify/{alertmanager,table-sink,transport}}',
   'controller/adapters/heartbeats/{postgres-idle-pools,postgres-pools,stalled-database}',
   'controller/adapters/stores/{file/state-dir,kubernetes/replica,postgres/{database-pair,slow-database}}',

@@ -64,7 +64,7 @@ export class NodeWitness {
 
   /** Never rejects; see `lookMs` for when it ends. */
   async look(terms: LeaseTerms | undefined): Promise<HostView> {
-    const deadline = this.#deadline();
+    const deadline = this.#deadline().patient();
     const askedAt = performance.now();
     const options = this.#options.lease;
     const renewal =
@@ -122,7 +122,9 @@ export class NodeWitness {
     const lease = renewal === undefined ? [] : this.#leaseWords(renewal);
     this.#wakesFence = false;
     const call = { verb: 'observe', words: [group, ...names, ...lease], limitSeconds: scriptSeconds };
-    const asked = await this.#commands.ask(call, deadline);
+    const asking = this.#commands.ask(call, deadline);
+    // The race keeps the deadline counting. A slow host may answer after it.
+    const asked = (await deadline.race(asking, undefined)) ?? (await asking);
     if ('state' in asked) return asked;
     const { ran, reply } = asked;
     if (ran.kind === 'lost') return { state: 'silent', detail: ran.detail };

@@ -80,7 +80,7 @@ export class Connection implements Wire {
    */
   static async open(options: ConnectionTerms, predecessor?: ClientIdentity): Promise<Opened> {
     const connection = new Connection(options);
-    const deadline = new Deadline(longestLoginMs(options));
+    const deadline = loginDeadline(options);
     const outcome = await connection.#connect(deadline);
     if (outcome === 'connected') return connection.#logIn(predecessor, deadline);
     connection.close();
@@ -98,7 +98,7 @@ export class Connection implements Wire {
   static async once(options: ConnectionTerms, commands: readonly Command[]): Promise<Answers> {
     const connection = new Connection(options);
     try {
-      const outcome = await connection.#connect(new Deadline(longestLoginMs(options)));
+      const outcome = await connection.#connect(loginDeadline(options));
       if (outcome !== 'connected') return { kind: 'notSent' };
       const login = authentication(options);
       const reply = await connection.run(
@@ -141,23 +141,18 @@ export class Connection implements Wire {
     // Every command passes here and is written at once, so after this check nothing is sent.
     if (!this.isOpen || timeoutMs <= 0) return Promise.resolve({ kind: 'notSent' });
     const { promise, resolve } = Promise.withResolvers<Answers>();
-    const timer = setTimeout(() => {
+    const sentAt = performance.now();
+    void this.#send(commands).then((results) => {
+      cancel();
+      const reply = this.#read(results);
+      if (reply.kind === 'answered') this.#options.roundTrip.noteReply(performance.now() - sentAt);
+      resolve(reply);
+    });
+    // The server's time begins with the write.
+    const cancel = new Deadline(timeoutMs).onExpiry(() => {
       this.close();
       resolve({ kind: 'late' });
-    }, timeoutMs);
-    const sentAt = performance.now();
-    this.#send(commands).then(
-      (results) => {
-        clearTimeout(timer);
-        const reply = this.#read(results);
-        if (reply.kind === 'answered') this.#options.roundTrip.noteReply(performance.now() - sentAt);
-        resolve(reply);
-      },
-      () => {
-        clearTimeout(timer);
-        resolve({ kind: 'lost' });
-      },
-    );
+    });
     if (this.trailing !== undefined) void this.#send(this.trailing);
     this.trailing = undefined;
     return promise;
@@ -195,16 +190,13 @@ export class Connection implements Wire {
   async #connect(deadline: Deadline): Promise<Settled> {
     const { roundTrip, secure, connectTimeoutMs = defaultTimeoutMs } = this.#options;
     const begunAt = performance.now();
-    const accepted = new Promise<'accepted'>((resolve) =>
-      this.#tcp.once('connect', () => resolve('accepted')),
-    );
+    const accepted = new Promise<void>((resolve) => this.#tcp.once('connect', resolve));
     const connected = this.#redis.connect().then(
       () => 'connected' as const,
       () => 'failed' as const,
     );
-    const tcp = await roundTrip
-      .deadline(connectTimeoutMs, 1)
-      .race(Promise.race([accepted, connected]), 'late' as const);
+    const handshake = roundTrip.deadline(connectTimeoutMs, 1).patient();
+    const tcp = await handshake.race(Promise.race([accepted, connected]), 'late' as const);
     if (tcp === 'late' || tcp === 'failed') return tcp;
     const acceptedAt = performance.now();
     roundTrip.noteHandshake(acceptedAt - begunAt);
@@ -216,7 +208,7 @@ export class Connection implements Wire {
 
   /** `plain`: TLS was not established when it was `due`, and the server answers without TLS. */
   async #secured(connected: Promise<Settled>, due: Deadline, deadline: Deadline): Promise<Settled> {
-    const soon = await due.race(connected, 'late' as const);
+    const soon = await due.patient().race(connected, 'late' as const);
     if (soon !== 'late') return soon;
     const given = new AbortController();
     const plain: Promise<Settled> = answersPlainly(this.#options, given.signal).then((yes) =>
@@ -296,8 +288,8 @@ export class Connection implements Wire {
  * A server that has accepted the connection gets the time of the longest round trip, since behind a proxy the TCP handshake
  * says nothing about the distance. A caller with less time leaves the login to go on, and a later call uses it.
  */
-const longestLoginMs = ({ connectTimeoutMs = defaultTimeoutMs }: RedisNodeOptions): number =>
-  connectTimeoutMs + connectTrips * supportedRoundTripMs;
+const loginDeadline = ({ connectTimeoutMs = defaultTimeoutMs }: RedisNodeOptions): Deadline =>
+  new Deadline(connectTimeoutMs + connectTrips * supportedRoundTripMs).patient();
 
 export const garbledView: NoAnswer = {
   state: 'unusable',
@@ -349,7 +341,7 @@ function identityOf(answer: Answer | undefined): ClientIdentity {
   };
 }
 
-/** We log in ourselves: ioredis would keep the password in its options and print warnings. */
+/** We log in ourselves, under our own deadline: ioredis would keep the password in its options and print warnings. */
 function ioredisOptions(options: ConnectionTerms) {
   const { host, port, secure } = options;
   return {
@@ -358,7 +350,7 @@ function ioredisOptions(options: ConnectionTerms) {
     // The flat replies that every version since 6.0 gives.
     protocol: 2 as const,
     lazyConnect: true,
-    connectTimeout: longestLoginMs(options),
+    connectTimeout: 0,
     retryStrategy: () => null,
     maxRetriesPerRequest: 0,
     autoResendUnfulfilledCommands: false,

@@ -1,14 +1,15 @@
 import { connect } from 'node:net';
 import type { Endpoint } from '../../../ports/redis-node.ts';
+import { Deadline } from '../../time/deadline.ts';
 
 const limitMs = 1_000;
 
 /** Whether a TCP connection from this machine to the address opens within a second. */
 export function acceptsConnection({ host, port }: Endpoint): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
-  const socket = connect({ host, port, timeout: limitMs }, () => resolve(true));
-  socket.on('error', () => resolve(false)).on('timeout', () => resolve(false));
-  return promise.finally(() => socket.destroy());
+  const socket = connect({ host, port }, () => resolve(true)).on('error', () => resolve(false));
+  const isAccepted = new Deadline(limitMs).patient().race(promise, false);
+  return isAccepted.finally(() => socket.destroy());
 }
 
 const pings = 5;

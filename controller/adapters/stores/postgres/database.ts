@@ -5,6 +5,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { connectPostgres } from '../../postgres/connect.ts';
 import { mayHaveCommitted, sqlStateOf } from '../../postgres/sql-state.ts';
 import { resolveSecret } from '../../secrets/resolve-secret.ts';
+import { Deadline } from '../../time/deadline.ts';
 
 /** A statement that failed. Unless `isUnknown`, it had no effect. */
 export class DatabaseFault extends UnderstudyError {
@@ -63,20 +64,18 @@ export class Database {
   /** The rows of the last statement. Rejects with DatabaseFault within `limitMs`, which includes the wait for its turn. */
   run<Row>(statement: Statement, limitMs: number = this.#limitMs): Promise<readonly Row[]> {
     const { promise, resolve, reject } = Promise.withResolvers<readonly Row[]>();
-    const call = { isSent: false, isOver: false };
-    const timer = setTimeout(() => {
-      call.isOver = true;
-      const why = `no answer within ${Number((limitMs / 1000).toFixed(1))} s`;
-      reject(new DatabaseFault(why, { isUnknown: call.isSent }));
-    }, limitMs);
+    const deadline = new Deadline(limitMs);
+    let isSent = false;
+    const why = `no answer within ${Number((limitMs / 1000).toFixed(1))} s`;
+    const cancel = deadline.onExpiry(() => reject(new DatabaseFault(why, { isUnknown: isSent })));
     const inTurn = async (): Promise<readonly Row[]> => {
-      const client = call.isOver ? undefined : await this.#connected();
-      if (client === undefined || call.isOver) return [];
-      call.isSent = true;
+      const client = deadline.left <= 1 ? undefined : await this.#connected();
+      if (client === undefined || deadline.left <= 1) throw new DatabaseFault(why);
+      isSent = true;
       return this.#send<Row>(client, statement);
     };
     this.#queue.add(inTurn).then(resolve, reject);
-    return promise.finally(() => clearTimeout(timer));
+    return promise.finally(cancel);
   }
 
   close(): void {

@@ -170,15 +170,15 @@ test('a server that repeats the password in its error does not bring it into the
   assert.ok(!view.detail.includes('much-too-secret'));
 });
 
-test('a look for which this process had no time says that the server is silent, not that it closes connections', async (t) => {
+test('a probe for which this process had no time is sent late, and answered', async (t) => {
   const server = await started(t);
-  const one = node(t, server.address, { connectTimeoutMs: 500, commandTimeoutMs: 10 });
+  const one = node(t, server.address, { connectTimeoutMs: 10, commandTimeoutMs: 500 });
   await until('a look is quick enough', async () => (await one.observe()).state === 'answers');
   const overMs = 520 + (one.allowanceMs() / commandTrips) * connectTrips;
   const look = one.observe();
   // Busy with other groups until the time for this look is over.
   for (const begun = performance.now(); performance.now() - begun < overMs; );
-  assert.deepEqual(await look, { state: 'silent' });
+  assert.equal((await look).state, 'answers');
 });
 
 test('what does not speak the Redis protocol, or closes at once, cannot be used', async (t) => {

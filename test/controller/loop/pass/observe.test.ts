@@ -106,11 +106,58 @@ test('a silent node whose answer misses the short wait asks for another pass, an
 test('a look that timed out while the controller was absent is repeated, with its full time', async () => {
   const { node, asked, answer } = slowNode('a');
   const absences: { from: number; to: number }[] = [];
-  const look = new Observer({ ...atOnce, absences: () => [...absences] }).observe([node]);
+  const look = new Observer({
+    ...atOnce,
+    now: () => absences[0]?.to ?? 0,
+    absences: () => [...absences],
+  }).observe([node]);
   absences.push({ from: 0, to: 4_000 });
   answer({ state: 'silent' });
   await turn();
   answer({ state: 'loading' });
   const seen = await look;
   assert.deepEqual([asked(), seen.nodes[0]?.redis.state, seen.absences], [2, 'loading', absences]);
+});
+
+/** An observer whose clock moves only while the controller is absent. */
+function stallingObserver() {
+  const absences: { from: number; to: number }[] = [];
+  const now = (): number => absences.at(-1)?.to ?? 0;
+  return {
+    observer: new Observer({ now, sleep: () => turn(), absences: () => [...absences] }),
+    stall: (ms: number) => absences.push({ from: now(), to: now() + ms }),
+  };
+}
+
+for (const [stalls, probes] of [
+  [[800], 1],
+  [[4_000, 0], 2],
+  [[4_000, 4_000, 4_000], 3],
+] as const)
+  test(`answers that waited for ${stalls.join(', ')} ms end the observation with probe ${probes}`, async () => {
+    const { node, asked, answer } = slowNode('a');
+    const { observer, stall } = stallingObserver();
+    const seen = observer.observe([node]);
+    for (const ms of stalls) {
+      stall(ms);
+      answer({ state: 'loading' });
+      await turn();
+    }
+    await seen;
+    assert.equal(asked(), probes);
+  });
+
+test('the answer to a probe from before an absence does not serve a pass after it', async () => {
+  const { node, answer } = slowNode('a');
+  const { observer, stall } = stallingObserver();
+  const first = observer.observe([node]);
+  answer({ state: 'silent' });
+  await first;
+  await observer.observe([node]);
+  stall(60_000);
+  const seen = observer.observe([node]);
+  answer({ state: 'refused' });
+  await turn();
+  answer({ state: 'loading' });
+  assert.equal((await seen).nodes[0]?.redis.state, 'loading');
 });

@@ -68,7 +68,7 @@ async function logIn(
   const serverHostKey = hostKeyAlgorithms(keys.accepted);
   if (serverHostKey.length === 0) return unusable(unknownHost(login, keys.hasAuthority));
   let refusal: string | undefined;
-  const deadline = new Deadline(limits.loginMs);
+  const deadline = new Deadline(limits.loginMs).patient();
   const methods = [
     ...(privateKey === undefined ? [] : ['publickey' as const]),
     ...(agent === undefined ? [] : ['agent' as const]),
@@ -98,7 +98,7 @@ async function logIn(
         .then((maySend) => next(((maySend && methods.shift()) || false) as 'publickey'))
         .catch(() => socket.destroy());
     },
-    readyTimeout: limits.loginMs,
+    readyTimeout: 0,
     // Just above the default probe period, so that a host that answers its probes needs none.
     keepaliveInterval: keepaliveMs + 50,
     // sshd answers none while PAM opens the session. After that, SshSession notices a dead host much sooner.
@@ -118,7 +118,7 @@ async function logIn(
     limits.roundTrip.noteHandshake((exchangedAt - begunAt) / keyExchangeTrips);
   });
   try {
-    await connecting;
+    if ((await deadline.race(connecting, 'late')) === 'late') throw new Error('the login timed out');
     const isServed = await deadline.race(untilServed(ssh), false);
     if (!isServed || socket.destroyed) throw new Error('the login was accepted, but no session followed');
     postponeKeepalives(ssh, socket);
@@ -159,9 +159,9 @@ function connectWithin({ host, port, lookup }: SshLogin, limitMs: number): Socke
     keepAlive: true,
     keepAliveInitialDelay: keepaliveMs,
   });
-  const timer = setTimeout(() => socket.destroy(new Error('the connection timed out')), limitMs);
-  for (const event of ['connect', 'close']) socket.once(event, () => clearTimeout(timer));
-  return socket;
+  const deadline = new Deadline(limitMs).patient();
+  const cancel = deadline.onExpiry(() => socket.destroy(new Error('the connection timed out')));
+  return socket.once('connect', cancel).once('close', cancel);
 }
 
 /**
