@@ -206,7 +206,7 @@ for (const isNew of [false, true])
   test(`${isNew ? 'a new' : 'an edited'} group is never Ready with a setting that times out and is then refused`, async () => {
     let seen = await (await withEditedSetting()).situation();
     if (isNew) seen = { ...seen, status: {}, memory: emptyMemory };
-    const timeout = { kind: 'unknown', message: 'timed out' } as const;
+    const timeout = { kind: 'unknown', reason: 'OutcomeUnknown', message: 'timed out' } as const;
     const refusal = { kind: 'refused', reason: 'InvalidSetting', message: 'ERR no' } as const;
     const reasons = [timeout, refusal, refusal].map((outcome) => {
       let { status, memory, actions, epoch } = reconcile(seen);
