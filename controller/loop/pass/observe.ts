@@ -51,7 +51,7 @@ export class Observer {
       // Reading the absences ends one that came before this probe.
       this.#clock.absences?.();
       const now = this.#clock.now();
-      const since = Math.min(now, ...this.#looks.values().map((look) => look.pendingSince ?? now));
+      const since = Math.min(now, ...Array.from(this.#looks.values(), (look) => look.pendingSince ?? now));
       const seen = await this.#observeOnce(all, leases);
       const absences = this.#clock.absences?.() ?? [];
       const isLate = seen.nodes.some(
