@@ -29,6 +29,7 @@ import { benchWarm } from './lab/warm.ts';
 import { benchPacemaker, causes } from './pacemaker/downtime.ts';
 import { benchIdle } from './pacemaker/idle.ts';
 import { resultTable } from './result-table.ts';
+import { type Fault, faults } from './scale/real/real-pairs.ts';
 import { benchScale } from './scale/scale.ts';
 import { type DataSet, shapes } from './sizes/data-set.ts';
 import { benchSizes, type Measure, measures } from './sizes/sizes.ts';
@@ -50,6 +51,9 @@ interface ScaleFlags {
   rounds: number;
   growth: boolean;
   atRest?: boolean;
+  real: boolean;
+  fault: Fault;
+  after?: number[];
   profiles?: string;
   json?: boolean;
 }
@@ -195,7 +199,7 @@ function program(): Command {
   bench
     .command('scale')
     .description(
-      'what many groups in a cluster cost beside a Sentinel, on a real API server with played nodes',
+      'what many groups in a cluster cost beside a Sentinel, on a real API server with simulated or real nodes',
     )
     .option('--groups <number>', 'how many at the end; tenths of it before', positiveInteger, 1_000)
     .option('--seconds <number>', 'how long to watch the steady state', positiveInteger, 30)
@@ -203,13 +207,22 @@ function program(): Command {
     .option('--probe-ms <number>', 'how often each is looked at', positiveInteger, 1_000)
     .option('--fail <number>', 'how many primaries die at once', positiveInteger, 50)
     .option('--rounds <number>', 'how often they do', positiveInteger, 3)
+    .option(
+      '--real',
+      'real pairs beside three Sentinels; a third fail at once, and again with a quarter of a core',
+      false,
+    )
+    .addOption(new Option('--fault <kind>', 'how real primaries fail').choices(faults).default('freeze'))
+    .option('--after <numbers>', 'measure these numbers of groups first, such as 30,100', (text) =>
+      text.split(',').map((one) => positiveInteger(one)),
+    )
     .option('--no-growth', 'without the tenths')
     .option('--at-rest', 'only what they cost while nothing happens: no tenths, no deaths')
     .option('--profiles <folder>', 'leave profiles of the controller there')
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: ScaleFlags) => {
       const atRest = flags.atRest === true;
-      const growth = flags.growth && !atRest;
+      const growth = flags.growth && !atRest && !flags.real;
       const result = await benchScale({
         ...flags,
         atRest,

@@ -14,11 +14,13 @@ process.on('message', (message: ToController) => {
     if (message.file === undefined) profile.start();
     else profile.stop(message.file);
   } else {
-    const { kind: _kind, ...terms } = message;
-    const options = { ...terms, leaseNamespace: terms.namespace };
+    const { kind: _kind, real, namespace, ...terms } = message;
+    const options = { ...terms, leaseNamespace: namespace };
     const over = (connect: ConnectGroup): ConnectGroup => hosts.over(connect);
     // The channel to the parent would keep it from ending.
-    void runInKubernetes({ ...options, logLevel: 'info', over }).finally(() => process.disconnect());
+    void runInKubernetes({ ...options, logLevel: 'info', ...(!real && { namespace, over }) }).finally(() =>
+      process.disconnect(),
+    );
   }
 });
 process.on('disconnect', () => process.exit());

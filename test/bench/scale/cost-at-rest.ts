@@ -13,6 +13,7 @@ export interface CostAtRest {
   readonly timesSentinel: number | undefined;
   /** The memory of all controllers. */
   readonly rssMb: number;
+  readonly sentinelRssMb?: number | undefined;
 }
 
 interface Processes {
@@ -73,6 +74,7 @@ async function oneRound(
     sentinelCpuPercent: sentinelCpu && rounded(sentinelCpu * percent),
     timesSentinel: ratioOf(cpu, sentinelCpu),
     rssMb: rounded(rssMb),
+    sentinelRssMb: sentinel && sentinelCpu && rounded(residentMb(sentinel)),
   };
 }
 

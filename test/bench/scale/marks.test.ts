@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { costOnRecord } from './cost-on-record.ts';
-import { costAboveRecord, missedMarks } from './marks.ts';
+import { costAboveRecord, missedBesideSentinel, missedGrowth, missedMarks } from './marks.ts';
 import type { ScaleStep } from './scale-stage.ts';
 
 const { groups, probeMs, timesSentinel } = costOnRecord;
@@ -50,4 +50,34 @@ test('groups at rest may refresh the time of their last check, and write nothing
       api: { checkWrites: 2, client: { ...none, writes }, server: { ...none, writes } },
     });
   assert.deepEqual([missed(2).length, missed(2.5).length], [0, 1]);
+});
+
+test('a mass failure must end in full, no later than under Sentinel, with the Lease and without a question', () => {
+  const sentinelMassFailure = { failed: 3, promoted: 3, promotionMs: { p50: 6, p99: 7, worst: 7 } };
+  const fine = {
+    ...sentinelMassFailure,
+    questions: 0,
+    blocked: {},
+    leaseLosses: 0,
+    cpuPercent: 1,
+    peakMb: 1,
+  };
+  const later = { promotionMs: { p50: 6, p99: 8, worst: 8 } };
+  const misses = (name: string) =>
+    [{}, { promoted: 2 }, { questions: 1 }, { leaseLosses: 1 }, later].map(
+      (change) =>
+        missedBesideSentinel({
+          ...good,
+          timesSentinel: 6,
+          sentinelMassFailure,
+          [name]: { ...fine, ...change },
+        }).length,
+    );
+  assert.deepEqual(misses('massFailure'), [0, 1, 1, 1, 1]);
+  assert.deepEqual(misses('throttledMassFailure'), [0, 1, 1, 1, 0]);
+});
+
+test('a cost that grows faster than the groups is a miss', () => {
+  const more = { ...good, groups: groups * 3, cpuPercent: 16, rssMb: 300 };
+  assert.deepEqual(missedGrowth([good, more]), ['cpuPercent grows faster than the groups from 100 to 300']);
 });

@@ -22,7 +22,7 @@ export function costAboveRecord({ groups, timesSentinel }: ScaleStep, probeMs: n
 
 /** Every other figure that is too high for a quiet machine, a sentence each. */
 export function missedMarks(step: ScaleStep): string[] {
-  const { groups, cpuPercent, rssMb, promotionMs, actions, changes, api } = step;
+  const { groups, cpuPercent, rssMb, promotionMs, actions, changes = 0, api } = step;
   const missed: string[] = [];
   // The server is asked a moment later, so its count may include a refresh that the client's lacks.
   const writes = api.client.writes - api.checkWrites + (api.checkWrites > 0 ? 0 : api.server.writes);
@@ -38,4 +38,39 @@ export function missedMarks(step: ScaleStep): string[] {
       `a failover among ${groups} groups takes ${promotionMs.p99} ms (p99), more than ${mostPromotionMs} ms`,
     );
   return missed;
+}
+
+/** From this many real groups on, the controller may cost so many times one Sentinel of a quorum. */
+const realMark = { groups: 100, timesSentinel: 6 };
+
+/** The marks for real pairs. */
+export function missedBesideSentinel(step: ScaleStep): string[] {
+  const { groups, timesSentinel, massFailure, sentinelMassFailure, throttledMassFailure } = step;
+  const missed: string[] = [];
+  if (timesSentinel === undefined) missed.push('the Sentinel has failed, so nothing can be compared');
+  else if (groups >= realMark.groups && timesSentinel > realMark.timesSentinel)
+    missed.push(
+      `${groups} groups at rest cost ${timesSentinel} times one Sentinel, more than ${realMark.timesSentinel}`,
+    );
+  const [own, theirs] = [massFailure?.promotionMs?.worst, sentinelMassFailure?.promotionMs?.worst];
+  if (own !== undefined && theirs !== undefined && own > theirs)
+    missed.push(`the last promotion took ${own} ms, and Sentinel's ${theirs} ms`);
+  for (const [name, failure] of Object.entries({ massFailure, throttledMassFailure })) {
+    if (failure === undefined) continue;
+    const { failed, promoted, questions, leaseLosses } = failure;
+    if (promoted < failed) missed.push(`${name}: only ${promoted} of ${failed} standbys were promoted`);
+    if (questions > 0) missed.push(`${name}: ${questions} groups asked for a person`);
+    if (leaseLosses > 0) missed.push(`${name}: the Lease was lost ${leaseLosses} times`);
+  }
+  return missed;
+}
+
+/** CPU time and memory must grow no faster than the groups. */
+export function missedGrowth(steps: readonly ScaleStep[]): string[] {
+  return steps.flatMap((step, at) => {
+    const before = steps[at - 1] ?? step;
+    return (['cpuPercent', 'rssMb'] as const)
+      .filter((figure) => step[figure] / step.groups > before[figure] / before.groups)
+      .map((figure) => `${figure} grows faster than the groups from ${before.groups} to ${step.groups}`);
+  });
 }

@@ -27,7 +27,7 @@ export class ReferenceSentinel {
     const sentinel = new ReferenceSentinel(
       await RedisServer.start({ password: '', mode: 'sentinel', config }),
     );
-    await sentinel.#untilAllAreUp(pairs.length);
+    await untilAllAreUp(sentinel.#process, pairs.length);
     return sentinel;
   }
 
@@ -40,14 +40,14 @@ export class ReferenceSentinel {
   stop(): Promise<void> {
     return this.#process.stop();
   }
+}
 
-  async #untilAllAreUp(count: number): Promise<void> {
-    const admin = await this.#process.admin();
-    await until(`Sentinel to find ${count} primaries up`, async () => {
-      // master0:name=group-0000,status=ok,address=127.0.0.1:6379,slaves=1,sentinels=1
-      const up = (await admin.info('sentinel')).match(/status=ok,\S*slaves=1,/g);
-      return up?.length === count;
-    });
-    admin.disconnect();
-  }
+export async function untilAllAreUp(sentinel: RedisServer, count: number): Promise<void> {
+  const admin = await sentinel.admin();
+  await until(`Sentinel to find ${count} primaries up`, async () => {
+    // master0:name=group-0000,status=ok,address=127.0.0.1:6379,slaves=1,sentinels=1
+    const up = (await admin.info('sentinel')).match(/status=ok,\S*slaves=1,/g);
+    return up?.length === count;
+  });
+  admin.disconnect();
 }

@@ -1,4 +1,5 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import type { Pair } from './real/real-pairs.ts';
 
 export const botUnits = ['bot-equity.service', 'bot-crypto.service'];
 export const redisUnit = 'redis-server.service';
@@ -36,6 +37,36 @@ export function scaleGroup(
       },
       ssh: { privateKeyFrom: source('privateKey'), knownHostsFrom: source('knownHosts') },
       units: botUnits.map((name) => ({ name })),
+    },
+  };
+}
+
+/** How long both the controller and Sentinel wait for a real primary that has failed. */
+export const timeoutSeconds = 5;
+
+/** A group of real servers, without hosts or programs, as in the Redis chart. */
+export function realGroup(pair: number, { a, b }: Pair, shards: number): object {
+  return {
+    apiVersion: 'understudy.dev/v1alpha1',
+    kind: 'FailoverGroup' satisfies FailoverGroup['kind'],
+    metadata: { name: groupName(pair), labels: { shard: String(pair % shards) } },
+    spec: {
+      primary: 'a',
+      nodes: [
+        { name: 'a', redis: a.endpoint },
+        { name: 'b', redis: b.endpoint },
+      ],
+      redis: {
+        auth: { passwordFrom: { secret: { name: secretName, key: 'password' } } },
+        configRewrite: 'Always',
+        config: { maxmemory: '512mb' },
+      },
+      failover: {
+        fencing: 'BestEffort',
+        unreachableAfterSeconds: timeoutSeconds,
+        stoppedGraceSeconds: timeoutSeconds,
+      },
+      divergedData: { policy: 'Discard' },
     },
   };
 }

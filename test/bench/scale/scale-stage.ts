@@ -11,22 +11,33 @@ import { type CostAtRest, costAtRest } from './cost-at-rest.ts';
 import { type Deaths, measureDeaths } from './deaths.ts';
 import { controllerFigures } from './figures.ts';
 import { ControllerUnderLoad, WorldProcess } from './played-processes.ts';
+import { type MassFailure, massFailure, throttle } from './real/mass-failure.ts';
+import { type Fault, type Promotions, RealPairs } from './real/real-pairs.ts';
+import { SentinelQuorum } from './real/sentinel-quorum.ts';
 import { ReferenceSentinel } from './reference-sentinel.ts';
-import { scaleGroup, secretName } from './scale-group.ts';
+import { realGroup, scaleGroup, secretName } from './scale-group.ts';
 
 /** What so many converged groups cost, and how fast they fail over: without the deaths when only the rest was asked for. */
-export interface ScaleStep extends AtRest, Partial<Deaths> {
+export interface ScaleStep extends AtRest, Partial<Deaths>, Partial<MassFailures> {
   readonly groups: number;
   /** From the start of the controller until all was recorded and nothing was left to do. */
   readonly settledSeconds: number;
 }
 
+/** A third of the real primaries fail at once. */
+interface MassFailures {
+  readonly massFailure: MassFailure;
+  readonly sentinelMassFailure: Promotions;
+  /** Each controller has a quarter of a core. */
+  readonly throttledMassFailure: MassFailure;
+}
+
 interface AtRest extends CostAtRest {
   readonly seconds: number;
   readonly passesPerSecond: number;
-  /** Actions of the controller while nothing happened, and commands to the nodes that change something. */
+  /** Actions of the controller while nothing happened, and commands to simulated nodes that change something. */
   readonly actions: number;
-  readonly changes: number;
+  readonly changes?: number;
   readonly api: ApiRates;
 }
 
@@ -40,6 +51,9 @@ export interface ScaleOptions {
   readonly rounds: number;
   /** No primary dies. */
   readonly atRest: boolean;
+  /** Real pairs, each in a namespace of its own. */
+  readonly real: boolean;
+  readonly fault: Fault;
   readonly contest: Contest;
   readonly progress: (line: string) => void;
   /** A folder for the log and the profiles of the controller: of its start, the steady state and the failures. */
@@ -53,12 +67,14 @@ const scrapeMs = 15_000;
 const calmMs = 3_000;
 const creationsAtOnce = 20;
 
-/** So many groups in a namespace of their own, their nodes, and their controllers. */
+/** So many groups with their nodes and controllers. */
 export class ScaleStage {
   readonly #server: ApiServer;
   readonly #options: ScaleOptions;
   readonly #access: KubeAccess;
   readonly #world = new WorldProcess();
+  readonly #pairs = new RealPairs();
+  readonly #quorum = new SentinelQuorum();
   readonly #controllers: readonly ControllerUnderLoad[];
   readonly #log: string;
   readonly #https: string[] = [];
@@ -79,24 +95,53 @@ export class ScaleStage {
   }
 
   async measure(): Promise<ScaleStep> {
-    const { groups, progress, atRest } = this.#options;
+    const { groups, progress, atRest, real, contest } = this.#options;
     progress(`${groups} groups: made`);
-    await this.#makeGroups();
+    this.#namespace = await this.#server.createNamespace('scale');
+    await (real ? this.#makeRealGroups() : this.#makeGroups());
     const begun = performance.now();
     await this.#start();
     await this.#profiled('start', () => this.#settled(groups));
     const settledSeconds = rounded((performance.now() - begun) / 1_000);
     progress(`${groups} groups: settled after ${settledSeconds} s`);
+    if (real) await contest.attempt('sentinel', () => this.#quorum.start(groups));
     const steady = await this.#profiled('steady', () => this.#steady());
-    const deaths = atRest
-      ? {}
-      : await this.#profiled('failures', () => measureDeaths(this.#world, this.#options));
-    return { groups, ...steady, ...deaths, settledSeconds };
+    const step = { groups, ...steady, settledSeconds };
+    if (atRest) return step;
+    if (real) return { ...step, ...(await this.#massFailures()) };
+    return {
+      ...step,
+      ...(await this.#profiled('failures', () => measureDeaths(this.#world, this.#options))),
+    };
+  }
+
+  async #massFailures(): Promise<Partial<MassFailures>> {
+    const { groups, fault, contest, progress } = this.#options;
+    const fail = (third: 0 | 1) => massFailure(this.#controllers, () => this.#pairs.fail(third, fault));
+    const own = await this.#profiled('failures', () => fail(0));
+    progress(`mass failure: ${JSON.stringify(own)}`);
+    await this.#pairs.heal();
+    await this.#settled(groups);
+    const sentinels = await contest.attempt('sentinel', () => this.#quorum.nodes.fail(0, fault));
+    progress(`mass failure under Sentinel: ${JSON.stringify(sentinels)}`);
+    await this.#quorum.stop();
+    const releases = this.#controllers.map((controller) => throttle(controller, 0.25));
+    try {
+      const throttled = await fail(1);
+      progress(`mass failure with a quarter of a core: ${JSON.stringify(throttled)}`);
+      return {
+        massFailure: own,
+        ...(sentinels && { sentinelMassFailure: sentinels }),
+        throttledMassFailure: throttled,
+      };
+    } finally {
+      for (const release of releases) release();
+    }
   }
 
   async #start(): Promise<void> {
-    const { probeMs, shards } = this.#options;
-    const terms = { kubeconfig: this.#server.kubeconfig, namespace: this.#namespace, probeMs };
+    const { probeMs, shards, real } = this.#options;
+    const terms = { kubeconfig: this.#server.kubeconfig, namespace: this.#namespace, probeMs, real };
     for (const [shard, controller] of this.#controllers.entries()) {
       const http = `127.0.0.1:${await freePort()}`;
       this.#https.push(http);
@@ -120,12 +165,28 @@ export class ScaleStage {
   async tearDown(): Promise<void> {
     clearInterval(this.#scraping);
     await Promise.all(this.#controllers.map((controller) => controller.stop()));
-    await this.#world.stop();
+    await Promise.all([this.#world.stop(), this.#pairs.stop(), this.#quorum.stop()]);
+  }
+
+  async #makeRealGroups(): Promise<void> {
+    const { groups, shards } = this.#options;
+    await this.#pairs.start(groups);
+    for (const [at, pair] of this.#pairs.pairs.entries()) {
+      const name = `team-${at}`;
+      await this.#create('/api/v1/namespaces', { metadata: { name } });
+      await this.#create(`/api/v1/namespaces/${name}/secrets`, {
+        metadata: { name: secretName },
+        stringData: { password: pair.a.password },
+      });
+      await this.#create(
+        `/apis/understudy.dev/v1alpha1/namespaces/${name}/failovergroups`,
+        realGroup(at, pair, shards),
+      );
+    }
   }
 
   async #makeGroups(): Promise<void> {
     const password = this.#password;
-    this.#namespace = await this.#server.createNamespace('scale');
     const { ports } = await this.#world.ask(
       { kind: 'play', pairs: this.#options.groups, password },
       'playing',
@@ -175,15 +236,19 @@ export class ScaleStage {
   }
 
   async #steady(): Promise<AtRest> {
-    const sentinel = await this.#options.contest.attempt('sentinel', () =>
-      ReferenceSentinel.watch(this.#ports, this.#password),
-    );
+    const { real, contest } = this.#options;
+    const sentinel = real
+      ? undefined
+      : await contest.attempt('sentinel', () => ReferenceSentinel.watch(this.#ports, this.#password));
     try {
       const before = await this.#figures();
       const { changes } = await this.#world.ask({ kind: 'count' }, 'counted');
       // What telling the figures costs is over before it is counted.
       await delay(200);
-      const processes = { controllers: this.#controllers.map(({ pid }) => pid), sentinel: sentinel?.pid };
+      const processes = {
+        controllers: this.#controllers.map(({ pid }) => pid),
+        sentinel: (sentinel ?? this.#quorum).pid,
+      };
       const cost = await costAtRest(processes, this.#options.seconds, this.#options.contest);
       const after = await this.#figures();
       const counted = await this.#world.ask({ kind: 'count' }, 'counted');
@@ -193,7 +258,7 @@ export class ScaleStage {
         ...cost,
         passesPerSecond: rounded((after.passes - before.passes) / seconds),
         actions: after.actions - before.actions,
-        changes: counted.changes - changes,
+        ...(!real && { changes: counted.changes - changes }),
         api: apiRates(before, after),
       };
     } finally {

@@ -17,6 +17,8 @@ export interface ControllerStart {
   readonly kind: 'start';
   readonly kubeconfig: string;
   readonly namespace: string;
+  /** The servers are real, have no hosts, and are in other namespaces. */
+  readonly real: boolean;
   readonly http: string;
   readonly probeMs: number;
   readonly selector?: string;
