@@ -63,17 +63,21 @@ function rejectedConnections({ now }: GroupFacts, { name, memory }: NodeFacts): 
   return { reason: Reason.ConnectionsRejected, subject: name, message };
 }
 
+export const fewClientsShare = 0.8;
+
+export const clientShare = (view: ServerView): number =>
+  ((view.clients ?? 0) + (view.role === 'primary' ? view.replicas.length : 0)) /
+  Number(view.config.maxclients ?? Number.POSITIVE_INFINITY);
+
 /** Raised at 90% and cleared below 80%, so that it does not flap. */
 function nearMaxClients({ spec, status }: GroupFacts, node: NodeFacts): Finding | undefined {
-  const { name, data, primary } = node;
-  const limit = Number(data?.config.maxclients ?? Number.POSITIVE_INFINITY);
-  const share = ((data?.clients ?? 0) + (primary?.replicas.length ?? 0)) / limit;
+  const { name, data } = node;
   const wasNear = wasListed(status, Reason.MaxClientsNear, name);
-  if (!(share >= (wasNear ? 0.8 : 0.9))) return undefined;
+  if (!(data && clientShare(data) >= (wasNear ? fewClientsShare : 0.9))) return undefined;
   return {
     reason: Reason.MaxClientsNear,
     subject: name,
-    ...say`Redis on ${name} has nearly reached maxclients (${limit}). At the limit it rejects new connections, including those of replicas and the controller. Raise spec.redis.config.maxclients, or close leaked connections. To list them, run on ${name}: ${redisCommand(spec, node, ['CLIENT', 'LIST'])}`,
+    ...say`Redis on ${name} has nearly reached maxclients (${String(data.config.maxclients)}). At the limit it rejects new connections, including those of replicas and the controller. Raise spec.redis.config.maxclients, or close leaked connections. To list them, run on ${name}: ${redisCommand(spec, node, ['CLIENT', 'LIST'])}`,
   };
 }
 

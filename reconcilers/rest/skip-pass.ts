@@ -7,8 +7,10 @@ import type { Memory } from '../facts/memory.ts';
 import type { NodeObservation } from '../facts/observation.ts';
 import { isInSync, lagBytes } from '../facts/replication/replication-link.ts';
 import type { Situation } from '../facts/situation.ts';
+import { clientShare, fewClientsShare } from '../findings/redis-limits.ts';
 import { isShortOf } from '../lineage/compare.ts';
 import { noteLook } from '../note-look.ts';
+import { deviatingSettings } from '../plan/settings/costly-settings.ts';
 import { type Decision, reconcile, takeOver } from '../reconcile.ts';
 import { primarySight } from '../report/primary-sight.ts';
 import { isIdle } from '../requests/exclusions.ts';
@@ -53,7 +55,8 @@ function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
   const { decision } = rest;
   if (now < rest.situation.now || now >= rest.quietUntil) return undefined;
   if (situation.memory !== decision.memory || !hasMargins(situation)) return undefined;
-  if (!hasSameInputs(rest.situation, situation)) return undefined;
+  if (!hasSameInputs(rest.situation, situation) && !differsHarmlessly(rest.situation, situation))
+    return undefined;
   const facts = derive(situation);
   const memory = noteLook(facts);
   if (facts.nodes.some(hasGoneBack)) return undefined;
@@ -66,18 +69,38 @@ function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
   };
 }
 
+const differsHarmlessly = (before: Situation, after: Situation): boolean =>
+  hasSameInputs(before, after, 'gauges') && !dependsOnGauges(before) && !dependsOnGauges(after);
+
+/** Whether memory use or the number of clients may decide something that neither `hasMargins` nor memory would show. */
+function dependsOnGauges({ spec, observation }: Situation): boolean {
+  const views = observation.nodes.map(({ redis }) => redis).filter((view) => view.state === 'answers');
+  return views.some(
+    (view) =>
+      clientShare(view) >= fewClientsShare ||
+      // A standby may be too small, a save overdue, or a withheld setting affordable.
+      view.maxMemoryBytes !== views[0]?.maxMemoryBytes ||
+      view.childSeconds !== undefined ||
+      deviatingSettings(spec, view).length > 0,
+  );
+}
+
 const hasGoneBack = ({ data, memory: { previousView } }: NodeFacts): boolean =>
   data !== undefined && previousView !== undefined && isShortOf(data, previousView);
 
 function figures({ nodes = [], currentPrimary }: Status, facts: GroupFacts): NodeStatus[] {
   const primary = facts.nodes.find(({ name }) => name === currentPrimary)?.primary;
   return nodes.map((node) => {
-    const replica = facts.nodes.find(({ name }) => name === node.name)?.replica;
-    if (primary === undefined || replica === undefined) return node;
-    const lag = lagBytes(replica, primary);
-    const { lastIoSeconds = 0 } = replica;
-    const isAsBefore = lag === node.lagBytes && lastIoSeconds === node.lastIoSecondsAgo;
-    return isAsBefore ? node : { ...node, lagBytes: lag, lastIoSecondsAgo: lastIoSeconds };
+    const data = facts.nodes.find(({ name }) => name === node.name)?.data;
+    if (primary === undefined || data === undefined) return node;
+    const { usedMemoryBytes } = data;
+    if (data.role === 'primary') return { ...node, usedMemoryBytes };
+    return {
+      ...node,
+      usedMemoryBytes,
+      lagBytes: lagBytes(data, primary),
+      lastIoSecondsAgo: data.lastIoSeconds ?? 0,
+    };
   });
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { advancing, type Change, converged, onHost, onNode, onRedis, Probes } from './probes.ts';
@@ -43,7 +44,7 @@ const changes: Readonly<Record<string, Change>> = {
   'a replica that lacks keys': (situation) =>
     onRedis('b', { persistentKeys: 1 })(onRedis('a', { persistentKeys: 2 })(situation)),
   'a replica that rejected a write': onRedis('b', { errorReplies: 1 }),
-  'a change in memory use': onRedis('a', { usedMemoryBytes: 51 }),
+  'more data than the disk has room for': onRedis('a', { usedMemoryBytes: 101 }),
   'a full disk': onHost('b', { freeDiskBytes: 0 }),
   'an expired lease': onHost('a', { lease: { state: 'expired' } }),
   'an edit': (situation) => ({ ...situation, generation: situation.generation + 1 }),
@@ -61,6 +62,34 @@ const changes: Readonly<Record<string, Change>> = {
 for (const [name, change] of Object.entries(changes))
   test(`${name} gets a full pass at once`, () => {
     assert.equal(skipping().next(1_000, change).isSkipped, false);
+  });
+
+test('memory use and clients may change in a skipped pass', () => {
+  assert.ok(skipping().next(1_000, onRedis('a', { usedMemoryBytes: 51, clients: 9 })).isSkipped);
+});
+
+function withSetting(name: string, value: string): Situation {
+  const set = (node: NodeObservation): NodeObservation =>
+    node.redis.state === 'answers'
+      ? { ...node, redis: { ...node.redis, config: { ...node.redis.config, [name]: value } } }
+      : node;
+  return onNode('a', set)(onNode('b', set)(healthy));
+}
+
+const limits: readonly (readonly [Reason, Situation, Change])[] = [
+  [Reason.MaxClientsNear, withSetting('maxclients', '100'), onRedis('a', { clients: 95 })],
+  [Reason.OutOfMemory, withSetting('maxmemory-policy', 'noeviction'), onRedis('a', { usedMemoryBytes: 100 })],
+  [
+    Reason.CandidateTooSmall,
+    onRedis('b', { maxMemoryBytes: 60 })(healthy),
+    onRedis('b', { usedMemoryBytes: 61 }),
+  ],
+];
+
+for (const [reason, situation, change] of limits)
+  test(`a group at rest reports ${reason} at the first probe that shows it`, () => {
+    const { decision } = skipping(situation).next(1_000, change);
+    assert.ok(decision.status.findings?.some((one) => one.reason === reason));
   });
 
 test('no pass is skipped while a condition is not healthy, even if nothing changes', () => {
