@@ -86,8 +86,8 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
-            # For about a hundred groups; a thousand take 600 MB. No CPU limit: throttled, it would see deaths late.
-            requests: { cpu: 100m, memory: 192Mi }
+            # For about a hundred groups. No CPU limit: throttled, it would see deaths late.
+            requests: { cpu: 250m, memory: 384Mi }
             limits: { memory: 768Mi }
           # Backups are unpacked here for verification and restore.
           volumeMounts:

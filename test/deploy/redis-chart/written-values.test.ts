@@ -63,7 +63,7 @@ test("an empty image section leaves the controller's image as it is", () => {
 test("null still removes the controller's resources, pull policy and scrape interval", () => {
   const values = { resources: null, image: { pullPolicy: null }, serviceMonitor: { ...on, interval: null } };
   const rendered = helm(['template', controllerChart], { ...values, crds: { enabled: false } });
-  assert.doesNotMatch(rendered, /memory: 192Mi|IfNotPresent|15s/);
+  assert.doesNotMatch(rendered, /memory: 384Mi|IfNotPresent|15s/);
 });
 
 test("null still leaves out the controller's replica count and the CRD, but an empty crds section does not", () => {

@@ -14,8 +14,8 @@ crds:
 replicaCount: 2
 resources:
   requests:
-    cpu: 100m
-    memory: 192Mi
+    cpu: 250m
+    memory: 384Mi
   limits:
     memory: 768Mi
 sentinel:
