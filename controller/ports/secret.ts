@@ -41,9 +41,7 @@ const base64PartsOf = (secret: string): string[] =>
     ];
   });
 
-const formsOf = (secret: string): string[] => [
-  ...new Set([...spellingsOf(secret), ...base64PartsOf(secret)]),
-];
+const formsOf = (text: string): string[] => [...new Set([...spellingsOf(text), ...base64PartsOf(text)])];
 
 /** Returns a function that removes these secrets from a text, in every encoding. */
 function remover(secrets: readonly string[]): (text: string) => string {
@@ -122,12 +120,9 @@ interface KnownSecret {
   usedAt: number;
 }
 
-/** A hash of the four characters at this position. No form of a known secret is shorter. */
+/** A hash of the three characters at this position. No form of a known secret is shorter. */
 const prefixAt = (text: string, at: number): number =>
-  (text.charCodeAt(at) << 21) ^
-  (text.charCodeAt(at + 1) << 14) ^
-  (text.charCodeAt(at + 2) << 7) ^
-  text.charCodeAt(at + 3);
+  (text.charCodeAt(at) << 14) ^ (text.charCodeAt(at + 1) << 7) ^ text.charCodeAt(at + 2);
 
 /** Returns a function that lists the secrets in a text. It reads the text once, however many secrets there are. */
 function finder(known: ReadonlyMap<string, KnownSecret>): (text: string) => Map<string, KnownSecret> {
@@ -197,12 +192,11 @@ export class Masker {
   }
 
   #add(secrets: readonly string[], holder: object): void {
-    const { size } = this.#known;
     for (const secret of withDecoded(secrets).filter(isDistinctive)) {
       const use = this.#known.get(secret) ?? { holders: new Set(), forms: formsOf(secret), usedAt: 0 };
       use.holders.add(holder);
+      if (!this.#known.has(secret)) this.#find = undefined;
       this.#known.set(secret, use);
     }
-    if (this.#known.size > size) this.#find = undefined;
   }
 }

@@ -35,9 +35,7 @@ export function shouldRefuseAlone(node: NodeFacts, view: PrimaryView): boolean {
 /** Whether the primary has a write fence and no standby in sync. Its clients then wait for the lift, or soon will. */
 export const awaitsLift = ({ primaryLastSeen, currentPrimary, nodes = [] }: Status): boolean =>
   primaryLastSeen?.refusesAlone === true &&
-  nodes.every(({ name, reachable, inSync }) =>
-    name === currentPrimary ? reachable : !(reachable && inSync),
-  );
+  nodes.every((node) => (node.name === currentPrimary ? node.reachable : !(node.reachable && node.inSync)));
 
 function isAcknowledged(view: PrimaryView): boolean {
   const patience = hasWriteFence(view) ? maxLagSeconds - 1 : 1;

@@ -247,8 +247,7 @@ export class Controller {
       if (event.kind === 'decided') {
         tracker.decided = event.decision;
         const { verdict, plan } = event.decision;
-        deadline =
-          event.situation.now + Math.min(verdict.decidesInMs ?? Infinity, plan.retryInMs ?? Infinity);
+        deadline = clock.now() + Math.min(verdict.decidesInMs ?? Infinity, plan.retryInMs ?? Infinity);
         held.passwordRefused = isRefused(event.situation.observation);
         this.#queue.setFailing(key, isFailing(event.decision));
         programs.rehearsals.noteStarts(group.spec, event.decision.memory);
