@@ -166,6 +166,7 @@ export class KubeAccess {
     { onEvent, signal }: { onEvent: (event: WatchEvent) => void; signal: AbortSignal },
   ): Promise<'complete' | 'cut'> {
     const since = new Stopwatch();
+    let connectMs = 0;
     const what = `WATCH ${path}`;
     const { givenUp } = this.#connections;
     const over = AbortSignal.any([signal, givenUp]);
@@ -195,15 +196,18 @@ export class KubeAccess {
       ended,
     );
     begun.then(
-      () => this.#note({ method: 'WATCH', resource: resourceOf(path), code: '200' }),
+      () => {
+        connectMs = since.elapsedMs;
+        this.#note({ method: 'WATCH', resource: resourceOf(path), code: '200' });
+      },
       (cause: unknown) => reject(faultOfNoAnswer(cause, what)),
     );
     try {
       // Not `begun`: the watch may have to end before the server has even answered.
       await promise;
-      return signal.aborted || Math.abs(since.elapsedMs - watchSeconds * 1000) < watchSlackMs
-        ? 'complete'
-        : 'cut';
+      const lateMs = since.elapsedMs - watchSeconds * 1000;
+      const isOnTime = lateMs > -watchSlackMs && lateMs < watchSlackMs + connectMs;
+      return signal.aborted || isOnTime ? 'complete' : 'cut';
     } finally {
       over.removeEventListener('abort', stop);
       begun.then(
@@ -219,6 +223,8 @@ export class KubeAccess {
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, String(value));
     const context = new RequestContext(url.toString(), HttpMethod[method]);
     context.setHeaderParam('Accept', accept);
+    // Each 16 kB of gzip takes a turn of the event loop, so a list would never finish in an overloaded process.
+    context.setHeaderParam('Accept-Encoding', 'identity');
     context.setHeaderParam('User-Agent', 'understudy');
     if (body !== undefined) {
       context.setHeaderParam('Content-Type', patch ?? 'application/json');
