@@ -67,7 +67,6 @@ export class KubernetesStore implements StorePort {
   readonly #flights = new Map<Flight, string>();
   readonly #writtenAt = new Map<string, number>();
   readonly #refreshes = new Map<string, Promise<Outcome>>();
-  readonly #parsed = new WeakMap<KubeObject, GroupObject>();
   #dropsSpec = false;
   readonly #pruned = new PrunedStatuses();
   readonly #queue = new PQueue({ concurrency: writesAtOnce });
@@ -221,7 +220,7 @@ export class KubernetesStore implements StorePort {
     const hurry = status.transition !== undefined || awaitsLift(status);
     const send = async (): Promise<KubeObject> => {
       const answer = await this.#access.call({ method: 'PUT', path, body });
-      const kept = this.#read(answer);
+      const kept = readGroupObject(answer);
       this.#pruned.note(key, status, kept.status);
       if (validSpec !== undefined) this.#dropsSpec = kept.lastValidSpec === undefined;
       return answer;
@@ -347,14 +346,8 @@ export class KubernetesStore implements StorePort {
     this.#onChange(key);
   }
 
-  #read(object: KubeObject): GroupObject {
-    const read = this.#parsed.get(object) ?? readGroupObject(object);
-    this.#parsed.set(object, read);
-    return read;
-  }
-
   #note(key: string, object: KubeObject): 'checked' | 'changed' {
-    const read = this.#read(object);
+    const read = readGroupObject(object);
     const before = this.#known.get(key);
     if (before !== undefined && isOnlyChecked(before.raw, object)) {
       this.#known.set(key, { ...before, raw: object, object: read });
