@@ -175,7 +175,7 @@ class AdmissionControl {
       const key = this.#urgentInARow < mostUrgentInARow ? (urgent ?? waiting) : (waiting ?? urgent);
       if (key === undefined) return;
       if (this.#batch.size >= batchSize) {
-        this.#disarm ??= this.#timers.after(turnMs, () => this.#nextTurn());
+        this.#disarm ??= this.#timers.after(turnMs, this.#nextTurn.bind(this, this.#timers.now()));
         return;
       }
       this.#urgentInARow = key === urgent ? this.#urgentInARow + 1 : 0;
@@ -185,9 +185,11 @@ class AdmissionControl {
     }
   }
 
-  #nextTurn(): void {
+  /** A late turn frees fewer places: its work has waited for the processor, and more work would delay every answer. */
+  #nextTurn(since: number): void {
     this.#disarm = undefined;
-    this.#batch.clear();
+    const places = Math.ceil((batchSize * turnMs) / Math.max(turnMs, this.#timers.now() - since));
+    for (const key of [...this.#batch].slice(0, places)) this.#batch.delete(key);
     this.#admit();
   }
 }

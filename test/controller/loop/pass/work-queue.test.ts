@@ -216,3 +216,11 @@ test('keys that only wait share one rate of polls, and each keeps its deadline',
   queue.addPoll('alone', 5, 1_000);
   assert.deepEqual(await until(1_005), ['alone']);
 });
+
+test('a late turn begins less work, so that work does not pile up on a busy processor', async () => {
+  const { until } = crowded();
+  await until(0);
+  assert.equal((await until(20)).length, 4);
+  assert.equal((await until(520)).length, 1);
+  assert.equal((await until(525)).length, 16);
+});
