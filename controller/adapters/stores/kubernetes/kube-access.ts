@@ -206,8 +206,7 @@ export class KubeAccess {
       // Not `begun`: the watch may have to end before the server has even answered.
       await promise;
       const lateMs = since.elapsedMs - watchSeconds * 1000;
-      const isOnTime = lateMs > -watchSlackMs && lateMs < watchSlackMs + connectMs;
-      return signal.aborted || isOnTime ? 'complete' : 'cut';
+      return signal.aborted || Math.max(-lateMs, lateMs - connectMs) < watchSlackMs ? 'complete' : 'cut';
     } finally {
       over.removeEventListener('abort', stop);
       begun.then(
