@@ -1,4 +1,5 @@
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 
 /** Bounds the memory for the names of deleted groups. */
@@ -53,6 +54,6 @@ export class GroupNames {
     const lost = nameOwners.find(({ name, owner }) => name === masterNameOf(stored) && owner !== key);
     if (lost === undefined) return { nameOwners, findings: [] };
     const message = `The name ${lost.name} is reserved for ${lost.owner}, so Sentinel clients and HTTP checks that use it do not reach this group. Give them the name ${key}, or choose another spec.redis.masterName.`;
-    return { nameOwners, findings: [{ reason: 'MasterNameTaken', severity, message }] };
+    return { nameOwners, findings: [{ reason: Reason.MasterNameTaken, severity, message }] };
   }
 }
