@@ -66,6 +66,8 @@ const scrapeMs = 15_000;
 /** How long nothing may have been done before that counts as steady. */
 const calmMs = 3_000;
 const creationsAtOnce = 20;
+/** A group at rest gets one full pass in this time. */
+const profileMs = 30_000;
 
 /** So many groups with their nodes and controllers. */
 export class ScaleStage {
@@ -105,7 +107,9 @@ export class ScaleStage {
     const settledSeconds = rounded((performance.now() - begun) / 1_000);
     progress(`${groups} groups: settled after ${settledSeconds} s`);
     if (real) await contest.attempt('sentinel', () => this.#quorum.start(groups));
-    const steady = await this.#profiled('steady', () => this.#steady());
+    const steady = await this.#steady();
+    // The profiler would add its own CPU time to the figures.
+    if (this.#options.profiles !== undefined) await this.#profiled('steady', () => delay(profileMs));
     const step = { groups, ...steady, settledSeconds };
     if (atRest) return step;
     if (real) return { ...step, ...(await this.#massFailures()) };
