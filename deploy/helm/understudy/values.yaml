@@ -26,7 +26,7 @@ replicaCount: 2
 # Enough for about 100 groups. Backups also get a test load if the limit leaves room for the data.
 # A CPU limit would delay failure detection.
 resources:
-  requests: { cpu: 250m, memory: 384Mi }
+  requests: { cpu: 300m, memory: 384Mi }
   limits: { memory: 768Mi }
 
 sentinel:

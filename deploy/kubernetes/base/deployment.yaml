@@ -87,7 +87,7 @@ spec:
             timeoutSeconds: 3
           resources:
             # For about a hundred groups. No CPU limit: throttled, it would see deaths late.
-            requests: { cpu: 250m, memory: 384Mi }
+            requests: { cpu: 300m, memory: 384Mi }
             limits: { memory: 768Mi }
           # Backups are unpacked here for verification and restore.
           volumeMounts:

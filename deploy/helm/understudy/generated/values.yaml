@@ -14,7 +14,7 @@ crds:
 replicaCount: 2
 resources:
   requests:
-    cpu: 250m
+    cpu: 300m
     memory: 384Mi
   limits:
     memory: 768Mi
