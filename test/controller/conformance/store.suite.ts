@@ -101,7 +101,7 @@ export function storeSuite(name: string, raise: () => Promise<StoreStage>): void
       const removed = { name: 'c', redis: { host: '127.0.0.1', port: 7002 }, fence };
       const { spec, ...document } = group('one');
       const isInCluster = one.includes('/');
-      const source = isInCluster ? { secretKeyRef: { name: 'ssh', key: 'key' } } : { env: 'SSH_KEY' };
+      const source = isInCluster ? { secret: { name: 'ssh', key: 'key' } } : { env: 'SSH_KEY' };
       const ssh = { privateKeyFrom: source, knownHostsFrom: source };
       const inForce = () => store.get(one)?.group.spec;
       await stage.put({ ...document, spec: { ...spec, ssh, nodes: [...spec.nodes, removed] } });
