@@ -8,7 +8,7 @@ export interface ParsedFile {
   readonly parsed: ParsedGroup;
 }
 
-/** All that the files of a commit or folder must pass, both in `validate` and in the controller. */
+/** Checks the files of a commit or folder. Both `validate` and the controller use it. */
 export function problemsOfFiles(files: readonly ParsedFile[]): Problem[] {
   return files.flatMap((one, at) => [
     ...problemsOf(one.parsed),

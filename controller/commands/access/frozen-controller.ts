@@ -5,7 +5,7 @@ import { type ControllerConnection, expiredSeconds, isLive } from '../../ports/p
 /** A working controller contacts each Redis every 2.5 s, whatever its probe interval. */
 const stuckSeconds = 10;
 const commandTimeoutMs = 500;
-/** A command asks several times in a row, and the answer about a frozen controller takes seconds. */
+/** How long the result is cached: a command checks repeatedly, and detecting a frozen controller takes seconds. */
 const rememberMs = 2_000;
 
 interface Signs {
@@ -16,7 +16,7 @@ interface Signs {
   readonly connections: readonly ControllerConnection[];
 }
 
-/** A frozen controller keeps its lock and its connections, and its lease for a while. Only its silence gives it away. */
+/** Detects a frozen controller by its inactivity, since it keeps its lock, its connections and, for a while, its lease. */
 export function adviceIfStuck(
   { start, restart }: ControllerAdvice,
   { isRunning, isUnresponsive, connections }: Signs,

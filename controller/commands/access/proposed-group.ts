@@ -16,7 +16,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { lastApplied } from './cluster/gitops-tools.ts';
 import { databaseOf } from './database/choose-database.ts';
 
-/** A group that is not in force. Nobody may have reviewed it, so its hosts and secrets must not be used. */
+/** A group that is not in force. It may be unreviewed, so its hosts and secrets must not be used. */
 export interface ProposedGroup {
   readonly file: string;
   readonly group: FailoverGroup;
@@ -54,7 +54,7 @@ const isOtherManifest = async (file: string): Promise<boolean> =>
   );
 
 async function readOne(file: string, { warn }: GroupChoice): Promise<ProposedGroup> {
-  // It could lead to a secret, which a parse error would quote.
+  // A symlink could point to a secret, which a parse error would quote.
   if (await isLink(file))
     throw invalid(`${file} is a link, which a preview does not follow. Name its target.`);
   const text = await readGroupText(file).catch((cause: unknown) => {
@@ -77,7 +77,7 @@ export async function checkStorable(choice: GroupChoice, { file, group }: Propos
     (await import('./database/document-checks.ts')).checkPortable(group, file);
 }
 
-/** The group that would be in force: the proposed one, with the requests and edits that outlive it. Throws UnderstudyError. */
+/** The proposed group as it would be stored, with the requests and edits that outlive it. Throws UnderstudyError. */
 export async function onceStored(
   choice: GroupChoice,
   access: GroupAccess,

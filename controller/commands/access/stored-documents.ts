@@ -21,7 +21,7 @@ interface Applied {
   readonly change: 'created' | 'configured' | 'unchanged';
 }
 
-/** Stores the groups of a file or folder in the database. It checks all before it stores the first. Throws UnderstudyError. */
+/** Stores the groups of a file or folder in the database, after checking all of them. Throws UnderstudyError. */
 export async function applyDocuments(
   { file, databaseFrom, warn }: GroupChoice,
   isDryRun: boolean,

@@ -6,7 +6,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 export function checkNode({ spec }: FailoverGroup, node: string): void {
   const names = spec.nodes.map(({ name }) => name);
   if (names.includes(node)) return;
-  // Names of a letter or two are all near each other.
+  // No suggestion for one or two letters: all such names are similar.
   const hint = node.length < 3 ? '' : didYouMean(node, names);
   throw new UnderstudyError('BadUsage', `There is no node ${node}, only ${names.join(', ')}.${hint}`);
 }

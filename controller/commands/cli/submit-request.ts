@@ -40,7 +40,7 @@ export async function whyNobodyActs(access: GroupAccess): Promise<RequestRefusal
   return { reason: (await access.isControllerRunning()) ? Reason.Paused : 'NoController', message };
 }
 
-/** What the table of exclusions is asked about, so that a command can refuse early. The controller asks it again. */
+/** The input for `blocker`, so that a command can refuse a conflicting operation early. The controller checks again. */
 export function recordedNow({ commandOptions }: GroupAccess, status: Status): Recorded {
   return { status, commandOptions, now: Date.now(), wall: agreedWall };
 }

@@ -2,22 +2,22 @@ import { Masker } from '../../ports/secret.ts';
 import { terminalOutput } from '../../ports/terminal-text.ts';
 import { type Paint, paintFor } from '../../serve/render/paint.ts';
 
-/** Where a command writes to. Writing never fails: a reader that is gone is told by `isClosed`. */
+/** A command's output. Writing never fails: `isClosed` becomes true when the reader of stdout is gone. */
 export interface Terminal {
-  /** Escapes control characters and masks secrets, as `err` does. The user's own data is not masked: it must round-trip. */
+  /** Escapes control characters and masks secrets, as `err` does. User data is not masked: it must round-trip. */
   out(text: string, isData?: boolean): void;
   err(text: string): void;
   /** For cursor and screen control: escapes nothing. */
   raw(stream: 'stdout' | 'stderr', text: string): void;
-  /** Resolves when all that was written is out, or nobody takes it any more. */
+  /** Resolves when all output is flushed, or its reader is gone. */
   drain(): Promise<void>;
   readonly masker: Masker;
   readonly isClosed: boolean;
   readonly columns: number;
   readonly rows: number;
-  /** stdout and stdin are a person's terminal. */
+  /** stdout and stdin are TTYs. */
   readonly isInteractive: boolean;
-  /** stderr is a person's terminal. */
+  /** stderr is a TTY. */
   readonly showsProgress: boolean;
   /** For stdout. */
   readonly paint: Paint;

@@ -39,7 +39,7 @@ function targetOf(words: readonly string[]): Target {
   return { commandOptions };
 }
 
-/** For the commands of similar tools. */
+/** Suggests the equivalent of a command that similar tools have. */
 function commandHint(name: string | undefined, target: Target): string | undefined {
   switch (name) {
     case 'failover':
@@ -89,7 +89,7 @@ function argumentHint(command: Command, words: readonly string[], target: Target
       : undefined;
   const file = args.find((arg) => /\.ya?ml$/i.test(arg));
   if (file !== undefined) return withOption('file', file);
-  // After other commands, a word may as well mean a node, a program or a backup folder.
+  // After other commands, an extra argument could also mean a node, a program or a backup folder.
   if (!['status', 'plan', 'events', 'doctor', 'run'].includes(name)) return undefined;
   if (existsSync(first)) return withOption('file', first);
   return name !== 'run' && /^[a-z][a-z\d-]*$/.test(first) ? withOption('group', first) : undefined;

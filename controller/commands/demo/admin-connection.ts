@@ -3,21 +3,21 @@ import { Redis, type RedisOptions } from 'ioredis';
 import type { Endpoint } from '../../ports/redis-node.ts';
 
 export interface RedisAddress extends Endpoint {
-  /** Absent: the server asks for none. */
+  /** Absent if the server needs no password. */
   password?: string;
 }
 
 export interface ConnectOptions {
-  /** How long a server that is not up yet is tried; absent: 10,000. */
+  /** How long to retry a server that is not up yet. Default: 10,000. */
   timeoutMs?: number;
-  /** Gives up at once. */
+  /** Stops the retries. */
   signal?: AbortSignal;
 }
 
 /**
- * A connection on which fixtures steer a server: it never resends a command whose fate is unknown, so a REPLICAOF
- * or FAILOVER runs at most once, and once lost it stays lost. RESP2, so that map replies are flat arrays as
- * redis-cli shows them. A server that is not up yet, or loading, is tried again every 10 ms until `timeoutMs`.
+ * Opens an admin connection for the demo and test fixtures. It never reconnects or resends a command with an unknown
+ * outcome, so a REPLICAOF or FAILOVER runs at most once. It uses RESP2, so map replies are flat arrays as in redis-cli. A
+ * server that is not up yet, or is loading, is retried every 10 ms until `timeoutMs`.
  */
 export async function connectAdmin(address: RedisAddress, options: ConnectOptions = {}): Promise<Redis> {
   const deadline = performance.now() + (options.timeoutMs ?? 10_000);
@@ -33,7 +33,7 @@ export async function connectAdmin(address: RedisAddress, options: ConnectOption
       if (performance.now() > deadline || options.signal?.aborted) {
         throw new Error(`no Redis at ${address.host}:${address.port}`, { cause });
       }
-      // A loop of its own: an ioredis client that is told to stop while it waits to reconnect never emits 'end'.
+      // Retry here, not in ioredis: a client that is closed while it waits to reconnect never emits 'end'.
       await delay(10);
     }
   }

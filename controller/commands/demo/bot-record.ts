@@ -4,7 +4,7 @@ import type { Endpoint } from '../../ports/redis-node.ts';
 import { longestGap, type Window } from './traffic/gap.ts';
 import { monotonicMs } from './traffic/monotonic.ts';
 
-/** What a bot is told, in a JSON file that its unit names. */
+/** A bot's settings, read from the JSON file that its unit names. */
 export interface BotSettings {
   readonly bot: string;
   readonly node: string;
@@ -12,11 +12,11 @@ export interface BotSettings {
   readonly passwordFile: string;
   /** The folder of the bots' records. */
   readonly records: string;
-  /** As long as this file is there, it does not end when it is told to. */
+  /** While this file exists, the bot ignores SIGTERM. */
   readonly deafFile?: string;
 }
 
-/** One life of a bot's process, from its own record. Times in monotonic ms. */
+/** One run of a bot's process, parsed from its log. Times are in monotonic ms. */
 export interface BotRun {
   readonly bot: string;
   readonly node: string;
@@ -27,13 +27,13 @@ export interface BotRun {
   readonly ticks: readonly number[];
   /** Each write that Redis acknowledged to it, ascending. */
   readonly acks: readonly number[];
-  /** Its last sign of life of any kind. */
+  /** The time of its last log entry of any kind. */
   readonly last: number;
 }
 
 type Kind = 'start' | 'tick' | 'ack' | 'end';
 
-/** A bot's own record: one file a run, appended to without a buffer, so that nothing of it dies with the process. */
+/** A bot's log, one file per run. Writes are unbuffered, so no entry is lost when the process is killed. */
 export class BotRecord {
   readonly file: string;
   readonly #descriptor: number;
@@ -61,7 +61,7 @@ export function readBotRuns(folder: string, only?: string): BotRun[] {
   return runs.sort((a, b) => a.start - b.start);
 }
 
-/** A last line that is not whole is left out; nothing when the process has not even recorded its start. */
+/** Ignores an incomplete last line. Returns undefined if the process has not logged its start. */
 export function parseBotRun(text: string, who: Pick<BotRun, 'bot' | 'node' | 'pid'>): BotRun | undefined {
   const times: Record<Kind, number[]> = { start: [], tick: [], ack: [], end: [] };
   let last = Number.NEGATIVE_INFINITY;
@@ -75,8 +75,8 @@ export function parseBotRun(text: string, who: Pick<BotRun, 'bot' | 'node' | 'pi
 }
 
 /**
- * How long, in ms within the window, any bot ran more than once at the same time: from when it passed its gate
- * to its last sign of life, on whichever nodes. Summed over the bots; 0 is the only good answer.
+ * How long (ms) within the window a bot had more than one instance running, on any nodes. A run lasts from passing the gate
+ * to its last log entry. Summed over all bots; anything but 0 is a failure.
  */
 export function overlapMs(runs: readonly BotRun[], window: Window): number {
   let total = 0;
@@ -118,8 +118,8 @@ export function unitsGapMs(runs: readonly BotRun[], window: Window): number {
 }
 
 /**
- * How long, in ms, the bots' own programs took from the start of their processes to their first tick, at worst, of
- * the runs that began within the window: a time that no controller can shorten. undefined when none began.
+ * The longest time (ms) from a bot's start to its first tick, among the runs that began within the window. No controller
+ * can shorten it. undefined if no run began.
  */
 export function ownStartMs(runs: readonly BotRun[], window: Window): number | undefined {
   const times = runs
@@ -128,7 +128,7 @@ export function ownStartMs(runs: readonly BotRun[], window: Window): number | un
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-/** Whether each of the bots has, since then, had a write acknowledged in a run on this node. */
+/** Whether every bot has had a write acknowledged on `node` after `since`. */
 export function allWorkOn(
   runs: readonly BotRun[],
   bots: readonly string[],

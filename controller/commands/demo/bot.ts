@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { BotRecord, type BotSettings } from './bot-record.ts';
 
 const tickMs = 10;
-/** Every so many ticks the bot looks whether anyone still reads its record. */
+/** Number of ticks between checks that the bot's log file still exists. */
 const ticksBetweenLooks = 100;
 
 /** A stand-in for a trading bot: it works every 10 ms, writes to the primary, and must never run twice. */
@@ -27,14 +27,14 @@ async function run(settingsFile: string): Promise<void> {
   let ticks = 0;
   let writing = false;
   const write = async () => {
-    // Its sign of life.
+    // This key is the bot's heartbeat.
     const outcome = await client.set(`bot:${settings.bot}`, String(Date.now()));
     if (outcome.kind === 'acked') record.note('ack');
   };
   const tick = () => {
     record.note('tick');
     ticks += 1;
-    // Whoever started the demo is gone for good when the folder is: no bot shall be left behind.
+    // If the folder was deleted, the demo is over. Exit, so that no bot is left behind.
     if (ticks % ticksBetweenLooks === 0 && !existsSync(record.file)) process.exit(0);
     if (writing) return;
     writing = true;

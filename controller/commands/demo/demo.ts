@@ -25,7 +25,7 @@ import { WriteMeter } from './write-meter.ts';
 const measuredSteps = [switchover, failover, rejoin, failback, hang];
 export const stepNames: readonly string[] = ['converge', ...measuredSteps.map(({ name }) => name)];
 
-/** A writer rests so long after each write (ms): the demo shows an ordinary load, not what the machine can do. */
+/** A writer's pause (ms) after each write: the demo shows an ordinary load, not peak throughput. */
 const restMs = 1;
 
 export interface DemoOptions {
@@ -124,7 +124,7 @@ async function measure(play: Play, played: Played, before: readonly Measured[]):
   return { result: { ...result, ...(await kept(status.latest, lostThen)) }, window };
 }
 
-/** Proves what the controller says it kept, by a Redis that is started on that file. */
+/** Verifies the preserved snapshot that status reports, by loading it into a Redis and counting the lost keys in it. */
 async function kept({ lastTransition }: Status, lost: readonly string[]): Promise<Partial<StepResult>> {
   const { preserved, lostBytes } = lastTransition ?? {};
   const file = preserved?.slice(preserved.indexOf(':') + 1);
@@ -161,7 +161,7 @@ function primaryOf({ status, stage }: Play) {
   return stage.address[name];
 }
 
-/** To a hundredth of a millisecond, but never from something to nothing. */
+/** Rounds to 0.01 ms, but never rounds a positive value to 0. */
 function rounded(milliseconds: number): number {
   return milliseconds > 0 ? Math.max(0.01, Math.round(milliseconds * 100) / 100) : 0;
 }

@@ -27,7 +27,7 @@ export function lostKeys(acked: readonly AckedKeys[], primary: RedisAddress): Pr
   return missingKeys(keysOf(acked), primary);
 }
 
-/** How many of the keys are in a copy of a data file (RDB), as a redis-server that starts on it says. */
+/** Counts how many of the keys an RDB file has, by loading it into a temporary redis-server. */
 export async function countKept(keys: readonly string[], dataFile: string): Promise<number> {
   const { size } = await stat(dataFile);
   return withTemporaryServer({ memoryBytes: size, open: () => createReadStream(dataFile) }, async (redis) =>

@@ -14,9 +14,9 @@ export function processesOf(folder: string): number[] {
 const argumentsOf = (pid: number): string[] =>
   attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')) ?? [];
 
-/** SIGKILLs them all, at once: for the last moment of a process, in which nothing can be awaited. */
+/** Sends SIGKILL to the folder's processes. Synchronous, so that an exit handler can call it. */
 export function killProcessesOf(folder: string): void {
-  // More than once: what is killed last may have started something since the list was made.
+  // Repeat, since a process may have started another after the list was made.
   for (let round = 0; round < 5; round += 1) {
     const pids = processesOf(folder);
     if (pids.length === 0) return;
@@ -24,7 +24,7 @@ export function killProcessesOf(folder: string): void {
   }
 }
 
-/** Asks them all to end, and SIGKILLs those that have not after `graceMs`. */
+/** Sends SIGTERM to the folder's processes, and SIGKILL to those that remain after `graceMs`. */
 export async function endProcessesOf(folder: string, graceMs: number): Promise<void> {
   for (const pid of processesOf(folder)) signal(pid, 'SIGTERM');
   const deadline = performance.now() + graceMs;

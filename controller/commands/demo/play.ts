@@ -10,7 +10,7 @@ import { monotonicMs } from './traffic/monotonic.ts';
 import type { Traffic } from './traffic/traffic.ts';
 import type { Narrator } from './view/narrator.ts';
 
-/** What the steps play with. */
+/** The context that every step of the demo gets. */
 export interface Play {
   readonly stage: Stage;
   readonly status: StatusWatch;
@@ -18,7 +18,7 @@ export interface Play {
   /** Aborted, with the reason, when the demo must stop early. */
   readonly ended: AbortSignal;
   readonly narrator: Narrator;
-  /** Time (ms) to read what is about to be shown, and again to see what came of it. */
+  /** Pause (ms) before and after each step, so that the viewer can read it. */
   readonly pauseMs: number;
 }
 
@@ -30,7 +30,7 @@ export interface Step {
   readonly act: (play: Play) => Promise<void>;
 }
 
-/** When a step's act began and ended (monotonic ms), and what the controller told of it. */
+/** When a step began and ended (monotonic ms), and the timings that the controller reported for it. */
 export interface Played {
   readonly name: string;
   readonly window: Window;

@@ -14,7 +14,7 @@ const logLines = 15;
 const stopMs = 5_000;
 const graceMs = 3_000;
 
-/** What a run of the demo owns: its folder and every process that names it. Ended whatever happens, unless kept. */
+/** Owns the demo's folder and every process that has it in its arguments. Always cleans them up, except with --keep. */
 export class Session {
   readonly stage: Stage;
   readonly status: StatusWatch;
@@ -35,7 +35,7 @@ export class Session {
     const run = ['run', '--file', this.stage.groupFile, '--http', String(this.stage.page.port)];
     this.#controller = spawn(process.execPath, [...main, ...run], {
       stdio: ['ignore', log, log],
-      // A group of its own: Ctrl-C in the terminal is for the demo, which then ends things in order.
+      // Its own process group, so that Ctrl-C reaches only the demo, which then shuts down in order.
       detached: true,
     });
     closeSync(log);
@@ -57,7 +57,7 @@ export class Session {
     return readFileSync(this.stage.controllerLog, 'utf8').trimEnd().split('\n').slice(-logLines).join('\n');
   }
 
-  /** Ends everything in order and removes the folder; kept, only the writers end. */
+  /** Stops everything in order and removes the folder. With --keep, only the writers stop. */
   async close(): Promise<void> {
     this.status.close();
     await this.#traffic?.close();
@@ -82,7 +82,7 @@ async function stop(child: ChildProcess): Promise<void> {
   clearTimeout(impatience);
 }
 
-/** Runs a command of the command line to its end; throws with what it said when it fails. */
+/** Runs an `understudy` command and waits for it. Throws with its output if it fails. */
 export async function understudy(...words: readonly string[]): Promise<void> {
   const running = promisify(execFile)(process.execPath, [...main, ...words]);
   reapOnExit(running.child);

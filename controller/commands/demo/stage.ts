@@ -14,21 +14,21 @@ export type NodeName = (typeof nodeNames)[number];
 export const botNames = ['equity-bot', 'crypto-bot'] as const;
 export const redisUnit = 'redis-server.service';
 
-/** The folder that the demo plays in: two nodes with their units, the group's file, the bots' records. */
+/** The demo's temporary folder: two nodes with their units, the group's file and the bots' logs. */
 export interface Stage {
   readonly folder: string;
   readonly groupFile: string;
   readonly statusFile: string;
   readonly controllerLog: string;
   readonly records: string;
-  /** Where the controller serves its page. */
+  /** Where the controller serves the web UI. */
   readonly page: { readonly port: number; readonly url: string };
   readonly address: Readonly<Record<NodeName, Required<RedisAddress>>>;
   /** Where the unit files of a node are. */
   units(node: NodeName): string;
 }
 
-/** Writes it all; nothing runs yet. Everything that will run has the folder's name among its arguments. */
+/** Writes the demo's files and starts nothing. Every process started from them has the folder in its arguments. */
 export async function buildStage(): Promise<Stage> {
   const folder = await mkdtemp(resolve(tmpdir(), 'understudy-demo-'));
   const password = randomBytes(16).toString('hex');
@@ -147,7 +147,7 @@ const botYaml = (bot: string): string => `    - name: ${bot}.service
       standby: Warm # loaded on the standby too, and waiting there
       heartbeat: { redis: { key: "bot:${bot}" }, staleAfterSeconds: 15, startupSeconds: 20 } # restarted when stale`;
 
-/** Ends every process that names the folder, and nothing else; then the folder goes. */
+/** A script that stops only the processes with the folder in their arguments, and then removes the folder. */
 function endScript(folder: string): string {
   return `#!/bin/sh
 # Stops what this demo started and removes its folder.

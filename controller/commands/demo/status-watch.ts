@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import type { Status } from '../../../crd/status.ts';
 import { attempt } from '../../ports/error-code.ts';
 
-/** How long at most until the file is read again, if the watch of its folder tells nothing. */
+/** Polling interval (ms), for changes that the folder's watcher misses. */
 const rereadMs = 50;
 
 export type StatusProbe = (status: Status) => boolean;
@@ -62,7 +62,7 @@ export class StatusWatch {
   }
 }
 
-/** What the group itself says of its state: for the message when something did not happen in time. */
+/** Summarizes the group's status, for the error message of a failed demo. */
 export function describeStatus({ currentPrimary, epoch, transition, conditions }: Status): string {
   const head = `primary ${currentPrimary ?? 'none'}, epoch ${epoch ?? 0}${transition ? `, ${transition.kind} to ${transition.to} at ${transition.step}` : ''}`;
   const lines = (conditions ?? []).map(

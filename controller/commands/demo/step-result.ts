@@ -1,6 +1,6 @@
 import { forCount, plural } from '../../../crd/text/plural.ts';
 
-/** What a step cost. Times in ms; undefined where there was nothing of the kind. */
+/** The measurements of one step. Times are in ms; a field that does not apply is absent. */
 export interface StepResult {
   readonly name: string;
   /** The longest time without an acknowledgement to any of the writers. */
@@ -10,19 +10,19 @@ export interface StepResult {
   readonly lostWrites: number;
   /** The longest time in which a bot did not work on any node. */
   readonly unitsGapMs: number;
-  /** How much of that the programs of the bots took to begin once their processes ran, at worst; absent: none began. */
+  /** The part of `unitsGapMs` that the slowest bot needed for its own start-up. Absent if no bot started. */
   readonly unitsOwnStartMs?: number;
   /** How long a bot ran more than once at the same time. */
   readonly overlapMs: number;
-  /** Of the writes that the failover lost, those that are in the preserved copy. Rejoin only. */
+  /** How many of the writes that the failover lost are in the preserved snapshot. Rejoin only. */
   readonly keptWrites?: number;
   /** Bytes of the replication stream that the controller counted as lost. Rejoin only. */
   readonly countedLostBytes?: number;
-  /** false: at least so many, for the process that knew died. Rejoin only. */
+  /** false: `countedLostBytes` is a lower bound, because the process that knew the exact count died. Rejoin only. */
   readonly countedExactly?: boolean;
-  /** Where the diverged data was kept: node:path. Rejoin only. */
+  /** The location of the preserved snapshot, as node:path. Rejoin only. */
   readonly preserved?: string;
-  /** As the controller tells it in status.lastTransition. */
+  /** The timings that the controller reports in status.lastTransition. */
   readonly told: ToldTimes;
 }
 
@@ -32,7 +32,7 @@ export interface ToldTimes {
   readonly unitsMs?: number;
 }
 
-/** What is wrong with the results, one line each; nothing when all is as promised. */
+/** One line for each guarantee that the results violate. Empty if the demo passed. */
 export function faultsOf(results: readonly StepResult[]): string[] {
   const faults = results.flatMap(({ name, lostWrites, overlapMs }) => [
     ...(overlapMs === 0 ? [] : [`${name}: a bot ran twice for ${overlapMs} ms`]),

@@ -87,7 +87,7 @@ export const hang: Step = {
   },
 };
 
-/** As an editor does it: a new file, renamed over the old one; nothing but the one word differs. */
+/** Changes only spec.primary, as an editor would: it writes a new file and renames it over the old one. */
 async function editPrimary({ groupFile }: Stage, from: NodeName, to: NodeName): Promise<void> {
   const text = await readFile(groupFile, 'utf8');
   await writeFile(`${groupFile}.edited`, text.replace(`  primary: ${from}`, `  primary: ${to}`));
@@ -103,7 +103,7 @@ async function move(play: Play, kind: string, to: NodeName, cause: () => Promise
     currentPrimary === to && transition === undefined && last?.kind === kind && last.epoch > before;
   await untilStatus(play, `the ${kind} to ${to} is complete`, isComplete);
   await untilBotsWorkOn(play, to);
-  // After a failover the other node is down: only a planned move ends with everything as it should be.
+  // After a failover the other node is down, so only a planned move ends with a Ready group.
   if (kind !== 'Failover') await untilStatus(play, 'the group is Ready', isReady);
 }
 

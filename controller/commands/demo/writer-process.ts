@@ -1,7 +1,7 @@
 import type { TrafficReply, TrafficRequest } from './traffic/traffic.ts';
 import { WriterPool } from './traffic/writer-pool.ts';
 
-/** The process that writes and does nothing else, so that what is measured does not disturb the measuring. */
+/** Runs the writers in a process of their own, so that other work does not distort their measurements. */
 function serve(): void {
   let pool: WriterPool | undefined;
   const reply = (message: TrafficReply) => void process.send?.(message);
@@ -22,7 +22,7 @@ function serve(): void {
   };
 
   process.on('message', (request: TrafficRequest) => void answer(request));
-  // Without its parent there is no one to measure for.
+  // Exit with the parent, which is the only reader of the measurements.
   process.on('disconnect', () => process.exit());
 }
 

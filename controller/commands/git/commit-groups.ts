@@ -25,12 +25,12 @@ export interface CommittedGroup {
   readonly warnings?: readonly string[];
 }
 
-/** `validate` lists them all. */
+/** Maximum number of problems in the error message. `validate` lists them all. */
 const maxProblems = 3;
 
 const invalid = (message: string): UnderstudyError => new UnderstudyError('GroupInvalid', message);
 
-/** Unlike a fault in its files, this passes when the signers change. */
+/** Unlike an invalid file, this rejection can be resolved without a new commit, by changing the signers. */
 export class UnsignedCommit extends UnderstudyError {}
 
 /** Every group of a commit. Throws UnderstudyError, with GroupInvalid if the fault is the commit's. */

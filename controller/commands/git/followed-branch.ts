@@ -74,7 +74,7 @@ function firstBranch({ tips, defaultBranch }: Remote): string {
   return only !== undefined && other === undefined ? only[0] : detached;
 }
 
-/** Git publishes no renames. The signs of one are a new name, the same head, and being the default; one alone also fits an experiment. */
+/** Guesses a rename, which Git does not publish, from two of: new name, same head, default branch. One is too ambiguous. */
 function renamed({ tips, defaultBranch }: Remote, last: LastFetch): string {
   const before = new Set(last.names);
   const withSigns = (count: number): string[] =>

@@ -33,7 +33,7 @@ type SyncRequest = Pick<Task, 'commit' | 'force'>;
 
 /** After a failure, the next fetch comes at least this soon (s). */
 const retrySeconds = 60;
-/** The same while there is no group, which `sync` would need for its request. */
+/** The retry interval (s) while there is no group, since `sync` needs a group to carry its request. */
 const firstCommitSeconds = 5;
 
 const isRejection = (cause: unknown): cause is UnderstudyError =>

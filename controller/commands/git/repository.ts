@@ -61,7 +61,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/couldn't find remote ref/, 'Push that branch, or name another with --git-branch.'],
 ];
 
-/** A bare clone of one branch. Nothing is checked out, so no hook, filter or link of the repository takes effect. One call at a time, except `tidy`. */
+/** A bare clone of one branch, so the repository's hooks, filters and links are inert. Only `tidy` may run concurrently. */
 export class Repository {
   readonly source: GitSource;
   readonly #dir: string;

@@ -12,7 +12,7 @@ export interface Surroundings {
   readonly signal?: AbortSignal | undefined;
   /** The secrets that the program sends, and that a server may quote. */
   readonly sent?: readonly string[] | undefined;
-  /** How long it may print nothing (ms). */
+  /** The program is killed after this long (ms) without output on stderr. */
   readonly silenceMs?: number | undefined;
 }
 

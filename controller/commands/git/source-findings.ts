@@ -59,7 +59,7 @@ export function syncFinding(result: Exclude<SyncResult, { kind: 'applied' }>, ta
 /** What this process knows about the repository. */
 export interface SourceState {
   readonly verdict?: Verdict | undefined;
-  /** The last sync failed, and `count` in a row have. */
+  /** Set if the last sync failed. `count` is the number of consecutive failures. */
   readonly failure?: Failure & { readonly count: number };
 }
 

@@ -15,11 +15,11 @@ type Followed = Pick<
 
 /** Status is checked this often (ms) even without a change, since `check` may depend on time. */
 const recheckMs = 1_000;
-/** How long (ms) a wait outlasts an unreachable store. */
+/** How long (ms) a wait tolerates an unreachable store. */
 const outageMs = 30_000;
 /** How often (ms) a wait checks whether the controller is frozen. */
 const freezeCheckMs = 5_000;
-/** How long (ms) it then leaves a standby controller for the takeover. */
+/** How long (ms) a standby controller gets to take over from a frozen one. */
 const electionMs = 20_000;
 
 /**

@@ -57,7 +57,7 @@ const isProbablySlow = (look: Look): boolean =>
   silentHosts(look).some(({ redis }) => redis.state === 'answers') ||
   (look.controllerRunning && hasUnconfirmedTimeout(look));
 
-/** The hosts that timed out although their machine is up and status has them as connected: this login is probably slow. */
+/** Hosts that timed out although their machine is up and status has them as connected: this login is probably slow. */
 const hostsStillLoggingIn = (look: Look): readonly string[] =>
   silentHosts(look)
     .filter(({ redis }) => redis.state === 'answers')
@@ -72,7 +72,7 @@ const contradictsController = (look: Look): boolean =>
       isStandbyReady(look.situation.spec, look.recorded) &&
       isProbablySlow(look)));
 
-/** Looks at a group's nodes and changes nothing there: no call is made that asks for a claim. */
+/** Probes a group's nodes and changes nothing there: it makes no call that needs a claimed epoch. */
 export class Looker {
   readonly #access: LookSource;
   readonly #nodes: readonly GroupNode[];
@@ -98,8 +98,8 @@ export class Looker {
   }
 
   /**
-   * Before a change: a busy machine may need seconds for a login, and refusing the change would be wrong. So a host is
-   * asked again for a while when its Redis answers, since then the machine is up. So is a Redis that the controller reaches.
+   * Probes with retries, since a login to a busy machine may take seconds and must not get a change refused. It retries a
+   * host whose Redis responds, which shows that the machine is up, and a Redis that the controller reaches.
    */
   async lookBeforeChange(isSlow = isProbablySlow): Promise<Look> {
     const end = this.#clock.now() + patienceMs;
@@ -113,7 +113,7 @@ export class Looker {
     return { ...look, situation, decision: reconcile(situation) };
   }
 
-  /** A host that was silent gets its whole time to answer again. */
+  /** Uses a new `Observer`, so that a host that was unreachable gets its full timeout again. */
   #lookAgain(): Promise<Look> {
     return this.look(new Observer(this.#clock));
   }
@@ -188,14 +188,14 @@ export function addressesOf(
 ): readonly string[] {
   const lists = byNode.map((connections) => connections.filter(isLive).map(({ address }) => address));
   const longest = lists.reduce((most, list) => (list.length > most.length ? list : most), []);
-  // One controller has a connection for each node, and two nodes may have led it to one server.
+  // A controller has one connection per node, so it appears twice if two nodes point to the same server.
   const isDoubled = nodes.some(({ redis }) => redis.state === 'unusable' && redis.sameServerAs !== undefined);
   return isDoubled ? longest.slice(0, 1) : longest;
 }
 
 /**
- * The part of the controller's memory that its record and this look show: since when the primary has been unavailable, and
- * until when each replica that was in sync heard it.
+ * Rebuilds part of the controller's memory from status and this probe: since when the primary has been unavailable, and
+ * when each replica that was in sync last heard from it.
  */
 export function recalled(
   status: Status,
@@ -220,11 +220,11 @@ function sinceDown({ currentPrimary, conditions }: Status, wall: Wall): Memory {
   return withNodeMemory(emptyMemory, currentPrimary, { redisDownSince: since, hostSilentSince: since });
 }
 
-/** One look with connections of its own. */
+/** Connects, probes and disconnects. It keeps retrying only while the result contradicts the running controller. */
 export const lookOnce = (access: GroupAccess): Promise<Look> =>
   lookBeforeChange(access, contradictsController);
 
-/** The same for a command that changes something if all is well. */
+/** Connects, probes and disconnects, for a command that is about to change something. Slow nodes are retried. */
 export async function lookBeforeChange(access: GroupAccess, isSlow = isProbablySlow): Promise<Look> {
   return whileOpen(await Looker.connect(access), (looker) => looker.lookBeforeChange(isSlow));
 }
@@ -247,7 +247,7 @@ export async function reliableLook(access: GroupAccess, probe: typeof lookOnce =
   return look;
 }
 
-/** Says which node serves the controller over the connection that it holds, but did not serve this probe. */
+/** Explains which nodes this probe missed although the controller is connected to them. undefined if there are none. */
 export function whyUnreliable(look: Look, isRemote = false): string | undefined {
   if (!isRecordCurrent(look)) return undefined;
   const hidden = (isRemote ? hiddenNodes(look) : hostsStillLoggingIn(look)).join(', ');

@@ -59,7 +59,7 @@ export function isPrimaryAlready({ recorded, decision }: Look, node: string): bo
   return current === node && analysis?.verdict === 'alive' && recorded.transition === undefined;
 }
 
-/** The reason why the request would not be carried out now, by the same planner that would carry it out; or nothing. */
+/** Asks the controller's own planner why the request would be refused now. undefined if it would not be. */
 export function whyRefused(look: Look, request: MoveRequest): RequestRefusal | undefined {
   if (!look.controllerRunning && look.controllers.length > 0)
     return { reason: 'NoController', message: joined(controllerFindings(look)).message };
@@ -78,7 +78,7 @@ function unreachable(situation: Situation, to: string): RequestRefusal | undefin
   return { reason: Reason.CandidateUnreachable, message: `${to} ${redisTrouble(redis)}.` };
 }
 
-/** The situation after the request was written down. */
+/** The situation as it would be with the request stored. */
 export function withRequest(situation: Situation, { to, failbackEpoch }: MoveRequest): Situation {
   const failback = failbackEpoch === undefined ? {} : { failbackEpoch };
   return {

@@ -8,12 +8,12 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 /** A program that is connected to the Redis of a node, or was refused there. */
 export interface RedisClient {
   readonly node: string;
-  /** Of its connection. */
+  /** The ID of its connection. */
   readonly id: string;
   readonly address: string;
-  /** Its service, or the name that it gave itself. Absent: nobody knows. */
+  /** Its systemd service, or the client name that it has set. Absent if unknown. */
   readonly program?: string;
-  /** Since when (s) it is connected, or was refused. */
+  /** Seconds since it connected or was refused. */
   readonly age: number;
   readonly user: string;
 }
@@ -24,7 +24,7 @@ type Fields = Readonly<Record<string, string>>;
 const fieldsOf = (line: string): Fields =>
   Object.fromEntries(line.split(' ').map((word) => splitAt(word, '=')));
 
-/** Replicas and controllers, this command too, are no programs. */
+/** Excludes the connections of replication, of controllers and of this command. */
 const isProgram = ({ flags = '', name = '', user }: Fields): boolean =>
   !/[SM]/.test(flags) && !name.startsWith('understudy') && !isGuardUser(user);
 
@@ -62,7 +62,7 @@ export const refusedClients = (nodes: readonly GroupNode[]): Promise<readonly Re
     });
   });
 
-/** Asks the Redis of every node. One that does not answer, or whose user may not ask, has nothing to say. */
+/** Queries the Redis of every node. Skips one that is unreachable or denies the command. */
 async function clientsOf(
   nodes: readonly GroupNode[],
   ask: (client: DirectClient) => Promise<readonly Seen[]>,

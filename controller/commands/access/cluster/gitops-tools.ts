@@ -49,7 +49,7 @@ export function revertingTool(object: KubeObject, edit: SpecEdit): string | unde
   })?.name;
 }
 
-/** Who would write a Secret's old value back, and where its value is changed instead. */
+/** The owner that would revert an edit of the Secret, and where to change its value instead. */
 export function secretOwner(
   secret: KubeObject,
 ): { readonly owner: string; readonly place: string } | undefined {

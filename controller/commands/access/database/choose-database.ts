@@ -7,7 +7,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
 export const usesDatabase = (): boolean => existsSync(readablePath(serviceDatabaseFile));
 
-/** The file with the connection string, if the choice means a database. */
+/** The file with the connection string, if the options select a database. */
 export function databaseFileOf({
   databaseFrom,
   file,
@@ -16,7 +16,7 @@ export function databaseFileOf({
   return resolve(file) === serviceFolder && usesDatabase() ? serviceDatabaseFile : undefined;
 }
 
-/** The same for a command, whose --namespace means a cluster. */
+/** Like `databaseFileOf`, but --namespace selects a cluster instead. */
 export const databaseOf = (choice: GroupChoice): string | undefined =>
   choice.namespace === undefined ? databaseFileOf(choice) : undefined;
 

@@ -44,7 +44,7 @@ type DatabaseChoice = Pick<GroupChoice, 'masker' | 'group' | 'stateDir'> & { rea
 const pollMs = 100;
 const noGroup = 'The database has no group. To store one, run: understudy apply -f FILE';
 
-/** A group in PostgreSQL. While that is unreachable, the local controller's copy can still be read. Throws UnderstudyError. */
+/** A group in PostgreSQL. While that is unreachable, it reads the local controller's copy. Throws UnderstudyError. */
 export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAccess> {
   const view = await DatabaseView.open(choice.databaseFrom, choice);
   try {
@@ -162,7 +162,7 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
         const before = applyOverlay(value.requests, plain).metadata.annotations?.[annotation] ?? '';
         const after = edit(before);
         if (after === before) return value;
-        // A row has no older copy that a withdrawal would have to outrank.
+        // Empty entries can be dropped: a row has no older copy from which a withdrawn request could return.
         const requests = Object.entries(withValue(value.requests, plain, [annotation, after]));
         return {
           ...value,
@@ -217,7 +217,7 @@ interface Sharing {
   readonly nodes: readonly string[];
 }
 
-/** A password of which every controller has a file. It travels over SSH, so that the database never holds it. */
+/** A password that each controller stores in its own file. It is sent over SSH, so the database never holds it. */
 async function sharedSecret(source: SecretSource, sharing: Sharing): Promise<WritableSecret> {
   const local = await writableFile(source, '/');
   const own = await ownNode(sharing.group);

@@ -43,7 +43,7 @@ export const groupsInForce = (rows: readonly ListedRow[]): FailoverGroup[] =>
     (name) => readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.inForce?.group ?? [],
   );
 
-/** The next fetch would undo the change. Throws UnderstudyError. */
+/** Throws UnderstudyError if the group comes from Git, since the next fetch would undo the change. */
 export function checkNotFromGit(rows: readonly ListedRow[], name: string): void {
   const source = readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.status.source;
   if (source?.file !== undefined)
@@ -53,7 +53,7 @@ export function checkNotFromGit(rows: readonly ListedRow[], name: string): void 
     );
 }
 
-/** A changed name would otherwise add a second group on the same servers. Throws UnderstudyError. */
+/** Throws UnderstudyError if two groups would share a Redis, as they would after a group is renamed. */
 export function checkServersFree(inForce: readonly FailoverGroup[], groups: readonly FailoverGroup[]): void {
   const names = groups.map(({ metadata }) => metadata.name);
   const stored = inForce.filter(({ metadata }) => !names.includes(metadata.name));

@@ -10,9 +10,8 @@ import type { SpecEdit } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
 /**
- * Changes a group's file as a whole or not at all: comments stay, mode and owner too, and a link goes on
- * pointing to what it points to. Two commands at once change it one after the other. Whether anything had to be changed.
- * Throws UnderstudyError.
+ * Edits a group's file atomically, preserving its comments, mode and owner. A symlink keeps its target. Concurrent edits
+ * are serialized. Resolves with whether the file changed. Throws UnderstudyError.
  */
 export async function editGroupFile(file: string, edit: (text: string) => string): Promise<boolean> {
   try {
@@ -32,7 +31,7 @@ export async function editGroupFile(file: string, edit: (text: string) => string
   }
 }
 
-/** The draft is also the lock. The controller's watch leaves out names of this form. */
+/** The draft is also the lock. The controller's file watcher ignores names of this form. */
 const draftOf = (target: string): string => join(dirname(target), `.${basename(target)}.edit.tmp`);
 
 /** Keeps commands from editing a file during `work`, unless it is a link into a folder that this user cannot write. */
@@ -75,7 +74,7 @@ async function editInto(
     if (!parseFailoverGroup(decodeText(after), file).ok)
       throw refuse('the edit would make it invalid. Edit it by hand.');
     await write(draft, after, await stat(target));
-    // By its given name, since a link may have been replaced.
+    // Read through `file`, not `target`, since a symlink may have been replaced.
     if (!(await readFile(file)).equals(before))
       throw refuse('somebody else edited it at the same time. Run this again.');
     await rename(temporary, target);
@@ -90,7 +89,7 @@ async function editInto(
 async function write(draft: FileHandle, bytes: Buffer, { mode, uid, gid }: Stats): Promise<void> {
   const made = await draft.stat();
   if (made.uid !== uid || made.gid !== gid) await draft.chown(uid, gid);
-  // After the owner, whose change takes bits away.
+  // chmod comes after chown, which clears the setuid and setgid bits.
   await draft.chmod(mode & 0o7777);
   await draft.writeFile(bytes);
   await draft.sync();

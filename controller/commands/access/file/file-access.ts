@@ -55,7 +55,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   };
 }
 
-/** A group keeps its origin after the controller has stopped following the repository, but status does not. */
+/** Checks status too, because a group keeps its origin annotation after the controller stops following Git. */
 async function followsGit(
   group: GroupAccess['group'],
   file: string,
@@ -114,7 +114,7 @@ const onFileOrFolder = async (file: string, is: (path: string) => Promise<boolea
 /** Whether a controller on this machine works on the file, or on the folder that it is in. */
 export const isLookedAfter = (file: string): Promise<boolean> => onFileOrFolder(file, isControllerRunning);
 
-/** The record of a group's file; an empty one when no controller has written any. Never rejects. */
+/** Reads the status file of a group. The status is empty if no controller has written one. Never rejects. */
 export async function readRecordedStatus(
   file: string,
   stateDir?: string,

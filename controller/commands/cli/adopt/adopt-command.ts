@@ -32,7 +32,7 @@ export interface AdoptOptions extends OutputOptions, Omit<SurveyTerms, 'sshOptio
   readonly passwordFrom?: string | undefined;
 }
 
-/** Writes the group's file for machines that are at work already, and says what is in the way. Changes nothing on them. */
+/** Inspects running hosts, writes a group file for them and lists blockers. Changes nothing on the hosts. */
 export async function adoptCommand(terminal: Terminal, options: AdoptOptions): Promise<ExitCode> {
   const { places, passwordFrom, namespace } = options;
   if (namespace !== undefined && !dnsLabel.safeParse(namespace).success)
@@ -101,10 +101,10 @@ function argumentsOf(options: AdoptOptions): string[] {
   ];
 }
 
-/** Where the service gets it from (deploy/systemd/understudy.service). */
+/** The file from which the service reads the password (deploy/systemd/understudy.service). */
 const passwordPlace = '/etc/understudy/redis-password';
 
-/** The controller needs the password: it goes from one machine's settings to its file, and nobody sees it. */
+/** Saves the Redis password for the controller without printing it. By default it comes from a host's Redis config. */
 async function keepPassword(hosts: readonly SurveyedHost[], terms: SurveyTerms): Promise<string | undefined> {
   const at = hosts.findIndex(({ redis }) => redis?.password !== undefined);
   if (at < 0 || existsSync(passwordPlace)) return undefined;
@@ -131,7 +131,7 @@ export function whatIsThere(host: SurveyedHost, _at: number, hosts: readonly Sur
 const nameAt = (address: string | undefined, hosts: readonly SurveyedHost[]): string =>
   hosts.find((host) => host.address === address)?.name ?? address ?? '?';
 
-/** What the names of the programs begin with, such as quantshift; else main. */
+/** The given name, else the common prefix of the program names (such as quantshift), else "main". */
 export function groupName(given: string | undefined, hosts: readonly SurveyedHost[]): string {
   if (given !== undefined) {
     if (dnsSubdomain.safeParse(given).success) return given;
@@ -148,7 +148,7 @@ export function groupName(given: string | undefined, hosts: readonly SurveyedHos
   return isCommon ? start : 'main';
 }
 
-/** By the group's name, where a folder is given. Throws at once where a file is there: no machine is asked for nothing. */
+/** In a folder, the file is named after the group. If `place` is an existing file, throws before any host is contacted. */
 function newFile(place: string): (name: string) => string {
   const path = resolve(place);
   const isFolder = existsSync(path) && statSync(path).isDirectory();
@@ -164,7 +164,7 @@ function checkNew(file: string): void {
     );
 }
 
-/** Two groups over one Redis would undo each other's work. */
+/** Throws if a group in the folder already has one of these servers: two groups would undo each other's work. */
 export async function checkFree(folder: string, hosts: readonly SurveyedHost[]): Promise<void> {
   const { documents } = await listDocuments({ file: folder }).catch(() => ({ documents: [] }));
   for (const { location: file, parsed } of documents) {

@@ -15,7 +15,7 @@ export function addAdoptCommand(program: Command, { terminal, ended }: Frame): v
     .option('--password-from <file>', 'file with the Redis password (default: read from the Redis config)')
     .action(async (places: string[], flags: Omit<AdoptOptions, 'file' | 'places'>) => {
       const { adoptCommand } = await import('./adopt-command.ts');
-      // Never the service's own folder: it would begin to work at once.
+      // Never default to the service's folder, where the controller would pick the group up at once.
       const { file = '.' } = program.opts<{ file?: string }>();
       ended(await adoptCommand(terminal, { file, places, ...flags }));
     });

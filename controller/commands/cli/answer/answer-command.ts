@@ -29,7 +29,7 @@ const answers = {
 } as const;
 export type Answer = keyof typeof answers;
 
-/** Writes an operator's answer to a question of the controller. The answer holds for the present epoch only. */
+/** Submits an operator's answer to a question of the controller. It is valid only in the current epoch. */
 export async function answerCommand(
   access: GroupAccess,
   answer: Answer,
@@ -39,7 +39,7 @@ export async function answerCommand(
   const { group, status } = groupInForce({ group: access.group, status: (await access.record()).status });
   checkNode(group, node);
   const { epoch = 0, nodes = [] } = status;
-  // Units are on record only where the host answers.
+  // Status lists a node's units only while its host is reachable.
   const isOn = nodes.some((one) => one.name === node && (one.reachable || one.units !== undefined));
   const refuse = (reason: string, message: string) =>
     refused(`Refused, nothing changed: ${message}`, { node, reason, message });

@@ -16,7 +16,7 @@ export interface CopyOptions extends GroupChoice, OutputOptions {
   /** A local backup directory. */
   readonly to?: string | undefined;
   readonly id: string;
-  /** Which keys, as KEYS and SCAN take it. */
+  /** A key pattern, in the syntax of KEYS and SCAN. */
   readonly keys?: string | undefined;
   /** Absent: the controller's own user. */
   readonly redisUser?: string | undefined;
@@ -29,7 +29,7 @@ interface Compared<T> extends Pick<GroupAccess, 'commandOptions'> {
   readonly result: T;
 }
 
-/** Runs `work` on the selected keys of a copy and on the primary, with a progress bar. Throws UnderstudyError. */
+/** Runs `work` on selected keys of a backup or snapshot and on the primary, showing progress. Throws UnderstudyError. */
 export function besideCopy<T>(
   terminal: Terminal,
   options: CopyOptions,

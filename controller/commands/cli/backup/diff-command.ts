@@ -6,10 +6,10 @@ import { ExitCode } from '../exit-code.ts';
 import type { Terminal } from '../terminal.ts';
 import { besideCopy, type CopyOptions } from './beside-copy.ts';
 
-/** So many names are printed; --json has them all. */
+/** Maximum number of key names in a printed list; --json prints all. */
 const shown = 50;
 
-/** Says which keys a copy has that the primary lacks, or has otherwise. Changes nothing. */
+/** Lists the keys of a backup or preserved snapshot that are missing or different on the primary. Changes nothing. */
 export async function diffCommand(terminal: Terminal, options: CopyOptions): Promise<ExitCode> {
   const { keys = '*', json = false } = options;
   const { id, name, result, ...target } = await besideCopy(terminal, options, (selection, primary) =>

@@ -24,11 +24,11 @@ export interface DemoFlags {
 
 const castColumns = 80;
 const castLines = 24;
-/** Time to read (ms) when there is a picture to look at; without one there is nothing to wait for. */
+/** Pause (ms) that lets the viewer read the live view. Plain output needs less. */
 const picturePauseMs = 1_800;
 const plainPauseMs = 400;
 
-/** The signal is aborted at Ctrl-C or when told to end; at the second time the process ends at once. */
+/** Returns a signal that aborts on SIGINT, SIGTERM or SIGHUP. A second one exits the process at once. */
 function interruption(): AbortSignal {
   const controller = new AbortController();
   const interrupt = (name: NodeJS.Signals) => {
@@ -79,7 +79,7 @@ function keptText({ folder, groupFile, page }: Session['stage']): string {
 }
 
 function failureText(error: unknown, session: Session): string {
-  // An aborted wait says only that it was; why is in its cause.
+  // An AbortError has a generic message; the reason is in its `cause`.
   const cause = error instanceof Error && error.name === 'AbortError' ? error.cause : error;
   return `${cause instanceof Error ? cause.message : inspect(cause)}
 

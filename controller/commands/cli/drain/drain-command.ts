@@ -22,9 +22,9 @@ interface DrainOptions {
   readonly timeout: number;
 }
 
-/** How long (s) a command that does not wait looks whether there is anything to wait for. */
+/** Without --wait: how long (s) to check whether the node can already be shut down. */
 const lookSeconds = 2;
-/** How long (ms) the controller may take for what follows from the drain. */
+/** Time (ms) that the controller gets for the actions that follow a drain. */
 const settleMs = 1_000;
 
 /** Moves the primary and the programs away from a node, and keeps them away, so that it can be switched off. */
@@ -34,7 +34,7 @@ export async function drainCommand(access: GroupAccess, options: DrainOptions): 
   const known = drainsNow(access.group.metadata.annotations?.[drainAnnotation] ?? '').find(
     ({ name }) => name === node,
   );
-  // Who only asks how far it is keeps the end that was given before.
+  // Repeating the command without --for, as to check progress, keeps the earlier expiry.
   const drained: TimedName =
     forMs === undefined ? (known ?? { name: node }) : { name: node, until: wholeSecond(Date.now() + forMs) };
   await access.request(drainAnnotation, (value) =>
@@ -45,7 +45,7 @@ export async function drainCommand(access: GroupAccess, options: DrainOptions): 
   const seconds = options.wait === true ? options.timeout : lookSeconds;
   const isFree =
     nobody === undefined && (await untilTrue(access, seconds, (status) => canBeShutDown(status, node)));
-  // The controller records first and acts then: the other node must no longer depend on this one.
+  // The controller writes status before it acts. Give it time to make the other node independent of this one.
   if (isFree) await delay(settleMs);
   const end = until.until === undefined ? '' : ` The drain ends by itself at ${until.until}.`;
   const undrain = operatorCommand(access, 'undrain', node);
@@ -90,7 +90,7 @@ export async function undrainCommand(access: GroupAccess, options: DrainOptions)
   return { code, text, document: { outcome: isOver ? 'done' : 'requested', node } };
 }
 
-/** Without those whose time is over. */
+/** The drains in the annotation that have not expired. */
 const drainsNow = (value: string): readonly TimedName[] =>
   parseDrains(value).names.filter(({ until }) => until === undefined || Date.now() < Date.parse(until));
 
@@ -102,7 +102,7 @@ const programsOn = ({ nodes = [] }: Status, node: string): readonly string[] =>
     .filter(({ state }) => !endedStates.includes(state))
     .map(({ name }) => name);
 
-/** The controller knows of the drain, another node works as the primary, and every program is proved to run there only. */
+/** True once the drain is recorded, another node is a working primary, and every program is proved to run only there. */
 function canBeShutDown(status: Status, node: string): boolean {
   const { drainedNodes = [], currentPrimary, transition, failedAttempt } = status;
   const isKnown = drainedNodes.some(({ name }) => name === node);

@@ -30,13 +30,13 @@ export interface DrillOptions {
   readonly kind: DrillKind;
   /** Do not ask before it begins. */
   readonly yes?: boolean | undefined;
-  /** How long clients and programs may stand still (s). */
+  /** Maximum acceptable client downtime (s). */
   readonly targetSeconds: number;
   /** Where the report is written, as Markdown. */
   readonly output?: string | undefined;
 }
 
-/** How long (s) to wait after the end for what the drill's client saw. */
+/** How long (s) to wait for the test client's measurements after the drill ends. */
 const clientSeconds = 10;
 
 const notConfirmed = { reason: 'NotConfirmed', message: 'It was not confirmed, so nothing was done.' };
@@ -120,7 +120,7 @@ const words: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
 };
 
 interface DrillReport {
-  /** It passed, and clients stood still no longer than they may. */
+  /** The drill passed, and client downtime was within the target. */
   readonly ok: boolean;
   readonly outcome: string;
   readonly drill: DrillRecord;
@@ -184,7 +184,7 @@ const bodyLines = (report: DrillReport): string[] => [
 const reportText = (report: DrillReport): string =>
   [headOf(report), ...bodyLines(report).map((line) => `  ${line}`)].join('\n');
 
-/** The same for the file of an audit. */
+/** Writes the report as Markdown, for an audit. */
 async function writeReport(path: string, report: DrillReport): Promise<void> {
   const { drill } = report;
   const lines = [

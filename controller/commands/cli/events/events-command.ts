@@ -37,7 +37,7 @@ export async function eventsCommand(terminal: Terminal, options: Options): Promi
   return printOutcome(terminal, options, { code: ExitCode.done, text, document: { events, problem } });
 }
 
-/** A mistake in the only document does not hide its timeline. */
+/** Opens the group. If the only document is invalid, its timeline can still be read. */
 async function open(choice: GroupChoice): Promise<Source> {
   try {
     return await openGroup(choice);

@@ -19,7 +19,7 @@ export function addEventsCommand(program: Command, { terminal, ended, choice }: 
 
 /** A time without a zone is local, as for journalctl. */
 function since(text: string): number {
-  // So many digits are a date or a Unix time rather than seconds ago.
+  // Eight or more digits are a date or a Unix time rather than seconds ago.
   const ago = /^\d{8}/.test(text) ? undefined : parseDuration(text, 's');
   if (ago !== undefined) return Date.now() - Math.round(ago * 1000);
   const [, day = '', time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d\S*))?$/.exec(text) ?? [];

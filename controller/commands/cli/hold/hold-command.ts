@@ -84,7 +84,7 @@ async function whereItRuns(access: GroupAccess, unit: string): Promise<string> {
     : `still runs on ${names.map(({ name }) => name).join(', ')}`;
 }
 
-/** The controller knows of it, and every host is fenced or says that the unit does not run there. */
+/** True once the hold is recorded, and every host is fenced or reports that the unit is not running. */
 export function isDown({ heldUnits = [], nodes = [], fences = [] }: Status, unit: string): boolean {
   const unfenced = nodes.filter(({ name }) => !fences.some(({ node }) => node === name));
   const states = unfenced.map(({ units = [] }) => units.find(({ name }) => name === unit)?.state);
@@ -97,7 +97,7 @@ function isUp({ heldUnits = [], nodes = [], currentPrimary }: Status, unit: stri
   return isRunning && !heldUnits.some(({ name }) => name === unit);
 }
 
-/** The other units that are held, without those whose time is over and those that the group no longer has. */
+/** The holds of other units, except expired ones and those of units that have left the spec. */
 const othersHeld = ({ group: { spec } }: GroupAccess, value: string, unit: string): readonly TimedName[] =>
   parseHolds(value).names.filter(
     (hold) =>
@@ -106,7 +106,7 @@ const othersHeld = ({ group: { spec } }: GroupAccess, value: string, unit: strin
       (hold.until === undefined || Date.now() < Date.parse(hold.until)),
   );
 
-/** The unit of the group, or one of `more`, with that name, with or without its ending. Throws UnderstudyError. */
+/** Finds a unit in the spec or in `more`. The suffix .service or .timer is optional. Throws UnderstudyError. */
 function namedUnit({ group: { spec } }: GroupAccess, name: string, more: readonly string[] = []): string {
   const names = [...spec.units.map((unit) => unit.name), ...more];
   const found = [name, `${name}.service`, `${name}.timer`].find((one) => names.includes(one));

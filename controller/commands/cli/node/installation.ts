@@ -20,7 +20,7 @@ export async function installationOf(
   { node, user, dataFolder, redisPort }: NodeChoice,
 ): Promise<Installation> {
   const { metadata } = source.group;
-  // A removed primary has the virtual IP until it has handed over. The record is only needed to know of that node.
+  // A removed primary has the virtual IP until it has handed over. Status is read only to include that node.
   const { status = {} } = (await source.record?.().catch(() => undefined)) ?? {};
   const { spec } = withMembers({ spec: source.group.spec, status });
   return {
@@ -54,7 +54,7 @@ function moreToUse({ units, address }: FailoverGroup['spec']): string[] {
   return [...new Set([...words, ...held])];
 }
 
-/** The other hosts of the group: one of them may have the clients' address, and nobody else. */
+/** The group's other hosts: the only other machines that may hold the virtual IP. */
 const peersOf = ({ address, nodes }: FailoverGroup['spec'], own: string): string[] =>
   address === undefined
     ? []

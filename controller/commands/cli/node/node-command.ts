@@ -27,11 +27,11 @@ import { installationOf, type Source } from './installation.ts';
 
 export interface NodeOptions extends GroupFlags {
   readonly node: string;
-  /** A login with full rights on the node: root, or one that needs no password for sudo. */
+  /** The admin user on the node: root, or a user with passwordless sudo. */
   readonly as: string;
-  /** File with the private key of that login; absent: the controller's own key, then your own. Those of an ssh-agent are tried too. */
+  /** Private key file of that user. Default: the controller's key, then the operator's. An ssh-agent is tried too. */
   readonly identity?: string | undefined;
-  /** The login that is created for the controller. */
+  /** The user that is created for the controller. */
   readonly user: string;
   readonly dataFolder?: string | undefined;
   readonly acceptNewHostKey?: boolean | undefined;
@@ -127,11 +127,11 @@ async function withOwnKeys(login: SshLogin): Promise<readonly SshLogin[]> {
   return [login, ...own.filter((_login, index) => readable[index])];
 }
 
-/** A key with a passphrase is not: its place is the ssh-agent. */
+/** False for a key with a passphrase, which has to come from the ssh-agent. */
 const isReadable = ({ read, places }: SshLogin): Promise<boolean> =>
   succeeds(read().then(({ privateKey }) => publicKeyOf(privateKey, places.privateKey)));
 
-/** Tries the logins in turn, until the node takes the key of one. */
+/** Tries the logins in turn, until the node accepts a key. */
 async function byFirstAccepted(
   logins: readonly SshLogin[],
   install: (login: SshLogin) => Promise<Installed>,
@@ -180,8 +180,8 @@ async function acceptNewHostKey(
 }
 
 /**
- * What the file holds. For the first host of all it may not be there yet, and an empty one is taken for a
- * mistake elsewhere.
+ * Reads the known_hosts file. If it is missing or empty, as before the first host, it gets a header line, because other
+ * code treats an empty file as an error.
  */
 async function begin(file: string): Promise<string> {
   const text = await readFile(file, 'utf8').catch(() => '');

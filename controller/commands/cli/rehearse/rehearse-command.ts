@@ -46,7 +46,7 @@ async function accountAfter(access: GroupAccess, rehearsal: Rehearsal): Promise<
 function obstaclesIn(account: Partial<Account> | Status, skipsFailedChecks: boolean): readonly Advice[] {
   const { findings = [], conditions = [] } = account;
   const own = findings.filter(({ condition }) => condition === 'FailoverReady');
-  // Its cause may be listed under another condition.
+  // The finding behind an unmet FailoverReady may be listed under another condition.
   const unmet = conditions.filter(
     ({ type, status, reason }) =>
       type === 'FailoverReady' && status !== 'True' && own.every((one) => one.reason !== reason),
@@ -56,7 +56,7 @@ function obstaclesIn(account: Partial<Account> | Status, skipsFailedChecks: bool
   );
 }
 
-/** What a standby has otherwise than the primary. */
+/** One message for each file that differs between a standby and the primary (`model`). */
 function differencesTo(model: Result | undefined, { node, files = {} }: Result): string[] {
   const held = model?.files ?? {};
   return Object.keys(held)
@@ -105,7 +105,7 @@ export function rehearsalOutcome(
 const commandTimeoutMs = 500;
 const askAgainMs = 500;
 
-/** How the checks ended on one standby; a text: why they could not be run. */
+/** The results of the checks on one node. `problem` says why they could not be completed. */
 interface Result {
   readonly node: string;
   readonly checks: readonly CheckView[];

@@ -7,7 +7,7 @@ import type { GroupAccess } from '../../../ports/group-access.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Has whoever stored the backup for --undo join its parts, so that a script finds one RDB when the command has ended. */
+/** Joins the parts of the backup for --undo, in the process that stored it, so that scripts find one RDB afterwards. */
 export async function finishUndoBackup(
   terminal: Terminal,
   access: GroupAccess,

@@ -26,9 +26,9 @@ const storeMs = 5_000;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export interface FollowedRestore extends RestoreResult {
-  /** The last that was seen of it while it ran. */
+  /** The last observed state of the restore while it ran. */
   readonly running?: Restore | undefined;
-  /** It replaced the lost only copy of an earlier restore, so it stopped and saved nothing. */
+  /** It ran after the only copy of an earlier restore's data was lost, so it stopped no program and took no backup. */
   readonly isSecondAttempt: boolean;
 }
 
@@ -72,7 +72,7 @@ export async function followRestore(
       supplier?.close();
     });
   await submitted;
-  // An annotation that stays has no effect.
+  // A failure to clear the annotation is harmless: the request has no further effect.
   if (result !== undefined) await replace('').catch(() => undefined);
   return result;
 }
@@ -95,7 +95,7 @@ async function resultOf(
       isSecond ||= isSecondAttempt(status, open);
       onOpen(status);
       const at = restoreSteps.indexOf(open.step);
-      // Short steps pass between two reads.
+      // Also print short steps that began and ended between two reads of status.
       for (const step of restoreSteps.slice(open.failure === undefined ? shown : at, at + 1))
         if (!isSecond || (step !== 'StopPrograms' && step !== 'SaveCurrent'))
           say(restoreStepText({ ...open, step }));

@@ -35,7 +35,7 @@ export async function restoreCommand(terminal: Terminal, options: RestoreOptions
   return restoreKeysCommand(terminal, { ...options, id: wanted, keys: pattern });
 }
 
-/** What would do something else than it says: all data instead of some keys. */
+/** Describes a misleading combination of flags, such as one that would replace all data instead of some keys. */
 function mistakeIn({ id, keys, undo, replace }: RestoreOptions): string | undefined {
   if (undo === true && (id !== undefined || keys !== undefined))
     return '--undo brings all data back as it was before the last restore, so it takes no backup and no --keys.';
@@ -74,7 +74,7 @@ function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<Exit
   });
 }
 
-/** --to is a folder of the caller's. The group's own store is tried with the controller's rights first. */
+/** With --to, this command supplies the backup. Otherwise it does so only if the controller cannot use the store. */
 async function carryOut(
   access: GroupAccess,
   request: RestoreRequest,
@@ -100,7 +100,7 @@ const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
 const windows =
   'While a standby loads the backup, it cannot take over: with two nodes there is no failover, and the programs need the controller to keep running. Then the programs stop briefly.\nThey start again before the other nodes have resynced. Until then the backup is the only second copy, and a crash of the new primary stops the group.';
 
-/** What a restore risks, and what it keeps. A group that has lost the only copy of the last one is closed already. */
+/** Explains what a restore risks and keeps. A group that lost the only copy of the last restore is already closed. */
 function consequences(status: Status, undo: string): string {
   const lost = isClosedByRestore(status) ? status.internal?.onlyCopy : undefined;
   return lost === undefined
@@ -189,7 +189,7 @@ function unattended({ controllerAdvice: { absent, start } }: GroupAccess): Comma
   return timedOut(message, { message });
 }
 
-/** A node that is down keeps the group from becoming Ready. One that loads its data does not for long. */
+/** Does not wait for Ready if a node is down, which prevents it. A node that is only loading its data is waited for. */
 const isSettled = (status: Status): boolean =>
   isTrue(status, 'Ready') ||
   (isTrue(status, 'UnitsPlaced') &&
@@ -241,6 +241,6 @@ async function outcomeOf(
   return done(`${primary} is primary with the data of ${id}.${hint}`, { id, primary, before });
 }
 
-/** The result is recorded just before the primary is opened. A config file that cannot be written stays listed. */
+/** The result is recorded just before the primary accepts writes. An unwritable config stays listed, hence the limit. */
 const acceptsWrites = ({ configNotSaved = [], currentPrimary = '' }: Status, waitedMs: number): boolean =>
   !configNotSaved.includes(currentPrimary) || waitedMs > 3_000;

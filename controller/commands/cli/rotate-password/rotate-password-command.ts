@@ -19,11 +19,11 @@ import { recordedAfterBackup, recordedNow } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 
 interface RotateOptions {
-  /** Only say how far a change is. */
+  /** Only show the progress of the rotation. */
   readonly show?: boolean | undefined;
-  /** End the former password now. */
+  /** Revoke the previous password now. */
   readonly finish?: boolean | undefined;
-  /** Also when programs still use it. */
+  /** Revoke it even if programs still use it. */
   readonly yes?: boolean | undefined;
   /** How long to wait for the nodes (s). */
   readonly timeout: number;
@@ -31,10 +31,10 @@ interface RotateOptions {
 
 type Rotation = NonNullable<Status['passwordRotation']>;
 
-/** How long (s) programs with the former password have to be refused, so that they can be named. */
+/** How long (s) to wait for programs with the previous password to be refused, so that they can be listed. */
 const refusalSeconds = 3;
 
-/** Changes the password of Redis, and says which programs still have the former one. It never begins a second change. */
+/** Rotates the Redis password and lists the programs that still use the previous one. Never starts a second rotation. */
 export async function rotatePasswordCommand(
   terminal: Terminal,
   target: GroupAccess,
@@ -71,7 +71,7 @@ async function begin(terminal: Terminal, options: RotateOptions, target: GroupAc
 
 const userOf = ({ group }: GroupAccess): string => group.spec.redis.auth?.username ?? 'default';
 
-/** Connected since before the change: with the former password, whatever they have in their settings by now. */
+/** Clients that connected before the rotation. They used the previous password, whatever their settings say now. */
 async function stillFormer(target: GroupAccess, { startTime }: Rotation): Promise<readonly RedisClient[]> {
   const since = (Date.now() - Date.parse(startTime)) / 1000;
   const user = userOf(target);
@@ -119,7 +119,7 @@ async function howFar({ formerUntil }: Rotation, target: GroupAccess): Promise<s
   return `Not every node uses the new password yet${who}: all take the former one until then.`;
 }
 
-/** Programs on the standby need it, too: they start there one day, and nobody may be watching. */
+/** Says where the new password is. Programs on the standby need it too, since a failover may start them unattended. */
 async function whereItIs(target: GroupAccess): Promise<string> {
   const secret = await passwordSecret(target).catch(() => undefined);
   const user = userOf(target);
@@ -161,8 +161,8 @@ async function finish(
 }
 
 /**
- * Every program connects again: who has the former password, in its settings or as a thief, is refused now, while somebody is
- * watching, and not at the next failover.
+ * Lists the clients that were refused after the revocation. All clients must reconnect, so an outdated or stolen password
+ * fails now, while the operator is present, and not at the next failover.
  */
 async function tellRefused(target: GroupAccess, requestedAt: number): Promise<CommandOutcome> {
   await delay(refusalSeconds * 1000);

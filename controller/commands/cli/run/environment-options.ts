@@ -8,15 +8,15 @@ import { checkPortOptions } from '../../daemon/open-ports.ts';
 import { checkGitOptions } from '../../git/git-options.ts';
 import { variableOf } from '../option-variable.ts';
 
-/** What is wrong, and what the controller does about it, by variable. */
+/** Configuration mistakes by variable name: what is wrong, and what the controller does about it. */
 type Slips = Map<string, string>;
 
 /** Variables that are read where they are used. */
 const others = ['file', 'state-dir', 'database-from', 'restore-address'].map(variableOf);
-/** A program's variables, which resemble UNDERSTUDY_GIT. */
+/** Variables meant for programs. They must not be reported as misspellings of UNDERSTUDY_GIT. */
 const ofUnits = ['gate', 'unit'].map(variableOf);
 
-/** Options that only work together. All of them are dropped, so none runs without the one that protects it. */
+/** Options that work together. If one is invalid, all are dropped, so that no feature runs without its protection. */
 const features = [
   { prefix: 'http', check: checkPortOptions, without: 'The web UI and the metrics are off.' },
   { prefix: 'sentinel', check: checkPortOptions, without: 'The Sentinel port is closed.' },
@@ -28,7 +28,7 @@ const features = [
 ];
 
 /**
- * Fills the options that the command line omits from the environment. An empty variable counts as unset. A slip is
+ * Fills the options that the command line omits from the environment. An empty variable counts as unset. Mistakes are
  * returned, since exiting would leave a restart loop without failover. In Kubernetes it throws UnderstudyError: the old
  * pods keep running there, and a default could select other groups.
  */

@@ -12,7 +12,7 @@ interface RunFlags extends Omit<ClusterRunOptions, 'over'>, Partial<HttpOptions>
   readonly slips: ReadonlyMap<string, string>;
 }
 
-/** The command that is the controller. */
+/** Adds `run`, which starts the controller. */
 export function addRunCommand(program: Command, { terminal, choice }: Frame): void {
   withGitFlags(program.command('run'))
     .description('run the controller until it is stopped (SIGTERM); it logs to stderr')

@@ -65,7 +65,7 @@ export async function destinationOf(place: string, options: readonly string[] = 
 
 const showKey = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
 
-/** Has new and changed host keys confirmed, and tries every login. */
+/** Asks the operator to confirm new and changed host keys, and tests every login. */
 export async function logIn(
   session: Session,
   destinations: readonly Destination[],
@@ -119,7 +119,7 @@ async function withReplacedKey(
   return login;
 }
 
-/** For a host that may be gone, or whose address may be another machine's by now. Returns the login, or why there is none. */
+/** Logs in only with a known host key: the address may be another machine's by now. Returns the login, or why it failed. */
 export async function knownLogin(
   session: Session,
   destination: Destination,

@@ -7,7 +7,7 @@ import { isProgram, type NodeState, programsOf } from './node-changes.ts';
 import type { SetupRecord } from './setup-record.ts';
 
 /**
- * Prints the earlier units and jobs that run or are enabled. It skips one that the spec still has under an alias or as a job,
+ * Prints the earlier units and jobs that run or are enabled. Skips one that the spec still has under an alias or as a job,
  * one that another group has taken over, and one that waits at its gate, which the installer stops.
  */
 const inspection = (group: FailoverGroup, recorded: readonly string[]): string => `set -f
@@ -27,7 +27,7 @@ const summaries = {
   stop: 'Stop the programs that have left the spec, since nothing guards them any more',
 };
 
-/** A program that was renamed in the spec would otherwise work beside its successor. */
+/** Stops and disables programs that have left the spec. A renamed one would otherwise run beside its successor. */
 export async function droppedProgramChanges(
   group: FailoverGroup,
   nodes: readonly NodeState[],

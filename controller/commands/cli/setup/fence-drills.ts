@@ -107,7 +107,7 @@ export const runStep =
     withGroup(choice, async (access) => {
       terminal.err(`\n${operatorCommand(access, command, argument)}\n`);
       const kind = command === 'drill' ? argument : command;
-      // A standby may still be syncing, or a fence may not have been asked again. After a timeout, the command says what is missing.
+      // Wait for the standby's sync and the next fence check. After a timeout, the command says what is missing.
       await untilTrue(access, settleSeconds, (status) => !drillObstacle(access, status, kind));
       const outcome = await (command === 'drill'
         ? drillCommand(terminal, access, { kind, yes: true, targetSeconds: defaultTargetSeconds })

@@ -39,7 +39,7 @@ export async function surveyTerms(
   };
 }
 
-/** The flags of this command, to repeat it. Not --yes: a remedy adds a guess, such as a port, which the operator must see. */
+/** The flags for repeating this command. Omits --yes: a remedy adds a guess, such as a port, that the operator must see. */
 export const setupArguments = (flags: SetupFlags): string[] => optionsOf({ ...flags, yes: undefined });
 
 export interface DraftedGroup extends ServiceGroup {

@@ -33,7 +33,7 @@ export interface NodeState {
   readonly isInstalled: boolean;
   /** Other groups that are installed on its Redis unit, as after a change of `metadata.name`. */
   readonly otherGroups: readonly string[];
-  /** The restricted login that the installer has created or would create. */
+  /** The restricted user that the installer has created or would create. */
   readonly user: string;
   readonly restartsRedis: boolean;
   readonly hasRestartDropIn: boolean;
@@ -59,7 +59,7 @@ export const isProgram = (unit: string): boolean => !unit.startsWith('understudy
 export const programsOf = ({ spec }: FailoverGroup): string[] =>
   spec.units.map(({ name }) => name).filter(isProgram);
 
-/** Clones share a machine ID, and containers may share a boot ID. */
+/** Identifies a machine by boot ID and PID namespace: clones share a machine ID, and containers may share a boot ID. */
 export const printIdentity =
   'echo identity $(cat /proc/sys/kernel/random/boot_id) $(readlink /proc/self/ns/pid)';
 
@@ -219,7 +219,7 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
       `${on} has no ${missingUnits.join(', ')}. Install it there, or correct ${database === undefined ? file : 'the spec'}. Nothing was changed.`,
     );
   const changes: Change[] = [];
-  // First, because the setup after an interrupted one no longer finds an installed node new.
+  // Before the installation: if setup is interrupted after that, the next run no longer treats the node as new.
   if ((isFirstSetup || node.isNew) && node.restartsRedis)
     changes.push({
       on,

@@ -38,7 +38,7 @@ import {
 } from './service-group.ts';
 import { emptyRecord, type RecordedNode, type SetupRecord } from './setup-record.ts';
 
-/** What is due for the machines that have left `spec.nodes`. */
+/** The cleanup of machines that have left `spec.nodes`. */
 export interface NodeRemovals {
   readonly changes: readonly Change[];
   /** Those that cannot be reached. The next setup tries again. */
@@ -53,7 +53,7 @@ type Endpoint = RecordedNode['redis'];
 const isSame = (one: Endpoint, other: Endpoint | undefined): boolean =>
   one.host === other?.host && one.port === other.port;
 
-/** By address, since a node may have been renamed, or its name given to another machine. */
+/** Recorded nodes that have left the spec. Compares addresses, since a node may have been renamed or its name reused. */
 async function removedFrom({ spec }: FailoverGroup, { nodes, logins }: SetupRecord): Promise<RecordedNode[]> {
   const fromLogin = async ([name, place]: [string, string]): Promise<RecordedNode> => {
     const {

@@ -24,7 +24,7 @@ const keygen = async (...args: string[]): Promise<string> =>
 
 export const publicKeyOf = (file: string): Promise<string> => keygen('-y', '-P', '', '-f', file);
 
-/** Returns its temporary file. */
+/** Generates an SSH key pair, and returns the temporary path of the private key. */
 export async function generateKey({ temporaryFolder }: Session): Promise<string> {
   const file = join(temporaryFolder, 'key');
   await keygen('-q', '-t', 'ed25519', '-N', '', '-C', 'understudy', '-f', file);
@@ -75,7 +75,7 @@ export function withoutHost(text: string, { host, port }: Pick<HostKeys, 'host' 
   return lines.join('\n');
 }
 
-/** For the nodes, their fences and the backup server. */
+/** Adds the missing host keys of the nodes, their fences and the backup server. */
 export async function hostKeyChanges(
   spec: FailoverGroupSpec,
   logins: readonly AdminLogin[],

@@ -58,7 +58,7 @@ export async function serviceGroups(flags: SetupFlags): Promise<ServiceGroup[]> 
   const stored = rows
     .map(valid)
     .map((group) => ({ file: `${serviceFolder}/${group.metadata.name}.yaml`, group, database }));
-  // After an interrupted move a group is in both places, and its origin counts.
+  // After an interrupted move a group is in both stores. The source of the move wins.
   const all = flags.fileMode === true ? [...stored, ...inFiles] : [...inFiles, ...stored];
   return all.filter(
     (one) => all.find(({ group }) => group.metadata.name === one.group.metadata.name) === one,
@@ -152,7 +152,7 @@ export async function secretFile(source: SecretSource | undefined): Promise<stri
   return (await originOf(file, unitText)) ?? join(secretsFolder, basename(file));
 }
 
-/** The primary, or the work that the controller is in the middle of. */
+/** The primary's name, or a finding about the operation in progress that blocks a setup. */
 export const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
   withGroup(choice, async (access) => {
     const { status } = await access.record();
@@ -160,7 +160,7 @@ export const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
     return running ?? status.currentPrimary ?? access.group.spec.primary;
   });
 
-/** The primary. Throws UnderstudyError unless the group is at rest. */
+/** Returns the primary's name. Throws UnderstudyError if an operation in progress blocks a setup. */
 export async function checkSettled(choice: GroupChoice): Promise<string> {
   const found = await primaryOrWork(choice);
   if (typeof found === 'string') return found;

@@ -129,7 +129,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
   const changes = [
     ...store.fetch,
     ...secrets,
-    // Before the record forgets them, and before any node may start a program's successor.
+    // Clean up removed nodes and programs before the record drops them, and before a program's successor may start.
     ...removals.changes,
     ...(await droppedProgramChanges(found.group, nodes, previous)),
     ...recording,

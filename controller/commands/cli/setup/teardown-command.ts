@@ -87,7 +87,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     };
     // The primary's watchdog has to go before its lease expires.
     nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
-    // An interrupted teardown has dealt with them before it renamed the file.
+    // An interrupted teardown has already handled the removed nodes, before it renamed the file.
     const removed = await nodeRemovals(
       session,
       removal,
@@ -230,7 +230,7 @@ function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState)
   return changes;
 }
 
-/** The secrets that setup creates, unless the operator keeps them elsewhere or another group uses them. */
+/** Deletes the secrets that setup creates, unless the operator keeps them elsewhere or another group uses them. */
 async function fileRemoval(
   { file, group: { spec }, others }: Removal,
   names: readonly string[],

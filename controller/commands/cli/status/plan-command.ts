@@ -70,7 +70,7 @@ export function actionDocument(action: Action, epoch: number, config: object = {
         held: action.expectedData,
       };
     case 'repoint': {
-      // Whatever is printed has to stay in every later release.
+      // Omit internal fields: every printed field has to stay in all later releases.
       const { expectedChanges: _internal, ...printed } = action;
       return {
         ...printed,

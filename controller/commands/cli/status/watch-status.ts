@@ -18,7 +18,7 @@ const screen = {
   close: '\u001b[?7h\u001b[?25h\u001b[?1049l',
 };
 
-/** Shows the status again every second until q or Ctrl-C. The code is that of the last look. */
+/** Refreshes the status every second until q or Ctrl-C. The exit code is that of the last refresh. */
 export async function watchStatus(terminal: Terminal, choice: GroupChoice): Promise<ExitCode> {
   const ended = new AbortController();
   const release = terminal.isInteractive ? listenForEnd(ended) : () => undefined;
@@ -41,7 +41,7 @@ export async function watchStatus(terminal: Terminal, choice: GroupChoice): Prom
   return last.code;
 }
 
-/** Overwrites the frame before line by line: nothing is blank in between. What is below the last row is left out. */
+/** Overwrites the previous frame line by line, to avoid flicker. Lines beyond the terminal's height are dropped. */
 function frame(text: string, rows: number): string {
   const lines = terminalOutput(text, true).trimEnd().split('\n').slice(0, rows);
   return `${screen.home}${lines.map((line) => `${line}${screen.clearLine}`).join('\r\n')}${screen.clearBelow}`;

@@ -97,7 +97,7 @@ async function submitAndFollow(
     message = step ?? message;
     return moveVerdict(recorded, status, to);
   });
-  // An operator who has read this may press Ctrl-C at once: the watch above has begun.
+  // Printed after `followStatus` has installed its handler, since the operator may press Ctrl-C at once.
   progress.step(`${isNew ? 'requested' : 'already requested'} in ${access.location}`);
   const verdict = await following;
   const { seconds } = progress;
@@ -108,7 +108,7 @@ async function submitAndFollow(
 
 const notStarted = (to: string): string => `the controller has not started the switchover to ${to} yet`;
 
-/** The last step may be a sentence with a command at its end, and what follows a command would be pasted with it. */
+/** Adds a full stop, unless the step has one or ends with a command: the stop would be pasted with it. */
 const lastStep = (step: string): string => (/\.$| run(?: there)?: /.test(step) ? step : `${step}.`);
 
 async function stillGoing(

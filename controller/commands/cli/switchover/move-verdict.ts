@@ -21,7 +21,7 @@ export type MoveVerdict =
   /** Another change moved the primary in the meantime. */
   | { readonly kind: 'superseded'; readonly reason: string; readonly message: string };
 
-/** How the record says that a move to `to` ended, requested when `before` was recorded; nothing while it runs. */
+/** How the move to `to` ended, or undefined while it runs. `before` is the status at the time of the request. */
 export function moveVerdict(before: Status, status: Status, to: string): MoveVerdict | undefined {
   if (status.transition !== undefined) return undefined;
   const { currentPrimary, lastRequestedPrimary, lastTransition, failedAttempt, history = [] } = status;
@@ -65,7 +65,7 @@ function areUnitsStarted(status: Status): boolean {
   return conditionOf(status, 'UnitsPlaced')?.reason !== 'UnitsNotRunning';
 }
 
-/** The progress of a move in words, or the reason why it waits. */
+/** Describes the progress of a move, or the reason why it waits. */
 export function moveStep(status: Status, to: string): string | undefined {
   const { transition } = status;
   if (transition !== undefined) {

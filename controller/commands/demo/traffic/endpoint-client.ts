@@ -18,7 +18,7 @@ export interface ClientSettings {
    */
   sentinels?: SentinelDiscovery;
   password?: string;
-  /** Waits before the next endpoint is tried: the first for the first failure in a row, the last one repeats. */
+  /** Delay before the next endpoint is tried, by the number of consecutive failures. The last value repeats. */
   backoffMs: readonly number[];
   connectTimeoutMs: number;
   commandTimeoutMs: number;
@@ -50,7 +50,7 @@ export class EndpointClient {
     this.#settings = settings;
   }
 
-  /** One attempt. After anything but `acked` the client has moved on and waited. */
+  /** Tries one write. Unless it is acknowledged, the client moves to the next endpoint and backs off. */
   async set(key: string, value: string): Promise<WriteOutcome> {
     const outcome = await this.#attempt(key, value);
     if (outcome.kind === 'acked') this.#failuresInRow = 0;
@@ -58,7 +58,7 @@ export class EndpointClient {
     return outcome;
   }
 
-  /** Connects to every endpoint a few times and leaves again, as a client that has lived for a while has done. */
+  /** Connects to every endpoint a few times and disconnects, to resemble a long-running client. */
   async warmUp(): Promise<void> {
     if (this.#settings.sentinels !== undefined) return;
     for (let round = 0; round < warmUpRounds * this.#settings.endpoints.length; round += 1) {
@@ -98,7 +98,7 @@ export class EndpointClient {
       if (error instanceof Error && error.message.startsWith("Stream isn't writeable")) {
         return { kind: 'unsent', error: 'closed' };
       }
-      // An error that Redis itself sent says that the write was not done; any other leaves it open.
+      // An error reply from Redis proves that the write was not applied. After any other error the outcome is unknown.
       const answered = error instanceof Error && error.name === 'ReplyError';
       return { kind: answered ? 'refused' : 'unknown', error: errorKind(error) };
     }
@@ -111,7 +111,7 @@ export class EndpointClient {
       ...(password && { password }),
       connectTimeout: connectTimeoutMs,
       commandTimeout: commandTimeoutMs,
-      // A failed write shall be seen as failed, at once.
+      // Fail a write at once instead of queueing it.
       enableOfflineQueue: false,
     });
     return this.#connection;

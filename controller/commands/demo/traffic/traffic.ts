@@ -26,11 +26,11 @@ export interface TrafficReply {
 export interface TrafficReport {
   window: Window;
   ackedWrites: number;
-  /** Sent and never answered, over the whole run; in no one's count of acknowledged or lost writes. */
+  /** Writes without a reply, over the whole run. They count as neither acknowledged nor lost. */
   unknownWrites: number;
   /** The longest time in which no writer at all got an acknowledgement. */
   gap: Gap;
-  /** The longest time in which one writer got none, at worst. */
+  /** The longest gap between acknowledgements of any single writer. */
   slowestWriterGapMs: number;
   /** Errors by kind, over the whole run. */
   errors: Record<string, number>;
@@ -41,7 +41,7 @@ export interface TrafficReport {
 export interface TrafficOptions
   extends Pick<ClientSettings, 'endpoints' | 'sentinels' | 'password'>,
     Partial<Omit<TrafficSettings, 'client'>> {
-  /** The argv that the writer process is started behind: `nsenter --net=…` puts it somewhere else in the network. */
+  /** A command prefix for the writer process, such as `nsenter --net=…` to run it in another network namespace. */
   behind?: readonly string[];
   /** Overrides of how the clients reconnect; give every contender the same. */
   client?: Partial<Omit<ClientSettings, 'endpoints' | 'sentinels' | 'password'>>;
@@ -104,7 +104,7 @@ export class Traffic {
     return traffic;
   }
 
-  /** Resolves when so many writes, counted from the start, have been acknowledged. */
+  /** Resolves when `total` writes have been acknowledged since the start. */
   async acked(total: number): Promise<void> {
     await this.#ask({ kind: 'whenAcked', total });
   }
@@ -123,7 +123,7 @@ export class Traffic {
     await this.#ask({ kind: 'stop' });
   }
 
-  /** Ends the process. */
+  /** Kills the writer process. */
   async close(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
     const exited = new Promise((resolve) => this.#child.once('exit', resolve));

@@ -23,7 +23,7 @@ export class WriterPool {
     this.#running = Promise.all(this.#logs.map((log, writer) => this.#write(writer, log, settings)));
   }
 
-  /** Calls back when so many writes in all have been acknowledged. */
+  /** Calls `reached` when `total` writes have been acknowledged since the start. */
   whenAcked(total: number, reached: () => void): void {
     this.#waits.add({ total, reached });
     this.#notify();
@@ -45,14 +45,14 @@ export class WriterPool {
     };
   }
 
-  /** Lets the writes in flight end, then no more. */
+  /** Stops writing, and waits for the writes in flight. */
   async stop(): Promise<void> {
     this.#stop.abort();
     await this.#running;
     this.#stoppedAt ??= monotonicMs();
   }
 
-  /** Of all writers together, ascending. */
+  /** The acknowledgement times of all writers, ascending. */
   #ackTimes(): Float64Array {
     const each = this.#logs.map((log) => log.times);
     const all = new Float64Array(each.reduce((sum, times) => sum + times.length, 0));
@@ -72,7 +72,7 @@ export class WriterPool {
     }
   }
 
-  /** Until the stop, writes one key after the other, each once acknowledged, and remembers when. */
+  /** Writes one key at a time until stopped, and logs the time of each acknowledgement. */
   async #write(writer: number, log: AckLog, settings: TrafficSettings): Promise<void> {
     const client = new EndpointClient(settings.client);
     let seq = 0;

@@ -6,10 +6,10 @@ import { fit, formatMs, paint } from './styled.ts';
 
 export type StepState = 'todo' | 'now' | 'done';
 
-/** Everything that a picture of the demo shows at one moment; the view is a pure function of it. */
+/** Everything that one frame of the demo shows; the view is a pure function of it. */
 export interface Scene {
   readonly elapsedMs: number;
-  /** The address of the controller's page. */
+  /** The URL of the web UI. */
   readonly page: string;
   readonly steps: readonly { readonly name: string; readonly state: StepState }[];
   /** What is being shown now, in a sentence or two. */
@@ -33,12 +33,12 @@ export interface NodeScene {
 
 export interface DemoEvent {
   readonly elapsedMs: number;
-  /** Who says so. */
+  /** The source of the event. */
   readonly by: 'demo' | 'understudy';
   readonly text: string;
 }
 
-/** A picture fits a terminal of 80x24 with a column and a line to spare. */
+/** A frame fits a terminal of 80x24 with a column and a line to spare. */
 export const frameColumns = 79;
 export const frameLines = 23;
 export const sparkColumns = 60;
@@ -139,7 +139,7 @@ function seconds(milliseconds: number): string {
 
 const bars = '▁▂▃▄▅▆▇█';
 
-/** One character a value: its height beside the largest one; a value of 0 is a blank that stands out. */
+/** One bar per value, scaled to the largest. 0 is a blank, so that it stands out. */
 export function sparkline(values: readonly number[]): string {
   const most = Math.max(1, ...values);
   return values

@@ -10,18 +10,18 @@ import { type DemoEvent, frame, type NodeScene, type Scene, type StepState, spar
 import type { Screen } from './screen.ts';
 
 const redrawMs = 100;
-/** A bot counts as working for so long (ms) after its record grew: it writes every 10 ms. */
+/** How long (ms) a bot counts as working after its log grew. It writes every 10 ms. */
 const workingMs = 150;
 
 interface NarratorOptions {
   readonly stage: Stage;
   readonly steps: readonly string[];
-  /** Draws pictures; absent: plain lines, one an event. */
+  /** Draws the live view. Without it, each event is printed as a plain line. */
   readonly screen: Screen | undefined;
   readonly print: (line: string) => void;
 }
 
-/** Tells what goes on: as a picture that is kept up to date, or line by line. */
+/** Reports the demo's progress, as a live view or line by line. */
 export class Narrator {
   readonly #options: NarratorOptions;
   readonly #start = performance.now();
@@ -49,7 +49,7 @@ export class Narrator {
     this.#status = status;
   }
 
-  /** A step begins; what it shows, in a sentence or two. */
+  /** Starts a step. `says` describes it in a sentence or two. */
   begin(name: string, says: string): void {
     this.#says = says;
     this.#states[this.#options.steps.indexOf(name)] = 'now';
@@ -58,7 +58,7 @@ export class Narrator {
     this.#options.screen?.mark(`${name}: before`);
   }
 
-  /** What the demo itself does. */
+  /** Reports an action of the demo itself. */
   tell(text: string): void {
     this.#event('demo', text);
   }
@@ -70,7 +70,7 @@ export class Narrator {
     this.#options.screen?.mark(`${name}: after`);
   }
 
-  /** The last words, which stay on the terminal. */
+  /** Closes the view and prints the final lines, which stay on the terminal. */
   close(lines: readonly string[]): void {
     clearInterval(this.#timer);
     const { screen, print } = this.#options;
@@ -137,7 +137,7 @@ export class Narrator {
   }
 }
 
-/** What happened between two statuses, a line each, for those who watch. */
+/** Describes the changes between two statuses, one line each. */
 function tellChanges(before: Status, after: Status): string[] {
   return [
     ...transitionStory(before, after),
@@ -173,7 +173,7 @@ function roleStory(before: Status, after: Status): string[] {
   });
 }
 
-/** Only the sum of all conditions: their parts are told above. */
+/** Reports only Ready, which sums up the conditions. The functions above report the details. */
 function conditionStory(before: Status, after: Status): string[] {
   const ready = (status: Status) => conditionOf(status, 'Ready')?.status;
   if (ready(after) === undefined || ready(after) === ready(before)) return [];

@@ -2,11 +2,11 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { frameColumns, frameLines } from './frame.ts';
 
 const csi = '\x1b[';
-// A terminal that knows synchronised output shows a picture only when it is whole; others ignore the two.
+// With synchronised output, a terminal shows a frame only when it is complete. Other terminals ignore both codes.
 const [beginPicture, endPicture] = [`${csi}?2026h`, `${csi}?2026l`];
 const [enter, leave] = [`${csi}?1049h${csi}?25l${csi}2J`, `${csi}?25h${csi}?1049l`];
 
-/** Draws whole pictures in place: on the terminal's second screen, so that the first keeps what it had. */
+/** Draws frames in place on the terminal's alternate screen, so that the main screen keeps its content. */
 export class Screen {
   readonly #terminal: NodeJS.WriteStream | undefined;
   readonly #recorder: CastRecorder | undefined;
@@ -17,7 +17,7 @@ export class Screen {
     this.#recorder = recorder;
   }
 
-  /** Whether a picture fits this stream. */
+  /** Whether the stream is a terminal that is large enough for a frame. */
   static fits(stream: NodeJS.WriteStream): boolean {
     return stream.isTTY === true && stream.columns > frameColumns && stream.rows > frameLines;
   }
@@ -25,19 +25,19 @@ export class Screen {
   draw(lines: readonly string[]): void {
     const opening = this.#open ? '' : enter;
     this.#open = true;
-    // Each line is written over, then cleared to its end: nothing is blank in between.
+    // Overwrite each line and then clear its rest, to avoid flicker.
     const body = lines.map((line) => `${line}${csi}K`).join('\r\n');
     this.#write(`${opening}${beginPicture}${csi}H${body}${csi}J${endPicture}`);
   }
 
-  /** Back to the first screen; these lines stay there. */
+  /** Returns to the main screen, and prints `lines` there. */
   close(lines: readonly string[] = []): void {
     const closing = this.#open ? leave : '';
     this.#open = false;
     this.#write(`${closing}${lines.map((line) => `${line}\r\n`).join('')}`);
   }
 
-  /** For the recording: this moment has a name. */
+  /** Adds a named marker to the recording. */
   mark(label: string): void {
     this.#recorder?.marker(label);
   }
@@ -49,7 +49,7 @@ export class Screen {
   }
 }
 
-/** Writes what a terminal is sent as an asciinema v2 cast: a header line, then an event a line. */
+/** Records terminal output as an asciinema v2 cast: a header line, then one line per event. */
 export class CastRecorder {
   readonly #file: string;
   readonly #start = performance.now();

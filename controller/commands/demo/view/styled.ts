@@ -1,9 +1,9 @@
 import { createColors } from 'picocolors';
 
-/** Colours whether or not this process has a terminal: who asks for a picture gets one. */
+/** Always uses colours, since frames may be recorded without a terminal. */
 export const paint = createColors(true);
 
-/** Cuts or fills to exactly so many columns; every character here is one column wide. */
+/** Truncates or pads to exactly `width` columns. Assumes that every character is one column wide. */
 export function fit(text: string, width: number): string {
   const characters = [...text];
   if (characters.length <= width) return text + ' '.repeat(width - characters.length);

@@ -8,7 +8,7 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 /** `fence.timeoutSeconds` may be longer than the time limit of the whole task. */
 const limitSeconds = 30;
 
-/** Asks every fence for the power state. A node may go off or boot meanwhile, so an "off" is followed by another probe. */
+/** Asks every fence for the power state. A node may go off or boot meanwhile, so an "off" triggers another probe. */
 export async function askFences(
   nodes: readonly Pick<GroupNode, 'name' | 'fence'>[],
   before: GroupFacts,

@@ -84,7 +84,7 @@ export async function examineGroup(
   return examine(patient, findings, [...secretFindings, ...storeFindings, ...portFindings]);
 }
 
-/** A frozen Redis accepts connections, and each question to it would wait for its whole timeout. */
+/** Drops direct access to a Redis that timed out. A frozen one accepts connections, so each query would time out too. */
 function withoutSilentRedis(node: GroupNode, group: GroupFacts): GroupNode {
   const { direct: _, ...rest } = node;
   return nodeOf(group, node.name).redis.state === 'silent' ? rest : node;
@@ -95,7 +95,7 @@ function withoutNodes({ status }: Context, { message }: UnderstudyError): Examin
   return examination(inOrder([...recordedFindings(status, Date.now(), agreedWall), unconnected]));
 }
 
-/** Checks on a probe that misses a working node would advise as if that node were lost. */
+/** Lists only the recorded findings: checks on a probe that missed a working node would treat that node as lost. */
 function fromRecord(status: Status, rejection: string): Examination {
   const message = `${rejection} Only the controller's findings are listed.`;
   const skipped = reported({}, { reason: 'not-examined', message });
@@ -118,7 +118,7 @@ async function backupStoreFindings(
   }
 }
 
-/** How long (s) a refused login is news. */
+/** How long (s) a refused login is still reported. */
 const newsSeconds = 600;
 
 async function refusedLogins(nodes: readonly GroupNode[]): Promise<Patient['refusedLogins']> {
@@ -176,7 +176,7 @@ async function examinedSettingsOf(node: GroupNode): Promise<Readonly<Record<stri
   );
 }
 
-/** Of the programs that should run there and do not. */
+/** The logs of the programs that should run on the node but do not. */
 async function logsOf(
   node: GroupNode,
   { host }: NodeFacts,
@@ -192,7 +192,7 @@ async function logsOf(
   return Object.fromEntries(await Promise.all(logs));
 }
 
-/** Files of secrets that everybody on this machine may read. */
+/** The secret files that are world-readable. */
 async function openSecrets({ spec }: FailoverGroup): Promise<readonly string[]> {
   const sources: readonly (SecretSource | undefined)[] = [
     spec.redis.auth?.passwordFrom,

@@ -1,13 +1,13 @@
 import type { MachineExam } from '../../../../reconcilers/doctor/patient.ts';
 
-/** The nodes, by their address, whose Redis the host cannot connect to: `reaches ADDRESS no`. */
+/** The names of the peers whose Redis the host cannot connect to, from lines of the form `reaches ADDRESS no`. */
 export const cutOffFrom = (lines: readonly string[], peers: ReadonlyMap<string, string>): readonly string[] =>
   lines.flatMap((line) => {
     const [, address = '', reached] = /^reaches (\S+) (\w+)$/.exec(line) ?? [];
     return reached === 'no' ? (peers.get(address) ?? []) : [];
   });
 
-/** Reads what a host says of itself (deploy/understudy-node, examine). */
+/** Parses the output of the node script's `examine` (deploy/understudy-node). */
 export function machineExam(
   lines: readonly string[],
   {

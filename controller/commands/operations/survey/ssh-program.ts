@@ -20,7 +20,7 @@ interface SshResult {
 /** Runs this machine's ssh, with the operator's settings and keys. Exit code 255 is ssh's own. */
 export async function ssh(args: readonly string[], stdin = ''): Promise<SshResult> {
   const child = spawn('ssh', [...batchOptions, ...args]);
-  // A host that ends early closes the pipe: its exit code says why.
+  // Ignore the broken pipe if ssh exits early: its exit code gives the reason.
   child.stdin.on('error', () => undefined).end(stdin);
   const [stdout, stderr, code] = await Promise.all([
     text(child.stdout),
@@ -57,7 +57,7 @@ export async function runOverSsh(
   throw new UnderstudyError('BadUsage', `${place} cannot be examined: ${why}.${advice}`);
 }
 
-/** What ssh_config(5) makes of a destination. */
+/** The effective ssh_config(5) settings for a destination. */
 export interface SshConfig extends SshTarget {
   /** Empty if the name does not resolve here. */
   readonly addresses: readonly string[];

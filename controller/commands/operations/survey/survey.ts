@@ -19,20 +19,20 @@ import { cutOffFrom } from '../doctor/machine-exam.ts';
 import { identityOptions, runOverSsh, sshConfigOf } from './ssh-program.ts';
 
 export interface SurveyTerms {
-  /** How ssh is told of each machine: a name, an address, LOGIN@HOST. */
+  /** The SSH destination of each machine: a name, an address or USER@HOST. */
   readonly places: readonly string[];
   readonly as: string;
   readonly identity?: string | undefined;
   /** More options for ssh, by place. */
   readonly sshOptions?: Readonly<Record<string, readonly string[]>>;
   readonly port?: number | undefined;
-  /** Absent: the one in the configuration of Redis there. */
+  /** Default: the password in each machine's Redis config. */
   readonly password?: string | undefined;
 }
 
 const limitSeconds = 30;
 
-/** What a host said: the rest of every line that begins with a word. */
+/** The output of a script on a host: lines of the form `KEY VALUE`, looked up by key. */
 class Told {
   readonly lines: readonly string[];
 
@@ -48,7 +48,7 @@ class Told {
     return this.all(word)[0];
   }
 
-  /** Of lines that name something first. */
+  /** Parses lines of the form `KEY NAME VALUE` into values by name. */
   named(word: string): Readonly<Record<string, string>> {
     return Object.fromEntries(this.all(word).map((line) => splitAt(line, ' ')));
   }
@@ -65,7 +65,7 @@ async function ask(
   const login = place.includes('@') ? place : `${as}@${place}`;
   const [user = 'root'] = login.split('@');
   const { command, stdin } = script.command('piped', user, { ...call, limitSeconds });
-  // Said before sudo forgets it: where this connection ended, the others can reach the machine, too.
+  // Print the address that SSH connected to, which the other nodes can use too. sudo would drop the variable.
   const address = "echo address $(echo $SSH_CONNECTION | cut -d' ' -f3)";
   const options = [...identityOptions(identity), ...(sshOptions?.[place] ?? [])];
   return new Told(await runOverSsh(login, options, { command: `${address}; ${command}`, stdin }));
@@ -103,7 +103,7 @@ const newSalt = (): string => randomBytes(16).toString('hex');
 /** Asks machines that no group knows yet about their Redis and its programs. Changes nothing there. */
 export async function survey(terms: SurveyTerms): Promise<readonly SurveyedHost[]> {
   const [surveyor, node] = await Promise.all([surveyScript(), NodeScript.read()]);
-  // The answers can be compared, and tell no password.
+  // One salt for all hosts, so that their password hashes can be compared without revealing a password.
   const call = redisCall(terms, newSalt());
   const first = await Promise.all(
     terms.places.map(async (place) =>
@@ -182,7 +182,7 @@ export function linksFromHere(hosts: readonly SurveyedHost[]): Promise<readonly 
 
 const programsOf = (hosts: readonly SurveyedHost[]): string[] => foundPrograms(hosts).map(({ unit }) => unit);
 
-/** The controller does not read ssh_config. It gets the host's own address, unless the connection is forwarded to that. */
+/** The controller ignores ssh_config, so it gets the host's own address, unless SSH reaches that by port forwarding. */
 async function withSshAddress(host: SurveyedHost, place: string): Promise<SurveyedHost> {
   const config = await sshConfigOf(place);
   const isOwn = config.proxy !== undefined || config.addresses.includes(host.address);

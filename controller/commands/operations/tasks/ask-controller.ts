@@ -14,7 +14,7 @@ import type { TaskContext } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { untilTrue } from '../follow-status.ts';
 
-/** An earlier release ignores the request, and nothing else reliably identifies one. */
+/** Timeout (ms) for accepting a request. It is the only reliable sign of an earlier release, which ignores requests. */
 const acceptMs = 10_000;
 /** How often (s) a waiting command checks that the controller still runs. */
 const aliveSeconds = 5;

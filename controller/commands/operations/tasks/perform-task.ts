@@ -8,7 +8,7 @@ import type { TaskContext } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { closeNodes, connectNodes } from '../connect-nodes.ts';
 
-/** What a request cannot choose. */
+/** Options that the performing process sets, and a request cannot. */
 export interface LocalOptions extends Pick<GroupAccess, 'stateDir' | 'databaseFolder'> {
   /** A directory of the caller's for the backup. */
   readonly to?: string | undefined;

@@ -40,7 +40,7 @@ export async function machinesOf(group: FailoverGroup, logins: readonly AdminLog
   return { own, nodes };
 }
 
-/** The files that exist, in base64. */
+/** The base64 contents of those files that exist, by path. */
 export async function readFiles(
   machine: Machine,
   files: readonly string[],
@@ -54,7 +54,7 @@ export async function readFiles(
   );
 }
 
-/** Each file is replaced atomically, and is root's alone. */
+/** Replaces each file atomically. Only root can read it. */
 export async function writeFiles(machine: Machine, files: ReadonlyMap<string, string>): Promise<void> {
   const steps = [...files].map(
     ([file, content]) => `file=${shellWord(file)}

@@ -101,7 +101,7 @@ function copyToDatabase(file: string, database: string, stateDir: string | undef
   });
 }
 
-/** For a machine that is no node, and has handed its group over. */
+/** Disables the service on a machine that is not a node, after its group has moved into the database. */
 export const retireService = (): Change => ({
   on: thisMachine,
   summary: `Disable ${service}: from now on, run commands on a node`,

@@ -18,7 +18,7 @@ const inspection = `systemctl show -p LoadState,ActiveState,UnitFileState ${serv
   [ -z "$started" ] || [ -z "$(find ${optionsFile} -newerct "$started" 2>/dev/null)" ] || echo outdated
   if grep -qsE 'kind: *FailoverGroup' /var/lib/understudy-controller/*.y*ml; then echo groups; fi`;
 
-/** Points the service of each node at the database, and runs it there. `isMoving`: this machine's group goes there first. */
+/** Points each node's service at the database and starts it. `moving`: the machine whose group is moved there first. */
 export async function nodeServiceChanges(
   nodes: readonly Machine[],
   database: string,

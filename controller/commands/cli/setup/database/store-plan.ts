@@ -13,7 +13,7 @@ import { checkMoveIn, forgetDatabaseHere, moveIn, moveOut, retireService, storeD
 import { awaitControllers, nodeServiceChanges } from './node-services.ts';
 import { fetchChanges, filesToFetch, shareChanges } from './secret-copies.ts';
 
-/** The steps of a setup that depend on where the group is, and where it is to be. */
+/** The steps of a setup that depend on the group's current store and its target store. */
 export interface StorePlan {
   /** Secrets that come from the nodes, in base64, and the steps that save them. */
   readonly fetched: ReadonlyMap<string, string>;

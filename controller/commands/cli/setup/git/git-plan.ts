@@ -42,7 +42,7 @@ export interface GitPlan extends Subject {
 
 const syncSeconds = 120;
 
-/** Fetches only if a Git flag is given, so a plain setup works while the server is down. Returns an outcome if the setup stops here. */
+/** Fetches only with a Git flag, so a plain setup works while the server is down. Returns an outcome to stop the setup. */
 export async function gitPlan(session: Session, subject: Subject): Promise<GitPlan | CommandOutcome> {
   const [{ flags }, { found, logins }] = [session, subject];
   const { own, nodes } = await machinesOf(found.group, logins);
@@ -121,7 +121,7 @@ export async function awaitSource(
   };
 }
 
-/** A service that goes on following would get the group back. Throws UnderstudyError. */
+/** Throws UnderstudyError if the group is still in Git, since the next fetch would bring it back. */
 export async function checkGoneFromGit(choice: GroupChoice): Promise<void> {
   const { source, findings = [] } = (await withGroup(choice, (access) => access.record())).status;
   if (source?.file === undefined || findings.some(({ reason }) => reason === Reason.SourceMissing)) return;

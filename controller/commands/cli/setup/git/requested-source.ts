@@ -70,7 +70,7 @@ export async function requestedSource(current: ServiceSource, flags: SetupFlags)
   return { options, files };
 }
 
-/** Adds the server's host key as for a node: from the operator's known_hosts, or shown and confirmed. A known key is never replaced. */
+/** Adds the Git server's host key, from the operator's known_hosts or after confirmation. Never replaces a known key. */
 export async function withHostKey(session: Session, source: ServiceSource): Promise<ServiceSource> {
   const { git, gitKnownHostsFrom: file } = source.options;
   const server = serverOf(git);

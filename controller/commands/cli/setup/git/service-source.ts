@@ -57,7 +57,7 @@ function optionLines(options: GitOptions): string[] {
   });
 }
 
-/** Every other line stays as it is. */
+/** Replaces the Git options in the text of the options file, and keeps every other line. */
 export function withOptions(text: string, options: GitOptions): string {
   const own = new RegExp(`^[ \\t]*(${optionKeys.map(variableOf).join('|')})[ \\t]*=.*\\n?`, 'gm');
   const others = text.replace(own, '').replace(/[^\n]$/, '$&\n');
@@ -75,7 +75,7 @@ const encoded = (texts: readonly (readonly [string, string])[]): Map<string, str
 const optionsText = async (machine: Machine): Promise<string> =>
   (await readTexts(machine, [optionsFile])).get(optionsFile) ?? '';
 
-/** Where the machines differ, the first that has a repository or a file counts. */
+/** Reads the services' Git options and files. Where machines differ, the first that has a value wins. */
 export async function readSource(machines: readonly Machine[]): Promise<ServiceSource> {
   const all = (await Promise.all(machines.map(optionsText))).map(optionsIn);
   const options = all.find(({ git }) => git !== undefined) ?? {};
@@ -130,7 +130,7 @@ export async function sourceChanges(machine: Machine, { options, files }: Servic
   return [...(due.length === 0 ? [] : [save]), ...(isConfigured ? [] : [configure])];
 }
 
-/** For machines that are left without a group. With the options, their service would get it back from Git. */
+/** Removes Git options and credentials from machines left without a group, whose service would otherwise fetch it again. */
 export async function sourceRemoval(machines: readonly Machine[]): Promise<Change[]> {
   const changes = machines.map(async (machine) => {
     const files = [...(await readFiles(machine, fileKeys.map(installedFile))).keys()];
