@@ -22,5 +22,5 @@ const [{ runProgram }, { processTerminal }] = await Promise.all([
 const terminal = await processTerminal();
 const code = await runProgram(process.argv.slice(2), terminal);
 await terminal.drain();
-// Held connections and watches of a command that ended early must not keep it from ending.
+// Exit explicitly: open connections and watchers of a command that ended early would keep the process alive.
 process.exit(code);

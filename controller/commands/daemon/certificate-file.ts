@@ -19,7 +19,7 @@ interface FileTerms {
   readonly option: string;
   /** Called when a changed file cannot be used. */
   readonly warn: (detail: string) => void;
-  /** How often (ms) to look whether the file has changed. */
+  /** How often (ms) to check whether the file has changed. */
   readonly lookMs?: number;
 }
 
@@ -104,7 +104,7 @@ export function certificateFindings(
   ];
 }
 
-/** Gives the last chain that could be read under an ID, and reads it again in the background when it is due. */
+/** Returns the last chain that could be read under an ID, and reads it again in the background when it is due. */
 function rereadChains(): (id: string, read: ReadPem) => readonly Validity[] {
   const known = new Map<string, { dueAt: number; text?: string; chain: readonly Validity[] }>();
   return (id, read) => {

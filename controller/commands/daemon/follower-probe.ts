@@ -7,7 +7,7 @@ import type { GroupDocument, Look } from '../../serve/render/look.ts';
 import { closeNodes, connectNodes } from '../operations/connect-nodes.ts';
 import { Looker } from '../operations/look.ts';
 
-/** The connections that a controller probed over while it followed. */
+/** The connections that a controller probed over while it was a follower. */
 export interface FollowerNodes {
   readonly nodes: readonly GroupNode[];
   /** Whether they were made for this spec and the current secrets. */
@@ -24,7 +24,7 @@ export class FollowerProbe {
   readonly #options: FollowerOptions;
   #looker: Looker | undefined;
   #nodes: readonly GroupNode[] = [];
-  /** The group and secrets that the looker was connected with. */
+  /** The group and secrets that the connections were made for. */
   #version = '';
   #stored: StoredGroup | undefined;
   #hasLeader = false;

@@ -33,7 +33,7 @@ export class HeldPorts {
   static async inherit(addresses: readonly string[], log: Log): Promise<HeldPorts> {
     const ports = new HeldPorts(log);
     const sockets = inheritedSockets();
-    // A child, such as the Redis that verifies a backup, must not speak for the service.
+    // A child, such as the Redis that verifies a backup, must not notify systemd on behalf of the service.
     for (const name of ['NOTIFY_SOCKET', 'LISTEN_PID', 'LISTEN_FDS', 'LISTEN_FDNAMES'])
       delete process.env[name];
     const wanted = sockets.length === 0 ? [] : await Promise.all(addresses.map(resolved));
@@ -112,5 +112,5 @@ async function resolved(option: string): Promise<string | undefined> {
   return found && `${new SocketAddress({ address: found.address, family }).address} ${port}`;
 }
 
-/** Node has no public way to ask for it. */
+/** Node has no public API for a server's file descriptor. */
 const descriptorOf = (server: Server): number => (server as Server & { _handle: { fd: number } })._handle.fd;

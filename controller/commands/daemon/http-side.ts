@@ -11,9 +11,9 @@ import type { Metrics } from '../../serve/telemetry/metrics.ts';
 import { certificateIn } from './certificate-file.ts';
 
 export interface HttpOptions {
-  /** host:port of the page, healthz, readyz and metrics. */
+  /** host:port of the web UI, healthz, readyz and metrics. */
   readonly http: string;
-  /** A file with the token that allows changes on the page. */
+  /** A file with the token that allows changes in the web UI. */
   readonly httpTokenFrom?: string | undefined;
   /** A file with a certificate and its key. */
   readonly httpCertFrom?: string | undefined;
@@ -27,22 +27,22 @@ interface HttpTerms {
   readonly masker: Masker;
   readonly find: FindDocument;
   readonly directory: Directory;
-  /** Hears of a certificate that browsers will refuse. */
+  /** Called when a changed certificate file cannot be used. */
   readonly warn: (detail: string) => void;
   readonly listen?: Listen;
-  /** Absent: the page can only be read. */
+  /** Absent: the web UI is read-only. */
   readonly requests?: (feed: GroupFeed) => PageRequests;
 }
 
 export interface HttpSide {
   readonly feed: GroupFeed;
-  /** Begins to listen, and gives the port. Throws UnderstudyError; it may be called again then. */
+  /** Starts listening, and resolves with the port. Throws UnderstudyError, after which it may be retried. */
   open(): Promise<number>;
   note(event: ControllerEvent): void;
   close(): Promise<void>;
 }
 
-/** Everything that the controller serves by HTTP. Its parts are loaded only for this. */
+/** Everything that the controller serves by HTTP. Its modules are loaded on demand. */
 export async function httpSide(options: HttpOptions, terms: HttpTerms): Promise<HttpSide> {
   const { serveHttp } = await import('../../serve/telemetry/http-endpoint.ts');
   const { GroupFeed } = await import('../../serve/page/group-feed.ts');
@@ -77,7 +77,7 @@ export async function httpSide(options: HttpOptions, terms: HttpTerms): Promise<
           ? undefined
           : await certificateIn(httpCertFrom, { option: '--http-cert-from', warn });
       served ??= await serveHttp(http, answers, certificate, terms.listen);
-      // A token that cannot be read is told now, not only to the first who logs in.
+      // Report an unreadable token now, and not only at the first login.
       if (httpTokenFrom !== undefined) await tokenIn(httpTokenFrom);
       return served.port;
     },

@@ -66,7 +66,7 @@ export async function openPorts(options: PortOptions, terms: PortTerms): Promise
         await held.releaseUnused(address);
         throw cause;
       });
-    // The connections that have waited go on waiting until there is an answer for them.
+    // Connections queued during the restart keep waiting until the groups have been read.
     if (held.isWaiting(address))
       opening.push(terms.directory.whenRead().then(() => openPort({ open }, what, terms, unserved)));
     else await openPort({ open }, what, terms, unserved);
@@ -150,7 +150,7 @@ async function sentinelFor(
 
 const openAgainMs = 10_000;
 
-/** Opens a port. Whatever is in its way does not keep the controller from its work: it is reported, and tried again. */
+/** Opens a port. A failure does not stop the controller: it is reported, and retried in the background. */
 export async function openPort(
   { open }: { readonly open: () => Promise<number> },
   what: string,

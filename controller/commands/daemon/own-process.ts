@@ -1,7 +1,7 @@
 import type { Log } from '../../adapters/log/log.ts';
 import { describeFault } from '../../serve/telemetry/event-log.ts';
 
-/** Resolves at the first SIGTERM or SIGINT; the second ends the process at once. */
+/** Resolves at the first SIGTERM or SIGINT; the second exits at once. */
 export function endSignal(log: Log): Promise<void> {
   const { promise, resolve: end } = Promise.withResolvers<void>();
   let times = 0;

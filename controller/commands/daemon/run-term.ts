@@ -12,7 +12,7 @@ import type { SecretsPort } from '../../ports/secrets.ts';
 interface TermOptions extends Omit<ControllerOptions, 'clock' | 'notifier' | 'readHeartbeat'> {
   readonly secrets: SecretsPort;
   readonly log: Log;
-  /** Called when the term ends, before the running passes have. */
+  /** Called when the term ends, before the running passes have finished. */
   readonly onEnd?: () => void;
 }
 

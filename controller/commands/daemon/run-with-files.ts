@@ -40,7 +40,7 @@ export interface RunOptions extends PortOptions, GitOptions {
   readonly probeMs: number;
   readonly logLevel: LogLevel;
   readonly logFormat?: LogFormat;
-  /** What is wrong with the variables that these options come from, by name. */
+  /** Mistakes in the environment variables that these options come from, by variable name. */
   readonly slips?: ReadonlyMap<string, string>;
 }
 
@@ -61,7 +61,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   });
   const events = new EventLog(log);
   const surroundings = { folder, env: process.env, masker: log.masker };
-  // systemd names a folder of the service's own, in memory, that outlives its restarts.
+  // systemd gives the service a private in-memory folder that survives its restarts.
   const secrets = new FileSecrets(surroundings, process.env.RUNTIME_DIRECTORY);
   const ending = new AbortController();
   const firstRead = Promise.withResolvers<void>();
@@ -111,7 +111,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     ],
     probeMs: options.probeMs,
     tell: (event) => {
-      // First, since clients wait for it.
+      // Routing is updated first, since clients wait for it.
       directory.note(event);
       events.note(event);
       alarm.note(event);
@@ -161,7 +161,7 @@ async function folderForGit({ file, stateDir }: RunOptions): Promise<string> {
   return folder;
 }
 
-/** The groups of a folder, as the page names them. */
+/** Finds a folder's group by its key, for the web UI. */
 const documentsIn =
   (store: FileStore): FindDocument =>
   (key) => {

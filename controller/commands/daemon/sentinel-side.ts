@@ -16,27 +16,27 @@ export interface SentinelOptions {
   readonly sentinelPasswordFrom?: string | undefined;
   /** A file with a certificate and its key. */
   readonly sentinelCertFrom?: string | undefined;
-  /** host:port of the other controllers that do so. */
+  /** host:port of the other controllers' Sentinel ports. */
   readonly sentinelPeers?: readonly string[] | undefined;
 }
 
 interface SentinelTerms {
   readonly directory: Directory;
   readonly failover: (group: ListedGroup) => Promise<void>;
-  /** Hears of a certificate that clients will refuse. */
+  /** Called when a changed certificate file cannot be used. */
   readonly warn: (detail: string) => void;
   readonly listen?: Listen;
 }
 
 export interface SentinelSide {
-  /** Begins to listen, and gives the port. Throws UnderstudyError; it may be called again then. */
+  /** Starts listening, and resolves with the port. Throws UnderstudyError, after which it may be retried. */
   open(): Promise<number>;
   /** For doctor. */
   findings(): readonly Finding[];
   close(): Promise<void>;
 }
 
-/** Clients judge by it what a server can do. */
+/** The Redis version to report. Clients infer a server's features from it. */
 const version = '7.0.15';
 
 async function passwordIn(file: string): Promise<string> {
@@ -62,7 +62,7 @@ function singleSentinel({ others }: Peers): Finding {
   };
 }
 
-/** Everything that speaks the protocol of Sentinels. */
+/** Sets up the Sentinel port: its server, certificate, password and peers. */
 export function sentinelSide(
   options: SentinelOptions,
   { directory, failover, warn, listen }: SentinelTerms,

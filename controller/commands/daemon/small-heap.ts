@@ -2,9 +2,9 @@ import { setFlagsFromString } from 'node:v8';
 
 /** Call this before loading anything else. On the command line, V8 would raise a growth factor of 1 to 2. */
 export function keepHeapSmall(): void {
-  // A small young generation is 18 MB less for a process that runs for months.
+  // A small young generation saves 18 MB in a process that runs for months.
   setFlagsFromString('--semi-space-growth-factor=1');
-  // An old one of at most 1.4 times what lives in it is 300 MB less with a thousand groups.
+  // Limiting the old generation to 1.4 times its live data saves 300 MB with a thousand groups.
   setFlagsFromString('--heap-growing-percent=40');
 }
 

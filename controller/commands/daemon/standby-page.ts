@@ -15,7 +15,7 @@ interface StandbyOptions {
 
 const everyMs = 1_000;
 
-/** Feeds the web UI of a standby replica. Like `status --watch` it probes read-only, and only while a page is open. */
+/** Feeds the web UI of a standby replica. Like `status --watch` it probes read-only, and only while the UI is open. */
 export class StandbyPage {
   readonly #options: StandbyOptions;
   readonly #probes = new Map<string, FollowerProbe>();

@@ -130,7 +130,7 @@ export class StoreAlarm {
   }
 }
 
-/** An unreachable primary changes nothing of what is known. */
+/** Tracks whether the watchdog has stopped or restarted the programs. An unreachable primary leaves `known` unchanged. */
 function programsAfter(known: Programs | undefined, situation: Situation): Programs | undefined {
   const { spec, status, observation } = situation;
   const primary = observation.nodes.find(({ name }) => name === status.currentPrimary);
@@ -163,7 +163,7 @@ const quietMs = 8_000;
 /** Terms that end in faults this close together (ms) are one outage, although the lease is won again in between. */
 const flapMs = 30_000;
 
-/** Uses the leader election, which needs the store all the time, as its probe. */
+/** Detects store outages from the events of the leader election, which uses the store all the time. */
 export class LeaseProbe<Fault> {
   readonly #describe: (fault: Fault) => string;
   #failedAt = Number.NEGATIVE_INFINITY;
@@ -195,7 +195,7 @@ export class LeaseProbe<Fault> {
     return this.flapping ?? (this.#isRecent ? this.#problem : undefined);
   }
 
-  /** The problem, if it is that terms keep ending. */
+  /** Set while the leader keeps losing its lease. */
   get flapping(): string | undefined {
     return this.#hasJustLost ? this.#flapping : undefined;
   }

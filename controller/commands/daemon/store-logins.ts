@@ -17,7 +17,7 @@ interface StoreLogin {
   readonly name: string;
   /** Opens a new connection, and closes it. */
   readonly connect: () => Promise<Chains>;
-  /** Whether the open connection works. Absent: `connect` is no whole login, so its failure proves nothing. */
+  /** Whether the open connection works. Absent: `connect` is not a full login, so its failure proves nothing. */
   readonly isServing?: () => boolean;
   readonly probeMs: number;
   readonly signal?: AbortSignal;

@@ -47,8 +47,8 @@ export interface ConnectOptions {
 }
 
 /**
- * Connects groups without a cluster: Redis over its port, hosts by SSH or on this machine. Throws UnderstudyError
- * when something that the spec names cannot be had; a host that cannot be reached is told of by its own view.
+ * Connects groups without a cluster: Redis over its port, hosts by SSH or on this machine. Throws UnderstudyError when
+ * something that the spec names is unavailable. An unreachable host does not throw: its probe reports it.
  */
 export function connectGroups(options: ConnectOptions): ConnectGroup {
   return async (group, status) => {
@@ -66,7 +66,7 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
   };
 }
 
-/** SSH is loaded only by who needs it: it takes time and memory. */
+/** SSH is loaded only for groups that use it, since it costs time and memory. */
 async function sshReach(
   group: FailoverGroup,
   { username, password, tls, membership }: Common,
@@ -171,7 +171,7 @@ async function connectNode(
     presence: presenceAt(redis, { ...common, host, port }),
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
     startRecord: (view) => startRecordOf(spec, { name, redis, membership }, view),
-    // Its name is none that a controller has: those are ended when another one takes over.
+    // It must not have a controller's connection name: those connections are killed at a takeover.
     client: () => new OrdinaryClient({ ...common, host, port, connectionName: 'drill' }),
     ...keys,
     compareWith: async (primary, order) => {

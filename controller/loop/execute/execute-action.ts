@@ -19,7 +19,7 @@ export interface Course {
   readonly recheck?: Promise<RedisView> | undefined;
 }
 
-/** Carries out one action on the world. Never rejects: a fault is an outcome. */
+/** Executes one action. Never rejects: a failure is returned as an outcome. */
 export async function executeAction(
   reach: Reach,
   action: Effect,

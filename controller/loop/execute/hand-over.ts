@@ -41,7 +41,7 @@ export async function handOver(reach: Reach, from: GroupNode, to: GroupNode, ter
 async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Terms): Promise<Outcome> {
   // The pause is longer by the round trips of the handover's own commands, so the replica keeps its whole budget.
   const linkMs = Math.floor(allowanceOf(from) + Math.max(allowanceOf(from), allowanceOf(to)));
-  // The demotion takes effect at most one command timeout after the last look at the clock. That timeout may grow meanwhile.
+  // The demotion takes effect at most one command timeout after the clock was last read. That timeout may grow meanwhile.
   const reserveMs = (): number => reach.commandTimeoutMs + allowanceOf(from) - linkMs;
   let step = beginHandOver(reach.clock.now(), terms.budgetMs, reserveMs(), terms.history);
   const { knownErrorReplies, knownEvictedKeys } = terms;
@@ -70,7 +70,7 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Te
   };
 }
 
-/** A replica takes its primary's replication ID when it continues the stream. */
+/** Waits until the old primary has the new one's replication ID, which it adopts when it continues the stream. */
 async function untilContinued(
   { clock }: Reach,
   { redis }: GroupNode,

@@ -42,7 +42,7 @@ async function currentRecord({ redis, startRecord }: GroupNode): Promise<StartRe
   return view.state === 'answers' ? startRecord(view) : undefined;
 }
 
-/** After the guard is turned off, no pass may follow that would tell the host. */
+/** Updates the host's start record now: once the guard is off, there may be no further pass to send it. */
 export async function recordAfterRelease(node: GroupNode, epoch: number): Promise<Outcome> {
   const record = node.host?.recordStart && (await currentRecord(node));
   if (record !== undefined) await node.host?.recordStart?.(record, epoch);

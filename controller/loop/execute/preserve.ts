@@ -11,12 +11,12 @@ import type { ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 
 type Preserve = EffectOf<'preserve'>;
 
-/** An action is carried out at most this long (ms) after the look that it is based on. */
+/** An action is carried out at most this long (ms) after the probe that it is based on. */
 export const lookAgeMs = 5_000;
 
 /**
- * One step towards a copy of a node's own data. No step waits for Redis or the disk: later looks show the progress. The
- * node's writes stay paused from the first step until its demotion, so that it gets no data that the copy lacks.
+ * One step towards a preserved snapshot of a node. No step waits for Redis or the disk: later probes show the progress. The
+ * node's writes stay paused from the first step until its demotion, so that it gets no data that the snapshot lacks.
  */
 export async function preserve(node: GroupNode, action: Preserve, epoch: number): Promise<Outcome> {
   const { host, redis } = node;
@@ -46,7 +46,7 @@ async function begin(
   return node.pulled?.pull({ epoch, keep: prune?.keep ?? keepAll, runId, isDisconnected }) ?? nowhere(node);
 }
 
-/** Pauses the node's writes, and has it refuse any that get past the pause. Gives the node's position after that. */
+/** Pauses the node's writes, and has it refuse any that get past the pause. Returns the node's position after that. */
 async function closeToWrites({ redis }: GroupNode, view: RedisView): Promise<Reply<ReplicationPosition>> {
   // A replica without a link gets no data anyway. Paused, it would not accept any from its next primary (seen on Redis 7.0).
   if (view.state === 'answers' && isStill(view)) return redis.position();

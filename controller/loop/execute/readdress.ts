@@ -11,7 +11,7 @@ const pauseMs = 500;
 const replicaIn = (view: RedisView): ReplicaView | undefined =>
   view.state === 'answers' && view.role === 'replica' ? view : undefined;
 
-/** Gives a replica another address for the primary that it has. */
+/** Points a replica at another address of its current primary. */
 export async function readdress(
   { clock }: Pick<Reach, 'clock'>,
   node: GroupNode,

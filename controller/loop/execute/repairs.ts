@@ -29,7 +29,7 @@ export async function reconnectReplica(
   return (await to.redis.dropReplica?.(String(dropped.detail.address))) ?? done;
 }
 
-/** Forces a full resync, if the replica is still connected to the primary that was checked, and that can do without it. */
+/** Forces a full resync, if the replica is still linked to the checked primary, and that accepts writes without it. */
 export async function resyncReplica(
   node: GroupNode,
   to: GroupNode,
@@ -50,7 +50,7 @@ export async function resyncReplica(
   return outcome ?? refused('NotSupported', 'It cannot force a full resync.');
 }
 
-/** Ends what holds a primary's writes, if it still does. A FAILOVER that has demoted the node may have promoted another. */
+/** Unblocks a primary's writes, if still blocked. It rechecks the role: a FAILOVER may have promoted another node. */
 export async function resumeWrites(
   { name, redis }: GroupNode,
   { heldBy }: EffectOf<'resumeWrites'>,

@@ -12,8 +12,8 @@ export function loadBackup(
 ): Promise<Outcome> {
   return inOrder([
     () => redis.claim(epoch),
-    // Its writes were paused if a snapshot of it was preserved, and a paused replica applies nothing.
-    // It comes first, because nothing repeats this action once the node follows the source.
+    // Its writes were paused if a snapshot of it was preserved, and a paused replica applies nothing. It comes first,
+    // because nothing repeats this action once the node replicates from the source.
     () => redis.resumeWrites(),
     () => redis.follow(source),
     () => redis.dropClients(),

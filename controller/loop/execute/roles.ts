@@ -39,7 +39,7 @@ export async function promote(
       Reason.CandidateSyncing,
       `${node.name} is still copying the data set, so its data is incomplete.`,
     );
-  // The decision may be based on an old look: this process may have been frozen since.
+  // The decision may be based on an old probe: this process may have been frozen since.
   if (terms.onlyIfPrimaryUnreachable === true && hearsItsPrimary(view)) return refusedAsHeard(node);
   if (terms.expectedData !== undefined && !stillHolds(view, terms.expectedData))
     return refused(Reason.RoleChanged, `${node.name} has changed since it was checked.`);
@@ -68,7 +68,7 @@ export function recheckAhead(
   return isShared ? nodes.get(next.node)?.redis.observe() : undefined;
 }
 
-/** Checks that the new primary still has the data that it was chosen for: just before, it may have copied a worse data set. */
+/** Checks that the new primary still has the data it was chosen for: just before, it may have copied a worse data set. */
 async function isRescued(node: GroupNode, held: Held | undefined): Promise<Outcome> {
   if (held === undefined) return done;
   const view = await node.redis.observe();
@@ -79,7 +79,7 @@ async function isRescued(node: GroupNode, held: Held | undefined): Promise<Outco
 
 type Held = NonNullable<EffectOf<'promote'>['expectedData']>;
 
-/** Whether the node still has the data. If it was promoted meanwhile, its new history continues the expected one. */
+/** Whether the node still has the data. If it was promoted meanwhile, its new replication ID continues the expected one. */
 function stillHolds(view: Extract<RedisView, { state: 'answers' }>, held: Held): boolean {
   const { replicationId, previousReplicationId, offset } = view;
   const isIts = replicationId === held.replicationId;
@@ -104,10 +104,10 @@ export async function openToWrites(node: GroupNode, view: RedisView): Promise<Ou
 
 /** How long (ms) disconnected clients have to reconnect before the new primary is blocked by CONFIG REWRITE. */
 const reconnectMs = 60;
-/** The same for programs that a failover has just started: saving, and the repairs of the next pass, would take their CPU. */
+/** The wait (ms) after a failover has started programs: saving, and the next pass's repairs, would take their CPU. */
 const programStartMs = 300;
 
-/** During CONFIG REWRITE, the server answers nobody while it syncs the file to disk: 3–25 ms on an ordinary disk. */
+/** During CONFIG REWRITE, the server blocks all clients while it syncs the file to disk: 3–25 ms on an ordinary disk. */
 export async function persistRole(
   reach: Reach,
   node: GroupNode,
@@ -123,7 +123,7 @@ export async function persistRole(
   return persist(node, epoch);
 }
 
-/** Makes a node a replica of `to`, which must be primary, or soon will be (`beforePromotion`). Disconnects the clients of an old primary. */
+/** Makes a node a replica of `to`, the primary or (`beforePromotion`) the next one. Disconnects an old primary's clients. */
 export async function repoint(
   node: GroupNode,
   to: GroupNode,
@@ -157,7 +157,7 @@ export async function repoint(
     : saved;
 }
 
-/** Writers that wait in a pause would get READONLY, so they go first. The pause ends either way, since it holds up replication. */
+/** Paused writers would get READONLY, so they are dropped first. The pause is lifted either way: it blocks replication. */
 async function releaseClients({ redis }: GroupNode): Promise<Outcome> {
   const dropped = await redis.dropClients('demoted');
   const resumed = await redis.resumeWrites();
@@ -165,8 +165,8 @@ async function releaseClients({ redis }: GroupNode): Promise<Outcome> {
 }
 
 /**
- * Refuses when the node was promoted since the last look, or has new data that its new primary lacks: that data would be
- * lost without a copy. A primary's writes stay paused from here until its demotion.
+ * Refuses when the node was promoted since the last probe, or has new data that its new primary lacks: that data would
+ * be lost without a snapshot. A primary's writes stay paused from here until its demotion.
  */
 async function holdsUnseen(
   node: GroupNode,
@@ -188,7 +188,7 @@ async function holdsUnseen(
   if (replicationId === leading?.replicationId || offset <= expectedOffset) return done;
   if (closed === true && isMovedByPings(expectedOffset, offset, lookAgeMs)) return done;
   if (await hasAcceptedNoWrite(node, terms)) return done;
-  // The data of a closed node was copied, so its writes stay paused: new ones would not be in the copy.
+  // A closed node's snapshot was preserved, so its writes stay paused: new ones would not be in the snapshot.
   if (isPrimary && closed !== true) await node.redis.resumeWrites();
   return refused(Reason.RoleChanged, `${node.name} has new data since it was checked.`);
 }
@@ -262,7 +262,7 @@ export function setGuard(
   ]);
 }
 
-/** Without a controller, only its name leads to a primary that has moved. */
+/** Points a replica at its primary's host name again: without a controller, a pinned IP address could go stale. */
 async function unpin({ redis }: GroupNode): Promise<Outcome> {
   const view = await redis.observe();
   return 'isPinned' in view ? redis.follow(view.of, 'verbatim') : done;

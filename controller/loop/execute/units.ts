@@ -54,12 +54,12 @@ export async function moveAddress(
   return stopUnits(from, units, epoch);
 }
 
-/** done only when the host has proved every one of them stopped. */
+/** The outcome is `done` only when the host has proved that all the units are stopped. */
 export async function stopUnits(node: GroupNode, units: readonly string[], epoch: number): Promise<Outcome> {
   return node.host === undefined ? noHost(node) : node.host.stopUnits(units, epoch);
 }
 
-/** Stops the node's Redis, or has its fence switch the whole node off: it can take no more writes. */
+/** Stops the node's Redis, or powers the node off through its fence, so that it accepts no more writes. */
 export async function fence(
   node: GroupNode,
   method: 'stopRedis' | 'outOfBand',

@@ -12,12 +12,12 @@ import type { ConnectGroup } from '../pass/connected-groups.ts';
 
 /** A Redis command takes effect within this time (ms), or never: its timeout on the slowest link, and a margin. */
 const commandMs = 1_000 + commandTrips * supportedRoundTripMs;
-/** An order reaches its host within this time (ms). After that the epoch protects the host. */
+/** A command reaches its host within this time (ms). After that the epoch protects the host. */
 const orderMs = 3_000;
 
 /**
  * The nodes of a group as a leader may use them. A call that changes something is sent only while the leader's lease has
- * enough time left, and is refused as NotLeading otherwise. Looks are always allowed, but then they renew no node's lease.
+ * enough time left, and is refused as NotLeading otherwise. Probes are always allowed, but then they renew no node's lease.
  */
 export function guarded(connect: ConnectGroup, leadership: Leadership): ConnectGroup {
   return async (group, status) => (await connect(group, status)).map((node) => guardedNode(node, leadership));
@@ -72,7 +72,7 @@ function guardedFence(inner: FencePort, leadership: Leadership): FencePort {
     direct: fenceReads,
     intercept: async (send) => refusal() ?? send(),
     replaced: {
-      /** A fence knows no epoch and may be slow to send its order, so it has to stop when the lease ends. */
+      /** A fence knows no epoch and may be slow to send its command, so it has to stop when the lease ends. */
       powerOff: async () => refusal() ?? inner.powerOff(() => leadership.leftMs()),
     },
   });

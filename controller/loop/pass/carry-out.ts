@@ -22,9 +22,9 @@ export interface ActionDependencies extends Reach {
 }
 
 interface Acting extends ActionDependencies {
-  /** The nodes whose Redis answered this pass's look. */
+  /** The nodes whose Redis answered this pass's probe. */
   readonly answering: readonly string[];
-  /** When that look ended (ms). */
+  /** When that probe ended (ms). */
   readonly lookedAt: number;
 }
 
@@ -47,12 +47,12 @@ export type ActionEvent =
       readonly outcome: Outcome;
     };
 
-/** How old (ms) a look may be for another action: if this process was frozen, everything may have changed meanwhile. */
+/** Maximum age (ms) of the probe for a further action: if this process was frozen, everything may have changed. */
 const longestRestMs = 2_000;
 
 /**
- * Carries out the actions in order. Skips those that depend on one that was not done. Once the look is too old, the rest
- * waits for the next pass, and an action that is still waiting for an answer is suspended.
+ * Carries out the actions in order. Skips those that depend on one that was not done. Once the probe is too old, the
+ * rest waits for the next pass, and an action that is still waiting for an answer is suspended.
  */
 export async function carryOut(
   dependencies: Acting,
@@ -96,7 +96,7 @@ export async function carryOut(
   return { remembered, failed };
 }
 
-/** Begins an action that the pass does not wait for. Its failure is not that of the pass, which keeps its own deadlines. */
+/** Starts a background action. If it fails, the pass does not count as failed, and keeps its own deadlines. */
 async function begin(
   dependencies: Acting,
   memory: Memory,
@@ -109,7 +109,7 @@ async function begin(
     : concluded(dependencies, memory, { ...begun, outcome });
 }
 
-/** Reports the outcome of an action, and takes it into memory. */
+/** Reports the outcome of an action, and records it in memory. */
 export function concluded(
   { clock, tell, failing }: ActionDependencies,
   memory: Memory,
@@ -139,8 +139,8 @@ async function act(
 }
 
 /**
- * Claims a new epoch at every Redis that answered, even if there is nothing to do there. That ends the connections of an
- * older controller that was frozen in the middle of its work. Failed claims are ignored.
+ * Claims a new epoch at every Redis that answered, even if there is nothing to do there. That kills the connections of
+ * an older controller that was frozen in the middle of its work. Failed claims are ignored.
  */
 async function announce({ nodes, answering }: Acting, epoch: number): Promise<void> {
   await Promise.all(answering.map((name) => nodes.get(name)?.redis.claim(epoch)));

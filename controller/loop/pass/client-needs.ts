@@ -15,7 +15,7 @@ const amended = (servers: readonly Server[], read: (server: Server) => Promise<C
 
 /**
  * The observation with what a planned move checks: the users as they are now, and which of them the primary's clients use.
- * The clients are listed only if another node would lock a user out. Gives the same object if no server lists its users.
+ * The clients are listed only if another node would lock a user out. Returns the same object if no server lists its users.
  */
 export async function withClientNeeds(nodes: readonly GroupNode[], seen: Observation): Promise<Observation> {
   let servers = seen.nodes.flatMap(({ name, redis: view }): Server[] => {

@@ -10,8 +10,8 @@ const askAgainMs = 60_000;
 
 /**
  * Asks the hosts which roles their Redis servers would have after a restart. A person may have changed roles while no
- * controller ran, and tools such as Ansible put an older redis.conf back. No look waits for the answer: it goes with the
- * next one. The same answer shows admissions on disk.
+ * controller ran, and tools such as Ansible put an older redis.conf back. No probe waits for the answer: the next one
+ * includes it. The same answer shows which replicas the files admit.
  */
 export class ConfigFileRoles {
   readonly #admissions: SavedAdmissions;
@@ -23,7 +23,7 @@ export class ConfigFileRoles {
     this.#admissions = new SavedAdmissions(lifetime);
   }
 
-  /** What the node's host has answered since the last look. Asks again when it is time. */
+  /** What the node's host has answered since the last probe. Asks again when it is time. */
   take(
     node: GroupNode,
     { redis }: Pick<NodeObservation, 'redis'>,
@@ -63,7 +63,7 @@ interface Check {
   isNew: boolean;
 }
 
-/** Asks the hosts whether a file enables a user of the resync guard. No probe waits for the answer: it goes with later ones. */
+/** Asks the hosts whether a file enables a resync guard user. No probe waits for the answer: later ones include it. */
 class SavedAdmissions {
   readonly #checks: Jobs<Check>;
 
@@ -108,7 +108,7 @@ async function admittingFiles(
   { configFile, guard }: ServerView,
   reading: Reading,
 ): Promise<Found | undefined> {
-  // Redis keeps its users in only one of the two.
+  // Redis keeps its users in only one of the two files.
   const file = guard?.aclFile ?? configFile;
   if (file === undefined) return [];
   if (!file.startsWith('/')) return 'unreadable';

@@ -48,9 +48,9 @@ export interface Connecting {
   readonly connect: ConnectGroup;
   /** Where the groups' secrets come from, if they can change while the controller runs. */
   readonly secrets?: SecretsPort;
-  /** How the programs' signs of life are read. Absent: they are not. */
+  /** Reads the programs' heartbeats. Absent: they are not read. */
   readonly readHeartbeat?: ReadHeartbeat;
-  /** Tells people what happens. Absent: nobody is told. */
+  /** Sends notifications. Absent: none are sent. */
   readonly notifier?: NotifierPort;
   /** Default: the group's backup store. */
   readonly restoreWork?: RestoreWork;
@@ -67,9 +67,9 @@ export interface GroupClocks {
 
 interface ConnectedGroupsOptions extends Connecting, GroupClocks {
   readonly timers: Timers;
-  /** Called when a node has something new to tell. */
+  /** Called when a node or background job has a change to report, to request a pass. */
   readonly onNews: (key: string) => void;
-  /** Called before that when the connection to a node's Redis was lost. */
+  /** Called before `onNews` when the connection to a node's Redis was lost. */
   readonly onLost: (key: string, node: string) => void;
   readonly onSnapshot?: (key: string, news: SnapshotNews) => void;
 }
@@ -156,14 +156,14 @@ export class ConnectedGroups {
     }
   }
 
-  /** Ends all background work of the group. A group that cannot be connected has one too, for its tasks. */
+  /** The signal that aborts the group's background work. An unconnected group has one too, for its tasks. */
   signalOf(key: string): AbortSignal {
     const lifetime = this.#lifetimes.get(key) ?? new AbortController();
     this.#lifetimes.set(key, lifetime);
     return lifetime.signal;
   }
 
-  /** The watches stay aborted until `release`. A later task gets a new signal. */
+  /** The pollers stay aborted until `release`. A later task gets a new signal. */
   abort(key: string): void {
     this.#lifetimes.get(key)?.abort();
     this.#lifetimes.delete(key);
@@ -189,7 +189,7 @@ export class ConnectedGroups {
     this.#held.delete(key);
   }
 
-  /** Groups of the same name that already have a primary. They take precedence over a new group, in whatever order they come. */
+  /** Groups of the same name that already have a primary. They take precedence over a new group, in any order. */
   #seniors(key: string, { group, status }: StoredGroup): (readonly [string, StoredGroup])[] {
     if (status.currentPrimary !== undefined) return [];
     const { store } = this.#options;
@@ -278,7 +278,7 @@ export class ConnectedGroups {
 
   /**
    * Reads the secrets again after a node refused the password, since a watch on a secret may miss a change. If the password
-   * is still the same, the other nodes keep their connections, and the refusing node is tried again with every look.
+   * is still the same, the other nodes keep their connections, and the refusing node is tried again with every probe.
    */
   async #readRefusedPassword(held: ConnectedGroup): Promise<void> {
     const { secrets, clock } = this.#options;
@@ -287,7 +287,7 @@ export class ConnectedGroups {
     held.secretsReadAt = clock.now();
   }
 
-  /** Runs in the background: a node is often taken out of a group because it is dead. */
+  /** Releases a removed node, in the background: a node is often removed because it is dead. */
   #dismiss(name: string, { nodes, group }: ConnectedGroup, status: Status): void {
     const node = nodes.get(name);
     if (node === undefined) return;

@@ -66,7 +66,7 @@ export type ControllerEvent =
   | (PassEvent & { readonly key: string; readonly pass: number; readonly isSkipped?: boolean })
   /** A new entry of the group's timeline. */
   | { readonly kind: 'event'; readonly key: string; readonly event: GroupEvent }
-  /** The connection to the node's Redis was lost. The next look says why. */
+  /** The connection to the node's Redis was lost. The next probe shows why. */
   | { readonly kind: 'lost'; readonly key: string; readonly node: string }
   /** A handover is about to disconnect the primary's clients. The next primary follows in a moment. */
   | { readonly kind: 'demoting'; readonly key: string; readonly node: string }
@@ -91,10 +91,10 @@ export type ControllerEvent =
   | { readonly kind: 'gone'; readonly key: string };
 
 const retireAgainMs = 500;
-/** No change needs more passes in a row than this. After that, something keeps undoing our actions, so the loop slows down. */
+/** No change needs more passes in a row than this. After that, something is undoing our actions, so the loop slows down. */
 const mostBusy = 20;
 
-/** The loop. Every event enqueues a group's key, and every pass looks once and acts on what it saw. */
+/** The loop. Every event enqueues a group's key, and every pass probes once and acts on the result. */
 export class Controller {
   readonly #options: ControllerOptions & GroupClocks;
   readonly #timers: Timers;
@@ -198,7 +198,7 @@ export class Controller {
     const stored = await this.#claimed(key);
     if (stored === 'notClaimed') return;
     if (stored === undefined) return this.#forget(key);
-    // The group was replaced between two passes, and the new one must not inherit aborted watches.
+    // The group was replaced between two passes, and the new one must not inherit aborted pollers.
     if (stored.retiring !== true && this.#retirement.hasBegun(key)) this.#release(key);
     this.#trackerOf(key).read(stored.status);
     if (stored.retiring === true) return this.#retire(key, stored);
@@ -353,7 +353,7 @@ export class Controller {
     else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), yieldOf(count, probeMs));
   }
 
-  /** The group, once it can no longer vanish unnoticed. That must come before we leave anything on its nodes. */
+  /** Claims the group, so that it cannot be deleted unnoticed. That must come before we leave anything on its nodes. */
   async #claimed(key: string): Promise<StoredGroup | 'notClaimed' | undefined> {
     const { store, tell } = this.#options;
     if (store.get(key) === undefined) return undefined;
@@ -382,7 +382,7 @@ export class Controller {
       return;
     }
     const { status, version, generation, problem } = rejected;
-    // Without a valid document the nodes are unknown, so a watch from an earlier document stays there.
+    // Without a valid document the nodes are unknown, so a watchdog from an earlier document stays there.
     if (rejected.retiring === true) return this.#vanish(key, []);
     const wall = this.#trackerOf(key).read(status);
     const told = unconnectedStatus(

@@ -10,8 +10,8 @@ export type KeepLeases = <T>(
 ) => Promise<T>;
 
 /**
- * Renews every `everyMs` until the work is done. A host that fails to answer once gets no further renewal. When the call
- * resolves, no renewal is still in progress, so the next look's renewal is the newest.
+ * Renews every `everyMs` until the work is done. A host that fails to answer once gets no further renewal. When the
+ * call resolves, no renewal is still in progress, so the next probe's renewal is the newest.
  */
 export function leaseKeeper(everyMs: number, timing: Timers): KeepLeases {
   return async (nodes, leases, work) => {

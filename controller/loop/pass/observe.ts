@@ -11,19 +11,19 @@ import type { LeaseTerms } from '../../ports/host.ts';
 import type { ConfigFileRoles } from './config-file-roles.ts';
 import type { PathProbes } from './path-probes.ts';
 
-/** How long (ms) a look waits for a Redis or host that was silent last time, so that it does not delay the others. */
+/** How long (ms) a probe waits for a Redis or host that was unreachable last time, so that it does not delay the others. */
 const graceForSilentMs = 20;
 
-/** One look in this many asks each Redis for everything. All nodes at once: their settings are compared with each other. */
+/** One probe in this many asks each Redis for everything. All nodes get it together, since their settings are compared. */
 const completeEvery = 5;
 
-/** Answers are too old after an absence of this length (ms), or after a timeout that our delays stretched this far. */
+/** Answers are stale if this process was frozen for `absence` ms, or its delays stretched a timeout to `timeout` ms. */
 const oldAfterMs = { absence: 1_500, timeout: 5_000 };
 const mostAttempts = 3;
 
-/** Looks at every Redis and every host at the same time. One that was silent last time gets only a short time to answer. */
+/** Probes every Redis and host in parallel. One that was unreachable last time gets only a short time to answer. */
 export class Observer {
-  /** Called when one that was silent answers after its look has ended. */
+  /** Called when an unreachable Redis or host answers after the probe has stopped waiting for it. */
   onReturn: () => void = () => undefined;
   readonly #clock: Clock;
   readonly #files: ConfigFileRoles | undefined;
@@ -31,7 +31,7 @@ export class Observer {
   #count = 0;
   readonly #looks = new Map<string, Look<{ readonly state: string }>>();
 
-  /** `files`, `paths`: left out where there is only one look. */
+  /** Callers that probe only once omit `files` and `paths`. */
   constructor(clock: Clock, files?: ConfigFileRoles, paths?: PathProbes) {
     this.#clock = clock;
     this.#files = files;
@@ -39,8 +39,8 @@ export class Observer {
   }
 
   /**
-   * `leases`: the leases that this look renews, by node. A timeout during the controller's own absence says nothing about a
-   * node, so that look is repeated, like one with old answers. `askedAt` is that of the last attempt and its renewals.
+   * `leases`: the leases that this probe renews, by node. A timeout while this process was frozen (an absence) proves
+   * nothing, so that probe is repeated, like one with stale answers. `askedAt` is that of the last attempt and its renewals.
    */
   async observe(
     nodes: Iterable<GroupNode>,
@@ -66,7 +66,7 @@ export class Observer {
     }
   }
 
-  /** Makes the next look a complete one. */
+  /** Makes the next probe a complete one. */
   forget(): void {
     this.#count = 0;
   }
@@ -127,9 +127,9 @@ export class Observer {
 }
 
 /**
- * Two addresses of the spec may lead to one server, such as 127.0.0.1 and localhost, or a node's own address and one that
- * moves. Only its first node has that server then: as the replica of the other it would replicate from itself, and take no
- * more writes.
+ * Two addresses of the spec may lead to one server, such as 127.0.0.1 and localhost, or a node's address and a virtual
+ * IP. The later node is marked unusable: as a replica of the first, the server would replicate from itself and refuse
+ * writes.
  */
 function eachServerOnce(nodes: readonly NodeObservation[]): readonly NodeObservation[] {
   const runs = new Map<string, string>();
@@ -145,10 +145,10 @@ function eachServerOnce(nodes: readonly NodeObservation[]): readonly NodeObserva
   });
 }
 
-/** Looks at one Redis or host. Only one question runs at a time, and a late answer goes to the next caller too. */
+/** Probes one Redis or host. Only one request runs at a time, and a late answer goes to the next caller too. */
 class Look<T extends { readonly state: string }> {
   wasSilent = false;
-  /** The last silent view, with its cause. */
+  /** The last result that was unreachable, with its cause. */
   silence: T | { state: 'silent' } = { state: 'silent' };
   #pending: Promise<T> | undefined;
   pendingSince: number | undefined;

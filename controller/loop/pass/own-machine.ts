@@ -22,9 +22,9 @@ export async function isOwnMachine(host: string): Promise<boolean> {
 }
 
 /**
- * The kernel leaves for an address of the machine from that very address. Nothing is sent. Listening on it proves nothing:
- * with ip_nonlocal_bind, which `node install` sets, that works for every address. A list of the interfaces would need a netlink
- * socket, and RestrictAddressFamilies forbids that in deploy/systemd's service.
+ * An address is local if the kernel picks it as the source address for reaching it. Nothing is sent. Listening on it
+ * proves nothing: with ip_nonlocal_bind, which `node install` sets, that works for every address. A list of the
+ * interfaces would need a netlink socket, and RestrictAddressFamilies forbids that in deploy/systemd's service.
  */
 function isOwnAddress(address: string): Promise<boolean> {
   if (loopback.test(address)) return Promise.resolve(false);

@@ -81,7 +81,7 @@ export class Ownership {
     if (this.#wait !== undefined) this.#wait.isRecorded = true;
   }
 
-  /** Call between observing and acting, with the nodes that answered. If `isWaiting` afterwards, close the connections and `poll`. */
+  /** Call between observing and acting, with the nodes that answered. If `isWaiting` afterwards, disconnect and `poll`. */
   async mayAct(answering: readonly Node[]): Promise<boolean> {
     this.stop();
     const nodes = answering.filter(({ presence }) => presence !== undefined);

@@ -11,8 +11,8 @@ const freshMs = 1_500;
 const apartMs = 500;
 
 /**
- * Asks the host of a replica whose link has stalled whether it can connect to the primary. No look waits for the answer: it
- * goes with the next one. Nothing is asked while the primary is unreachable, so a failover has the host to itself.
+ * Asks the host of a replica whose link has stalled whether it can connect to the primary. No probe waits for the answer:
+ * the next one includes it. Nothing is asked while the primary is unreachable, so a failover has the host to itself.
  */
 export class PathProbes {
   readonly #clock: Clock;
@@ -23,7 +23,7 @@ export class PathProbes {
     this.#probes = new Jobs(lifetime);
   }
 
-  /** The looks, with what the hosts have answered since the last ones. */
+  /** Adds to the observations what the hosts have answered since the last call. */
   take(nodes: readonly GroupNode[], looks: readonly NodeObservation[]): readonly NodeObservation[] {
     return looks.map((look) => {
       const probe = this.#probes.of(look.name);

@@ -15,10 +15,10 @@ function mixed(hash: number): number {
   return (twice ^ (twice >>> 16)) >>> 0;
 }
 
-/** So many groups are each looked at once in a period. More of them would keep the processor busy when one must fail over. */
+/** Up to this many groups are probed once per period. More would keep the processor busy when one must fail over. */
 const groupsPerPeriod = 500;
 
-/** How often (ms) each of so many groups is probed: every `periodMs`, or up to half as often if there are many. */
+/** The probe interval (ms) for this number of groups: `periodMs`, or up to twice that if there are many. */
 export function periodOf(groups: number, periodMs: number): number {
   return periodMs * Math.min(2, Math.max(1, groups / groupsPerPeriod));
 }

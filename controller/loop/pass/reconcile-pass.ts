@@ -47,7 +47,7 @@ export type PassEvent =
 
 export interface PassResult {
   readonly memory: Memory;
-  /** acted: look again at once; failed: after a short pause; idle: on an event, or at the next probe. */
+  /** acted: probe again at once; failed: after a short pause; idle: on an event, or at the next probe. */
   readonly result: 'acted' | 'failed' | 'idle';
   readonly lookAgainInMs?: number;
 }
@@ -60,7 +60,7 @@ export async function reconcilePass(
 ): Promise<PassResult> {
   const { clock, observer, nodes, tell, slow } = dependencies;
   const finished = (await slow?.resume(epochOf(stored.status))) ?? [];
-  // A record among them has changed the status that this pass began with.
+  // End the pass here: a finished `record` action may have changed the status that it began with.
   if (finished.length > 0)
     return {
       memory: finished.reduce((noted, one) => concluded(dependencies, noted, one), memory),
@@ -129,7 +129,7 @@ export async function reconcilePass(
   };
 }
 
-/** The lease renewals of this look that hosts accepted. A host refuses one with an older epoch than it knows. */
+/** The lease renewals of this probe that hosts accepted. A host refuses one with an older epoch than it knows. */
 function accepted(
   leases: ReadonlyMap<string, LeaseTerms>,
   { nodes }: Observation,
@@ -141,8 +141,8 @@ function accepted(
 }
 
 /**
- * Renews the lease of a node before units start there, if this pass's look did not: a controller that has just started
- * renews nothing with its first look. If the lease had expired, the node's watch would soon stop the new units.
+ * Renews the lease of a node before units start there, if this pass's probe did not: a controller that has just started
+ * renews nothing with its first probe. If the lease had expired, the node's watchdog would soon stop the new units.
  */
 async function renewLate(
   nodes: ReadonlyMap<string, GroupNode>,
@@ -178,7 +178,7 @@ export function updateStartRecords(nodes: ReadonlyMap<string, GroupNode>, situat
 /** By then (s) StackExchange.Redis has read the roles again by itself. */
 const announcedSeconds = 60;
 
-/** Leads clients to a new primary, in the background. It goes by status, so the next controller carries on. */
+/** Redirects clients to a new primary, in the background. It is driven by status, so the next controller continues it. */
 function redirectClients(
   nodes: ReadonlyMap<string, GroupNode>,
   situation: Situation,

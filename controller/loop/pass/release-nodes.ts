@@ -1,4 +1,4 @@
-/** Takes back what the controller has changed in Redis, where no further pass will. */
+/** Reverts the controller's changes to Redis on nodes that get no further pass. */
 
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -63,7 +63,7 @@ export async function restoreSettings(
   return (await Promise.all(left)).flat();
 }
 
-/** A host that is unreachable may have one. It is asked only once the write fence is lifted, which must not wait for it. */
+/** An unreachable host may have a start hook. Call this after lifting the write fence, which must not wait for a host. */
 async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
   if (host === undefined) return false;
   const view = await host.observe();
@@ -72,7 +72,8 @@ async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
 
 /**
  * Returns a group to ordinary replication. A paused one keeps its lasting settings, and its guard if any node has the start
- * hook, which admits replicas without a controller. Resolves with what is left to the operator. For a Redis that is unreachable, the verb `release` of the node's script lifts the write fence and the guard.
+ * hook, which admits replicas without a controller. Resolves with what is left to the operator. For a Redis that is
+ * unreachable, the verb `release` of the node's script lifts the write fence and the guard.
  */
 export async function releaseNodes(
   released: Released,
@@ -94,7 +95,7 @@ export async function releaseNodes(
   return left;
 }
 
-/** A node that has left the group is admitted nowhere, so it gets the ordinary replication login back too. */
+/** A node that has left the group is admitted nowhere, so it gets the ordinary replication user back too. */
 export async function releaseNode(
   node: GroupNode,
   { group, status }: Pick<Released, 'group' | 'status'>,

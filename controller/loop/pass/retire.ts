@@ -4,13 +4,13 @@ import { isBehindGate } from '../../../reconcilers/facts/observation.ts';
 import { mayRun } from '../../../reconcilers/fencing/units-set-up.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
-/** Removes the dead-man watch from every host. Gives the names of the nodes that did not confirm it. */
+/** Removes the watchdog from every host. Returns the names of the nodes that did not confirm it. */
 export async function withoutLeases(nodes: Iterable<GroupNode>, epoch: number): Promise<string[]> {
   const left = await Promise.all(
     [...nodes].map(async ({ name, host }) => {
       if (host === undefined) return undefined;
       await host.observe({ seconds: 0, epoch });
-      // The look may show the lease as it was before it was removed.
+      // Probe again: the first probe may show the lease as it was before its removal.
       const view = await host.observe({ seconds: 0, epoch });
       const gone = view.state === 'answers' && (view.lease === undefined || view.lease.state === 'absent');
       return gone ? undefined : name;
@@ -28,9 +28,9 @@ export function nodesTakenOut(earlier: FailoverGroup, present: FailoverGroup): s
 }
 
 /**
- * Removes the watch from a node that was taken out of its group. Nobody renews its lease any more, so the watch would make
- * its Redis refuse writes, whatever it is used for then. If a unit of the group still runs there, the watch stays: nothing
- * else would ever stop that unit. One that waits behind its gate would wait for good.
+ * Removes the watchdog from a node that was taken out of its group. Nobody renews its lease any more, so the watchdog would
+ * make its Redis refuse writes, whatever it is used for then. If a unit of the group still runs there, the watchdog stays:
+ * nothing else would ever stop that unit. Units behind their gate are stopped, or they would wait forever.
  */
 export async function dismissWatch({ host }: GroupNode, epoch: number): Promise<void> {
   const view = await host?.observe();
@@ -42,14 +42,14 @@ export async function dismissWatch({ host }: GroupNode, epoch: number): Promise<
   if (isIdle) await host?.observe({ seconds: 0, epoch });
 }
 
-/** Whether a Redis of one group is one of the other group as well. */
+/** Whether two groups share a Redis server. */
 export function hasSameRedis({ spec: one }: FailoverGroup, { spec: other }: FailoverGroup): boolean {
   return one.nodes.some(({ redis }) =>
     other.nodes.some((node) => node.redis.host === redis.host && node.redis.port === redis.port),
   );
 }
 
-/** Takes the watch off a host, whatever runs there: another group looks after that now. */
+/** Removes the watchdog from a host, whatever runs there: another group manages the host now. */
 export async function endWatch({ host }: GroupNode): Promise<void> {
   const view = await host?.observe();
   if (view?.state === 'answers') await host?.observe({ seconds: 0, epoch: view.epoch });

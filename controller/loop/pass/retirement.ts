@@ -33,8 +33,8 @@ export class Retirement {
   }
 
   /**
-   * For a group with a finalizer: Redis and the units stay as they are, but the watches that would stop them are removed.
-   * Resolves with the nodes that keep theirs, or with undefined while these may still answer.
+   * For a group with a finalizer: Redis and the units stay as they are, but the watchdogs that would stop them are
+   * removed. Resolves with the nodes that keep theirs, or with undefined while these may still answer.
    */
   async retire(key: string, stored: StoredGroup): Promise<readonly string[] | undefined> {
     const { clock } = this.#options;
@@ -57,8 +57,8 @@ export class Retirement {
   }
 
   /**
-   * A group whose file was deleted returns to ordinary replication. A group that was renamed has watches under its new name:
-   * those under the old one would stop its programs some day.
+   * A group whose file was deleted returns to ordinary replication. A group that was renamed has watchdogs under its
+   * new name: those under the old one would stop its programs some day.
    */
   async leave(key: string): Promise<void> {
     const { store } = this.#options;
@@ -71,7 +71,7 @@ export class Retirement {
   }
 
   /**
-   * Records each primary's last position, so that the next controller can tell what a restart has cost. Paused groups without
+   * Records each primary's last position, so the next controller knows what a restart has cost. Paused groups without
    * the start hook return to ordinary replication, since no controller may follow to admit their replicas.
    */
   async beforeExit(timers: Timers): Promise<void> {

@@ -14,7 +14,7 @@ export interface Finished extends Begun {
 }
 
 /**
- * Keeps a slow host, fence or store from holding up the loop. An action that waits too long for one of them is suspended, and
+ * Keeps a slow host, fence or store from blocking the loop. An action that waits too long for one of them is suspended, and
  * its pass ends. Only that one call stays in flight: the action continues in a later pass, so it never talks to Redis beside
  * another one. Under a newer epoch it does not continue at all.
  */

@@ -100,8 +100,8 @@ export class TimelineRecorder {
   }
 
   /**
-   * Whether the pending events get a write of their own after this pass. That is at once for news in a calm group. Repetitions
-   * wait, and so does everything during a failure, unless it drags on.
+   * Whether the pending events get a write of their own after this pass. That is at once for a new event in a calm
+   * group. Repetitions wait, and so does everything during a failure, unless it drags on.
    */
   takeFlush({ status, unknownToCrd }: StoredGroup, result: PassResult['result'], now: number): boolean {
     // An old CRD has dropped the timeline, and only a write shows whether it has been updated since.

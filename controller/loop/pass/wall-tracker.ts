@@ -4,7 +4,7 @@ import { agreedWall, type Wall } from '../../../reconcilers/facts/time/wall-cloc
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import type { Clock } from '../../ports/clock.ts';
 
-/** Follows the wall clock for one group. Its records are searched for times only when they or the clock have changed. */
+/** Tracks the wall clock for one group. Its records are searched for times only when they or the clock have changed. */
 export class WallTracker {
   readonly #clock: Pick<Clock, 'now' | 'wallAheadMs'>;
   /** As of the last `read`. */
@@ -21,7 +21,7 @@ export class WallTracker {
   read(status: Status): Wall {
     const aheadMs = this.#clock.wallAheadMs?.() ?? 0;
     if (status === this.#status && aheadMs === this.wall.aheadMs) return this.wall;
-    // What was recorded before the first reading came from another process, so no step of this one concerns it.
+    // What was recorded before the first reading came from another process, so our clock steps do not apply to it.
     const before = this.#status === undefined ? { aheadMs, pinned: {} } : this.wall;
     this.#status = status;
     const records = [status, this.decided?.status, this.decided?.memory];

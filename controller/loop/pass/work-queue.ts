@@ -1,10 +1,10 @@
 import type { Timers } from '../../ports/clock.ts';
 
-/** A failure that lasts longer than this (ms) is waiting for something other than the processor. */
+/** A failure has precedence for this long (ms). After that, it is waiting for something other than the processor. */
 const precedenceMs = 1_000;
 /** How often (ms) routine work that waits for a failure checks whether that is over. */
 const recheckMs = 100;
-/** So many keys can poll at the rate that they ask for. */
+/** Up to this many keys can poll at the rate that they ask for. */
 const fullRatePolls = 2;
 
 /**
@@ -123,11 +123,11 @@ export class WorkQueue {
 const batchSize = 16;
 /** Work that takes longer than this (ms) is waiting for a node, and no longer counts. */
 const turnMs = 5;
-/** After so many urgent keys another one begins, since only its probe can show that it is urgent too. */
+/** After this many urgent keys an ordinary one gets a turn, since only its probe can show that it is urgent too. */
 const mostUrgentInARow = 3;
 
 /**
- * Lets work begin in batches, urgent keys first. Without a limit, the answers to a thousand probes fill one turn of the event
+ * Starts work in batches, urgent keys first. Without a limit, the answers to a thousand probes fill one turn of the event
  * loop, and timeouts fire on nodes that have long answered. With it, an overloaded controller probes less often instead.
  */
 class AdmissionControl {

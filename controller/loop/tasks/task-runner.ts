@@ -17,7 +17,7 @@ import type { TaskContext } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { seal, type TaskReply } from './sealed-reply.ts';
 
-/** For each group. Further requests wait for a free place. */
+/** The limit for each group. Further requests wait for a free slot. */
 const mostTasks = 8;
 /** Keeps status far below the size that an API server accepts. */
 const longestResult = 65_536;
@@ -26,7 +26,7 @@ const backupMs = 21_600_000;
 
 export const timeLimitMs = ({ kind }: Task): number => (kind === 'backup' ? backupMs : checkMs);
 
-/** Backups that have to wait take turns in the controller's backup watch. */
+/** Why the task cannot run now, if so. A backup that only has to wait is queued by the backup poller instead. */
 export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | undefined {
   const running = blocker(group, kind, 'refused');
   // 0.2.0 refused this one with exit code 1.
@@ -72,7 +72,7 @@ export class TaskRunner {
     this.#options = options;
   }
 
-  /** Starts, cancels and records tasks, and never waits for one. Call it between passes, whose writes it would conflict with. */
+  /** Starts, cancels and records tasks, and never waits for one. Call it between passes, to avoid write conflicts. */
   async sync(key: string): Promise<void> {
     const { store } = this.#options;
     const stored = store.get(key);

@@ -38,7 +38,7 @@ interface Entry {
   pass?: Knowledge | undefined;
   /** Otherwise its last probe, and the status that it had then. */
   probed?: { readonly probe: RedisProbe; readonly status: Status } | undefined;
-  /** The primary that listeners know of. */
+  /** The primary that was last announced to listeners. */
   told?: string | undefined;
   lastMove?: Pick<TransitionRecord, 'from' | 'completionTime'>;
   /** The replicas that listeners know to be down. */
@@ -56,18 +56,18 @@ interface DirectoryTerms {
 
 /** How long (ms) a query waits for a primary. */
 export interface Patience {
-  /** While there is a node to name instead. */
+  /** Applies while there is a fallback, such as the outgoing primary. */
   readonly briefMs: number;
   readonly longestMs: number;
 }
 
-/** A connection's end is reported within this many turns of the event loop, so later than a query that arrived with it. */
+/** A closed connection is reported later than a query that arrived with it, but within this many event loop turns. */
 const closingTurns = 4;
 
 /** Time (ms) for clients to reach a new primary before another event makes node-redis start over. */
 export const settleMs = 1_000;
 
-/** Keeps the routes of each group (reconcilers/routing/routes.ts) for the ports that serve them, and reports their changes. */
+/** Keeps each group's routes (reconcilers/routing/routes.ts) for the ports that serve them, and reports their changes. */
 export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaChange] }> {
   readonly names: GroupNames;
   readonly #terms: DirectoryTerms;
@@ -98,7 +98,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     else if (event.kind === 'gone' || event.kind === 'retired') this.#entries.delete(key);
   }
 
-  /** This process no longer leads: what it saw grows old. */
+  /** Call when this process no longer leads, since its observations go stale. */
   clear(): void {
     for (const entry of this.#entries.values()) entry.pass = undefined;
   }
@@ -147,8 +147,8 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 
   /**
-   * As `find`, but waits while the group has no primary, or that is in doubt. A client that is given one that has just
-   * crashed waits by itself before it asks again: node-redis for a second.
+   * Like `find`, but waits while the group has no primary, or its primary is in doubt. A client that is given a crashed
+   * primary backs off before it asks again: node-redis for a second.
    */
   async findWithPrimary(name: string, { briefMs, longestMs }: Patience): Promise<ListedGroup | undefined> {
     const askedAt = performance.now();
@@ -163,7 +163,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     }
   }
 
-  /** A controller that cannot tell says so at once, since another one may know. */
+  /** Whether to answer without waiting. A controller that does not know says so at once, since another one may know. */
   #isFinal({ key, primary, isKnown, isInDoubt }: ListedGroup): boolean {
     if (isInDoubt) return false;
     return primary === undefined ? !isKnown : !this.#entry(key).doubt.isAbout(primary);
@@ -187,7 +187,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     return { ...entry.routes, key, name, aliases };
   }
 
-  /** What a controller knows that does not lead. A probe from before the last change of primary would undo that. */
+  /** What a follower knows. A probe from before the last change of primary is dropped, since it would undo the change. */
   #recorded({ key, group, status }: StoredGroup): Knowledge {
     const entry = this.#entry(key);
     const then = entry.probed?.status;
@@ -220,7 +220,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     this.refresh(key);
   }
 
-  /** Reports the group's changes. A controller that does not lead calls this when its store hears of one. */
+  /** Reports the group's changes. A follower calls this when the group changes in its store. */
   refresh(key: string): void {
     const group = this.#listed(key);
     if (group === undefined) return;

@@ -12,7 +12,7 @@ interface Question {
 }
 
 /**
- * Why the node fails the check, or undefined. Anyone may ask, so a reason quotes nothing from Redis or status. Scripts search
+ * Why the node fails the check, if so. Anyone may ask, so a reason quotes nothing from Redis or status. Scripts search
  * the answer for a role, so a reason names neither a role nor a node.
  */
 type Check = (question: Question) => string | undefined;
@@ -72,7 +72,7 @@ const checks: Readonly<Record<string, Check>> = {
   writable: isWritable,
   linked: hasLink,
   working: byRole(isWritable, hasLink),
-  // HAProxy's agent-check, whose last answer holds while the controller is away.
+  // HAProxy's agent-check, whose last answer holds while the controller is down.
   agent: isPrimary,
 };
 
@@ -83,7 +83,7 @@ export interface HealthAnswer {
   readonly isBare?: true;
 }
 
-/** `10MB` in bytes; without a limit every lag is small enough. */
+/** Parses a size such as `10MB` into bytes. Infinity if none is given, undefined if parsing fails. */
 function bytesIn(text: string | null): number | undefined {
   if (text === null) return Number.POSITIVE_INFINITY;
   const [, count, unit = ''] = /^(\d+)\s*([kmg]?)b?$/i.exec(text) ?? [];
@@ -93,8 +93,8 @@ function bytesIn(text: string | null): number | undefined {
 }
 
 /**
- * `/GROUP/NODE/primary` and its like: 200, or 503 with the reason in a second line. `?no=404` gives 404 instead, which HAProxy
- * can tell from a controller that is away. undefined: the path asks for something else.
+ * `/GROUP/NODE/primary` and similar checks: 200, or 503 with the reason in a second line. `?no=404` gives 404 instead,
+ * which HAProxy can distinguish from a controller that is down. undefined: the path asks for something else.
  */
 export async function healthAnswer(directory: Directory, url: string): Promise<HealthAnswer | undefined> {
   if (!URL.canParse(url, 'http://localhost')) return undefined;
@@ -107,7 +107,7 @@ export async function healthAnswer(directory: Directory, url: string): Promise<H
   await directory.whenRead();
   const group = directory.find(name);
   const isAgent = question === 'agent';
-  // HAProxy goes on with what it has heard last.
+  // On an empty reply, HAProxy keeps the node's last state.
   if (isAgent && group?.isKnown !== true) return { status: 200, text: '', isBare: true };
   if (group === undefined) return { status: 404, text: `there is no group ${name}` };
   if (!group.spec.nodes.some((one) => one.name === node))

@@ -17,7 +17,7 @@ const backlog = 4_096;
 /** `where`: an address to bind, or a socket that listens already. */
 export async function listenOn(server: Server, where: ListenAddress | Socket): Promise<void> {
   await once(server.listen(where, backlog), 'listening');
-  // A connection that cannot be accepted must not end the controller.
+  // A connection that cannot be accepted must not crash the controller.
   server.on('error', () => undefined);
 }
 

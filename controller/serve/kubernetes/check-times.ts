@@ -32,7 +32,7 @@ export class CheckTimes {
   note(event: ControllerEvent): void {
     const { key } = event;
     if (event.kind === 'decided') {
-      // A status that is about to change is not confirmed, and its write must not meet ours.
+      // A status that is about to change is not confirmed, and its write must not conflict with ours.
       if (
         this.#isDue(key) &&
         !isWorthWriting(event.situation.status, event.decision.status, event.situation.wall)

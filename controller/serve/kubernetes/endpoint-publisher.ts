@@ -21,7 +21,7 @@ interface PublisherTerms {
   readonly store: { get(key: string): StoredGroup | undefined };
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
-  /** Reports news to the operator, once as long as it holds. */
+  /** Emits a Kubernetes Event, once for as long as its cause lasts. */
   readonly tell: (key: string, news: KubeEvent) => void;
   readonly onFault?: (fault: ApiFault) => void;
   readonly onWrite?: (write: Write) => void;
@@ -36,7 +36,7 @@ const resyncMs = 60_000;
 const places = 8;
 
 /**
- * Writes the Services and EndpointSlices that clients in the cluster follow. A promotion is published as soon as it is
+ * Writes the Services and EndpointSlices that clients in the cluster use. A promotion is published as soon as it is
  * done; everything else after each pass. There is one publisher for each process: its mirrors stay warm between terms.
  */
 export class EndpointPublisher {

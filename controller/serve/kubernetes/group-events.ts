@@ -22,7 +22,7 @@ const details: readonly string[] = [
   Reason.SpecChanged,
 ];
 
-/** Writes the groups' timelines as Events, and the problems that may never reach status. Each term of leading has a new object. */
+/** Writes the groups' timelines as Events, and the problems that may never reach status. One instance per term. */
 export class GroupEvents {
   readonly #recorder: Pick<EventRecorder, 'record'>;
   readonly #groups: Groups;
@@ -39,7 +39,7 @@ export class GroupEvents {
     if (event.kind === 'gone' || event.kind === 'retired') this.#told.delete(event.key);
   }
 
-  /** The caller must not repeat itself. */
+  /** Records an Event. The caller must avoid duplicates. */
   tell(key: string, news: KubeEvent): void {
     const { uid } = this.#of(key);
     const [namespace, name] = key.split('/');

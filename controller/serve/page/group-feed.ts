@@ -7,7 +7,7 @@ import { describeFault } from '../telemetry/event-log.ts';
 import { LagHistory } from './lag-history.ts';
 import { type PageView, pageView, problem } from './page-view.ts';
 
-/** How a group is found by its key; undefined: it is not there any more. */
+/** Finds a group by its key; undefined if it no longer exists. */
 export type FindDocument = (key: string) => GroupDocument | undefined;
 
 interface Fault {
@@ -27,15 +27,15 @@ export interface ListedGroup {
   readonly message: string;
 }
 
-/** The last look of the controller at each group, and who wants to hear of the next. */
+/** Holds the latest view of each group for the web UI, and notifies listeners of changes. */
 export class GroupFeed {
   readonly #find: FindDocument;
   readonly #seen = new Map<string, Seen>();
-  /** Groups that the controller cannot look at, and why. */
+  /** Groups that the controller cannot probe, and why. */
   readonly #faults = new Map<string, Fault>();
   /** The records of all groups, while this replica is a standby. */
   #mirrored: ReadonlyMap<string, Status> = new Map();
-  /** Each listener with the group that it shows; undefined for the first one. */
+  /** Each listener with the group that it shows; undefined for the first group. */
   readonly #listeners = new Map<(key: string) => void, string | undefined>();
 
   constructor(find: FindDocument) {
@@ -57,7 +57,7 @@ export class GroupFeed {
     for (const listener of this.#listeners.keys()) listener(key);
   }
 
-  /** On a standby: lists these groups, and returns those that an open page shows. Probes of the others are dropped. */
+  /** On a standby: lists these groups, and returns those that an open web UI shows. Probes of the others are dropped. */
   mirror(records: ReadonlyMap<string, Status>): readonly string[] {
     this.#mirrored = records;
     const first = this.list().find(({ key }) => records.has(key))?.key ?? '';
@@ -74,7 +74,7 @@ export class GroupFeed {
     for (const listener of this.#listeners.keys()) listener(key);
   }
 
-  /** Calls with the key of every group that may have changed. Gives the function that ends that. */
+  /** Calls `listener` with the key of every group that may have changed. Returns a function that unsubscribes. */
   listen(listener: (key: string) => void, viewed?: string): () => void {
     this.#listeners.set(listener, viewed);
     return () => void this.#listeners.delete(listener);
@@ -100,7 +100,7 @@ export class GroupFeed {
     return fault === undefined ? view : faultView(chosen, fault, view);
   }
 
-  /** All groups; those that are not well come first. */
+  /** All groups; those that are not ready come first. */
   list(): readonly ListedGroup[] {
     const keys = [...new Set([...this.#mirrored.keys(), ...this.#seen.keys(), ...this.#faults.keys()])];
     return keys

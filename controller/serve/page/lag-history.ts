@@ -1,8 +1,8 @@
-/** One point for so long (ms) at most: the greatest lag in that time. */
+/** Each point covers this interval (ms), and holds the greatest lag in it. */
 const pointMs = 10_000;
 const hourMs = 3_600_000;
 
-/** Unix time (s) and bytes, which hold until the next point; null: nobody could tell. */
+/** Unix time (s) and bytes, which hold until the next point; null: unknown. */
 export type LagPoint = readonly [time: number, bytes: number | null];
 
 /** How far each node was behind in the last hour. While that does not change, it takes no memory. */
@@ -16,7 +16,7 @@ export class LagHistory {
     const last = points.at(-1);
     if (last?.[0] === time) points[points.length - 1] = [time, greater(last[1], bytes)];
     else if (last === undefined || last[1] !== (bytes ?? null)) points.push([time, bytes ?? null]);
-    // The one before the hour says how the hour began.
+    // Keep one point from before the hour: it holds the value at the hour's start.
     while ((points[1]?.[0] ?? Number.POSITIVE_INFINITY) * 1000 < now - hourMs) points.shift();
   }
 

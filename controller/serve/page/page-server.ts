@@ -11,12 +11,12 @@ import type { TextPart } from '../render/wrap.ts';
 import type { GroupFeed } from './group-feed.ts';
 import type { Sessions } from './sessions.ts';
 
-/** What would happen now if somebody asked for it, or why nothing would. */
+/** The preview of a switchover: its steps, or why it would be refused. */
 type PlannedMove =
   | { readonly ok: true; readonly steps: readonly string[] }
   | { readonly ok: false; readonly words: readonly TextPart[] };
 
-/** What a person who has logged in may ask for. Throws UnderstudyError when it cannot be written down. */
+/** The actions of a logged-in user. They throw UnderstudyError if the request cannot be stored. */
 export interface PageRequests {
   plan(key: string, to: string): PlannedMove;
   switchover(key: string, to: string): Promise<void>;
@@ -25,13 +25,13 @@ export interface PageRequests {
 
 export interface PageTerms {
   readonly feed: GroupFeed;
-  /** Absent: the page can only be read. */
+  /** Absent: the web UI is read-only. */
   readonly control?: { readonly sessions: Sessions; readonly requests: PageRequests };
   readonly isSecure: boolean;
   readonly masker: Masker;
 }
 
-/** The page's own files. Nothing comes from elsewhere, so it works without the internet. */
+/** The web UI's static files. Nothing comes from elsewhere, so it works without the internet. */
 const files = ['page.css', 'page.js', 'chart.js', 'control.js', 'element.js', 'icon.svg'];
 const types: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -48,12 +48,12 @@ const guards = {
   'cache-control': 'no-store',
 };
 
-/** A page that is shown more often than this (ms) helps nobody. */
+/** The minimum interval (ms) between updates to a browser. */
 const pushMs = 150;
 const longestBody = 10_000;
 const cookieName = 'understudy';
 
-/** The page, its data, and what people may do there. */
+/** Serves the web UI: its files, its event stream and its actions. */
 export class PageServer {
   readonly #terms: PageTerms;
 
@@ -61,7 +61,7 @@ export class PageServer {
     this.#terms = terms;
   }
 
-  /** Whether the request was for the page; it is answered then. */
+  /** Answers the request if it is for the web UI, and returns whether it was. */
   async answer(request: IncomingMessage, response: ServerResponse): Promise<boolean> {
     const url = new URL(request.url ?? '/', 'http://page');
     const file = url.pathname === '/' ? 'index.html' : files.find((name) => url.pathname === `/${name}`);
@@ -79,7 +79,7 @@ export class PageServer {
     return true;
   }
 
-  /** A browser, like a terminal, obeys the marks that reorder text. */
+  /** Masks secrets and sanitizes text: a browser, like a terminal, obeys bidirectional control characters. */
   #json(value: unknown): string {
     const { masker } = this.#terms;
     return JSON.stringify(mapStrings(value, (text) => terminalOutput(masker.mask(text), false)));
@@ -121,7 +121,7 @@ export class PageServer {
         403,
         'The web UI is read-only. To enable actions, start the controller with --http-token-from FILE; in Kubernetes, use kubectl.',
       );
-    // A page of another site cannot send JSON here without being asked first, nor hide where it comes from.
+    // CSRF check: another site cannot send JSON here without a CORS preflight, nor hide its origin.
     if (!isOwnPage(request)) return refusal(403, 'Cross-origin requests are not allowed.');
     const body = await bodyOf(request);
     if (body === undefined) return refusal(400, 'The request is malformed.');
@@ -187,7 +187,7 @@ function cookieOf({ headers }: IncomingMessage): string | undefined {
   return pairs.find(([name]) => name === cookieName)?.[1];
 }
 
-/** A browser says itself whether a page asks its own server. That also holds behind a proxy that changes the name. */
+/** Whether this is a same-origin JSON request. Sec-Fetch-Site also works behind a proxy that rewrites the host name. */
 function isOwnPage({ headers }: IncomingMessage): boolean {
   const { origin = '', host = '', 'sec-fetch-site': site } = headers;
   const isOwn = site === undefined ? URL.parse(origin)?.host === host : site === 'same-origin';

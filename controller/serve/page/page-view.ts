@@ -42,11 +42,11 @@ interface NodeCard {
   readonly lag: readonly LagPoint[];
 }
 
-/** What the page shows of a group. All words are made here: the page only puts them in their places. */
+/** What the web UI shows of a group. All text is generated here, and the browser only lays it out. */
 export interface PageView {
   readonly group: string;
   readonly epoch?: number;
-  /** When the controller looked (ms). */
+  /** When the group was probed (ms). */
   readonly at: number;
   readonly isPaused: boolean;
   readonly headlines: readonly (Pick<Headline, 'level'> & { readonly words: Words })[];
@@ -124,14 +124,14 @@ function nodeCard(look: Look, node: NodeObservation, history: LagHistory): NodeC
     name,
     isPrimary,
     ...(isPrimary ? {} : { link: linkOf(node, lag) }),
-    // What the card says elsewhere: its name, and on the arrow the link and the lag.
+    // Omit what the card shows elsewhere: its name and programs, and on the arrow the link and the lag.
     facts: cells.filter((cell) => !['node', 'link', 'lag', 'units'].includes(cell.name) && cell.text !== '–'),
     programs: programsOn(look, node, isPrimary),
     lag: history.of(name),
   };
 }
 
-/** Why a standby that does not answer replicates nothing. */
+/** The link's label for each state in which a standby's Redis cannot be probed. */
 const silences = {
   refused: 'Redis is down',
   silent: 'unreachable',

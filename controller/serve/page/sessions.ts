@@ -1,13 +1,13 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
 const lastsMs = 12 * 3_600_000;
-/** So many tokens may be tried from one address within so long (ms). */
+/** Rate limit: this many login attempts per address within `guessMs`. */
 const mostGuesses = 10;
 const guessMs = 60_000;
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
-/** Who has shown the token, until the process ends or twelve hours have passed. */
+/** The web UI's login sessions. Each lasts twelve hours, or until the process exits. */
 export class Sessions {
   readonly #token: () => Promise<string>;
   readonly #open = new Map<string, { readonly until: number; readonly token: Buffer }>();
@@ -19,12 +19,12 @@ export class Sessions {
     this.#token = token;
   }
 
-  /** The id of a new session; wrong: another token; tooMany: somebody is guessing. */
+  /** Returns a new session's ID, `wrong` for an invalid token, or `tooMany` if the address is rate-limited. */
   async open(token: string, from: string): Promise<{ readonly id: string } | 'wrong' | 'tooMany'> {
     const now = performance.now();
     this.#tries = this.#tries.filter(({ at }) => now - at < guessMs);
     if (this.#tries.filter((one) => one.from === from).length >= mostGuesses) return 'tooMany';
-    // Counted before the token is read: many may come at once.
+    // Counted before the token is read: attempts may be concurrent.
     this.#tries = [...this.#tries, { at: now, from }];
     const right = digest(await this.#token());
     if (!timingSafeEqual(digest(token.trim()), right)) return 'wrong';
@@ -38,7 +38,7 @@ export class Sessions {
     return id !== undefined && (this.#open.get(id)?.until ?? 0) > performance.now();
   }
 
-  /** Open, and the token is still the one that was shown. */
+  /** Whether the session is open, and the token has not changed since its login. */
   async mayAsk(id: string | undefined): Promise<boolean> {
     const shown = id === undefined ? undefined : this.#open.get(id)?.token;
     return this.isOpen(id) && shown !== undefined && timingSafeEqual(shown, digest(await this.#token()));

@@ -26,7 +26,7 @@ export function accountOf(look: Look): Account {
   return { ...account(status, unrecorded, now), transition: recorded.transition };
 }
 
-/** The same without a probe. */
+/** Like `accountOf`, but from the recorded status alone, without a probe. */
 export const recordedAccount = (record: LastRecord, now: number): Account =>
   account(record.status, record.controllerRunning ? [] : [absence(record.controllerAdvice)], now);
 

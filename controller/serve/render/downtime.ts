@@ -3,7 +3,7 @@ import { type WorstDowntime, worstDowntime } from '../../../reconcilers/fencing/
 import { accountOf } from './conditions.ts';
 import type { Look } from './look.ts';
 
-/** Only while a failover would succeed: otherwise there is no bound. */
+/** The worst-case downtime. undefined unless a failover would succeed, since there is no bound otherwise. */
 export function downtimeOf(look: Look): WorstDowntime | undefined {
   return look.controllerRunning && isTrue(accountOf(look), 'FailoverReady')
     ? worstDowntime(look.document.group.spec, look.recorded)

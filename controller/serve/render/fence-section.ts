@@ -17,7 +17,7 @@ interface FenceView extends Target {
   readonly spec?: Pick<FailoverGroupSpec, 'nodes'>;
 }
 
-/** The decision's record, because it has forgotten a fence that was edited since the controller's last write. */
+/** Uses the decision's status, which has dropped the record of a fence edited since the controller's last write. */
 export const fenceViewOf = ({ decision, controllerRunning, situation }: Look): FenceView => ({
   status: decision.status,
   controllerRunning,

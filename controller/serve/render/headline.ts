@@ -14,7 +14,7 @@ export interface Headline {
   readonly text: Advice;
 }
 
-/** The state of the group in a sentence or two. Why nothing would be done, whatever its state, comes first. */
+/** The state of the group in a sentence or two. Anything that keeps the controller from acting comes first. */
 export function headlines(account: Account, spec: FailoverGroupSpec, now: number): readonly Headline[] {
   const leading = account.findings.filter(
     (one) => account.unrecorded.includes(one) || one.reason === Reason.Paused,

@@ -6,12 +6,12 @@ import type { GroupAccess } from '../../ports/group-access.ts';
 /** A group, and how messages refer to it. */
 export type GroupDocument = Pick<GroupAccess, 'location' | 'group' | 'commandOptions' | 'controllerAdvice'>;
 
-/** One look at a group: its spec, its record, its nodes, and the decision that follows. */
+/** A view of a group at one moment: its spec, its recorded status, its probed nodes, and the resulting decision. */
 export interface Look {
   readonly document: GroupDocument;
   /** A controller works on this very document. */
   readonly controllerRunning: boolean;
-  /** Where the controllers connect from that manage a group of this name, wherever they run: host:port, one each. */
+  /** The source address (host:port) of each connected controller that manages a group of this name, on any machine. */
   readonly controllers: readonly string[];
   /** What the controller wrote last. */
   readonly recorded: Status;
@@ -21,7 +21,7 @@ export interface Look {
   readonly leaderProblem?: string | undefined;
   readonly recordProblem?: string;
   readonly situation: Situation;
-  /** The planner's decision. A command makes it with no more memory than the record gives. */
+  /** The planner's decision. A CLI command computes it without the controller's memory, from the record. */
   readonly decision: Decision;
   /** The decision is the controller's own, so it is at least as new as the record. */
   readonly isOwnPass?: boolean;

@@ -4,7 +4,7 @@ import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { Look } from './look.ts';
 
-/** One thing that is known of a node. */
+/** One cell of a node's row in the status table. */
 export interface Cell {
   readonly text: string;
   /** How it is shown; absent: like any text. */

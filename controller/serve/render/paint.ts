@@ -1,9 +1,9 @@
-/** Colours, or nothing where there is no terminal for them. */
+/** Functions that colour text. Without a terminal they leave it unchanged. */
 export type Paint = Readonly<Record<'bold' | 'dim' | 'red' | 'green' | 'yellow', (text: string) => string>>;
 
 export const plainPaint: Paint = { bold: String, dim: String, red: String, green: String, yellow: String };
 
-/** https://no-color.org: any value of NO_COLOR but the empty one means none. */
+/** https://no-color.org: any non-empty NO_COLOR turns colours off. */
 export async function paintFor(isTerminal: boolean, env: NodeJS.ProcessEnv): Promise<Paint> {
   if (!isTerminal || (env.NO_COLOR ?? '') !== '' || env.TERM === 'dumb') return plainPaint;
   const { default: picocolors } = await import('picocolors');

@@ -45,7 +45,7 @@ export function planText(look: Look, page: Page): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** A setting that costs writes when the whole site loses power. */
+/** Warns if the primary has no append-only file, which costs writes when the whole site loses power. */
 function advice({ situation, decision }: Look): string[] {
   const { spec } = situation;
   const current = decision.verdict.current ?? '';

@@ -29,7 +29,7 @@ import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.t
 import { freshWatchStops, isWatchStop, watchStopText } from '../../../reconcilers/transition/history.ts';
 import type { Look } from './look.ts';
 
-/** A part of what status says, with its title. The command line and the page show the same. */
+/** A titled section of the status output. The command line and the web UI show the same. */
 export interface Section {
   readonly title: string;
   readonly lines: readonly (Advice | string)[];
@@ -48,7 +48,7 @@ export const programSections = (recorded: Status): Section[] => [
 const titled = (title: string, lines: Section['lines']): Section[] =>
   lines.length === 0 ? [] : [{ title, lines }];
 
-/** A restart that helped hides what may come again. */
+/** Lists hangs even if a restart fixed them, since they may recur. */
 function hungLines({ hungUnits = [] }: Status): string[] {
   const acted = hungUnits.filter(({ restarts }) => restarts > 0);
   return acted.map(({ name, since, restarts, moved }) => {
@@ -205,7 +205,7 @@ function passwordLine(
 export const unrecordedStops = ({ recorded, decision, situation }: Look): readonly TransitionRecord[] =>
   situation.isUnattended === true ? freshWatchStops(recorded, decision.status) : [];
 
-/** The change of primary in progress, the last ones, and the copies that they left. */
+/** The change of primary in progress, the last ones, and the snapshots that they preserved. */
 export function changeSections(
   recorded: Status,
   situation: Moment,

@@ -22,7 +22,7 @@ const indent = '  ';
 
 const colours = { good: 'green', warn: 'yellow', bad: 'red' } as const;
 
-/** The status page, the most important first. Pure: the look decides the text. */
+/** The output of `status`, the most important first. A pure function of its arguments. */
 export function statusText(look: Look, page: Page): string {
   const { document, recorded, situation } = look;
   const { columns, paint } = page;

@@ -1,6 +1,6 @@
 import type { Protocol, Reply } from './resp-reply.ts';
 
-/** One client, and what it has said so far. */
+/** The state of one client connection. */
 export interface SentinelClient {
   readonly id: number;
   /** host:port */
@@ -20,7 +20,7 @@ type Answer = (client: SentinelClient, argument: string | undefined) => Reply;
 
 const ok: Reply = { plain: 'OK' };
 
-/** A subcommand whose first argument is one of some words, each of which changes the client. */
+/** A subcommand whose first argument is a keyword that selects a change to the client's state. */
 const setting =
   (changes: Readonly<Record<string, Partial<SentinelClient>>>): Answer =>
   (client, word = '') => {

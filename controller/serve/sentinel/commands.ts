@@ -6,12 +6,12 @@ import { answerClient, type SentinelClient } from './client-command.ts';
 import { idOf, listedReplicas, peerFields, primaryFields, primaryOf } from './groups.ts';
 import type { Reply } from './resp-reply.ts';
 
-/** What a Sentinel answers from. */
+/** The data and operations behind the Sentinel commands. */
 export interface SentinelDesk {
   readonly directory: Directory;
   readonly version: string;
   readonly peers: () => readonly Endpoint[];
-  /** undefined: nobody must log in. */
+  /** undefined: no password is required. */
   readonly password: () => Promise<string | undefined>;
   /** Moves the primary of a group without loss. Throws UnderstudyError. */
   readonly failover: (group: ListedGroup) => Promise<void>;
@@ -36,7 +36,7 @@ const isSame = (one: string, other: string): boolean => {
   return timingSafeEqual(a, b);
 };
 
-/** AUTH [user] password. Without a password of ours every one is right: settings that once were for a Sentinel go on working. */
+/** AUTH [user] password. If none is configured, any is accepted, so clients set up for a real Sentinel keep working. */
 const logIn: Answer = async (desk, client, words) => {
   const wanted = await desk.password();
   if (wanted !== undefined && !isSame(words.at(-1) ?? '', wanted))
@@ -106,7 +106,7 @@ const info: Answer = async ({ directory, version, peers }) => {
 
 /**
  * Most failovers take less than the brief wait. Each wait is shorter than a timeout that docs/clients.md gives a client: 1 s
- * for phpredis, 10 s for others. Predis gives up on an error from its last Sentinel, so waiting on serves it better.
+ * for phpredis, 10 s for others. Predis gives up on an error from its last Sentinel, so a longer wait serves it better.
  */
 const patience: Patience = { briefMs: 800, longestMs: 8_000 };
 
@@ -135,8 +135,8 @@ const oneOfAll: Answer = async (desk, _client, [name = '']) => {
 };
 
 /**
- * Which of them the client wants to know is not said, so nobody waits but for the only one. It gives no error, which redis-py
- * would not retry, and so has no reason to wait on.
+ * SENTINEL MASTERS names no group, so it waits for a primary only if there is just one group. It returns no error,
+ * which redis-py would not retry, so the brief wait is enough.
  */
 const all: Answer = async (desk) => {
   const [only, second] = desk.directory.groups();
@@ -215,10 +215,10 @@ const commands: Readonly<Record<string, Answer>> = {
   },
 };
 
-/** Commands that anybody may send. */
+/** Commands that need no authentication. */
 const open: readonly string[] = ['AUTH', 'HELLO'];
 
-/** Answers everything but SUBSCRIBE and its like. */
+/** Answers everything but the subscription commands. */
 export async function answerCommand(
   desk: SentinelDesk,
   client: SentinelClient,

@@ -7,7 +7,7 @@ import type { Reply } from './resp-reply.ts';
 
 type Fields = Readonly<Record<string, Reply>>;
 
-/** Sentinels know everything by 40 letters. */
+/** Sentinel identifies each instance by 40 hex digits. */
 export const idOf = (name: string): string => createHash('sha1').update(name).digest('hex');
 
 /** As with Sentinel, the old primary is named until there is a new one. */
@@ -20,7 +20,7 @@ const nowhere: Endpoint = { host: '?', port: 0 };
 const redisOf = ({ spec }: ListedGroup, node: string): Endpoint | undefined =>
   spec.nodes.find(({ name }) => name === node)?.redis;
 
-/** A Sentinel says these of every instance. */
+/** The fields that Sentinel reports for every instance. */
 const instanceFields = (name: string, { host, port }: Endpoint, identity: string, flags: string): Fields => ({
   name,
   ip: host,
@@ -35,7 +35,7 @@ const instanceFields = (name: string, { host, port }: Endpoint, identity: string
   'down-after-milliseconds': '1000',
 });
 
-/** What a Sentinel says of a primary. All values are texts, as clients expect them. */
+/** The fields that Sentinel reports for a primary. All values are strings, as clients expect. */
 export const primaryFields = (group: ListedGroup, node: NodeSpec | undefined, peers: number): Fields => ({
   ...(node === undefined
     ? instanceFields(group.name, nowhere, group.key, 's_down,o_down,master,disconnected')
@@ -93,8 +93,8 @@ export interface MoveNews {
 }
 
 /**
- * Only node-redis needs +slave, and only when its connection to the old primary is still open, or open again. Otherwise it is
- * already on its way to the new one: any event makes it begin again, and its writes wait. So that comes when it has arrived.
+ * Only node-redis needs +slave, and only when its connection to the old primary is still open, or open again. Otherwise
+ * it is already connecting to the new one: any event makes it start over while its writes wait. So +slave is delayed.
  */
 export function moveNews({ group, from, to }: Move): readonly MoveNews[] {
   const [before, after] = [redisOf(group, from), redisOf(group, to)];

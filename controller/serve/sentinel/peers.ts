@@ -5,9 +5,9 @@ import type { Endpoint } from '../../ports/redis-node.ts';
 
 const probeMs = 2_000;
 
-/** Other controllers that answer as Sentinels. Clients use what they are told of, so only those that answer now are named. */
+/** Other controllers that answer as Sentinels. Clients use every advertised peer, so only reachable ones are listed. */
 export class Peers {
-  /** Those named, without this controller. */
+  /** The configured peers, without this controller. */
   others: readonly Endpoint[] = [];
   answering: readonly Endpoint[] = [];
   readonly #timer: NodeJS.Timeout | undefined;

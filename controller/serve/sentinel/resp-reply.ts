@@ -1,4 +1,4 @@
-/** What a server of Redis's protocol answers. https://redis.io/docs/latest/develop/reference/protocol-spec/ */
+/** A reply in the Redis protocol (RESP). https://redis.io/docs/latest/develop/reference/protocol-spec/ */
 export type Reply =
   | string
   | number
@@ -10,7 +10,7 @@ export type Reply =
   | { readonly error: string }
   /** A map in RESP3; in RESP2 names and values in turn. */
   | { readonly fields: Readonly<Record<string, Reply>> }
-  /** Something that was not asked for; in RESP2 an ordinary list. */
+  /** A push message; in RESP2 an ordinary list. */
   | { readonly push: readonly Reply[] };
 
 export type Protocol = 2 | 3;
@@ -34,5 +34,5 @@ export function encodeReply(reply: Reply, protocol: Protocol): string {
   return `${head}\r\n${all(fields.flat())}`;
 }
 
-/** Array.isArray does not know lists that are only read. */
+/** Array.isArray does not narrow readonly arrays. */
 const isList = (reply: Reply): reply is readonly Reply[] => Array.isArray(reply);

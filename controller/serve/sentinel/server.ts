@@ -13,11 +13,11 @@ import { answerCommand, isLockedOut, type SentinelDesk } from './commands.ts';
 import { type MoveNews, moveNews, replicaNews } from './groups.ts';
 import { encodeReply, type Reply } from './resp-reply.ts';
 
-/** Clients subscribe to a handful of channels with short names. More would cost the controller time when it moves a primary. */
+/** Clients subscribe to a handful of channels with short names. More would slow down a change of primary. */
 const mostSubscriptions = 64;
 const longestChannel = 128;
 
-/** SUBSCRIBE and its like: which set of the client they change, and what they add. */
+/** The subscription commands: which of the client's sets each changes, and whether it adds or removes. */
 const subscriptions = {
   SUBSCRIBE: { of: 'channels', adds: true },
   PSUBSCRIBE: { of: 'patterns', adds: true },
@@ -25,7 +25,7 @@ const subscriptions = {
   PUNSUBSCRIBE: { of: 'patterns', adds: false },
 } as const;
 
-/** ioredis with `failoverDetector` gives up for good if +switch-master arrives while it reconnects. So that waits (ms). */
+/** Delay (ms) of +switch-master for ioredis: with `failoverDetector` it gives up if that arrives while it reconnects. */
 const reconnectMs = 1_500;
 
 /** For how long (ms) a new subscriber gets the last move. */
@@ -42,7 +42,7 @@ interface Connected extends SentinelClient {
   mayBeIoredis?: boolean;
 }
 
-/** Answers as a Redis Sentinel does, from what the controller knows: programs that are set up for Sentinel follow as they are. */
+/** Emulates a Redis Sentinel from the controller's state, so that Sentinel clients work without changes. */
 export class SentinelServer {
   readonly #desk: SentinelDesk;
   readonly #clients = new Set<Connected>();
@@ -112,13 +112,13 @@ export class SentinelServer {
         client.muted = Math.max(0, client.muted - 1);
         client.isAnswering = false;
         this.#leaveIfClosing(client);
-        // Requests that have arrived already would follow without a pause, and keep the controller from its own work.
+        // Yield, or pipelined requests would starve the controller's own work.
         await nextTurn();
-        // It may also leave without having read everything.
+        // The client may also disconnect without reading everything.
         if (socket.writableNeedDrain) await drainedOrClosed(socket);
       }
     } catch (cause) {
-      // Somebody's own mistake, or the connection has gone: nothing of it may reach the controller's work.
+      // A client's protocol error or a lost connection must not affect the controller.
       this.#send(client, { error: `ERR ${cause instanceof Error ? cause.message : 'no answer'}` });
     } finally {
       this.#clients.delete(client);
@@ -160,7 +160,7 @@ export class SentinelServer {
    */
   async #replayMoves(client: Connected): Promise<void> {
     const [{ directory }, host, now] = [this.#desk, client.socket.remoteAddress, Date.now()];
-    // It may name its channels one by one.
+    // Wait briefly, since the client may subscribe to its channels one by one.
     await Promise.all([directory.whenRead(), delay(graceMs, undefined, { ref: false })]);
     if (client.mayBeIoredis && this.#informed?.has(host) !== false) return;
     if (client.mayBeIoredis) this.#informed?.add(host);
@@ -210,10 +210,10 @@ function drainedOrClosed(socket: Socket): Promise<void> {
   });
 }
 
-/** More than all programs of a group have; each costs memory that the controller needs. */
+/** More connections than all programs of a group need. Each costs the controller memory. */
 const mostClients = 4_096;
 
-/** How a TLS handshake begins; no command does. */
+/** The first byte of a TLS handshake. No command starts with it. */
 const handshake = 0x16;
 
 const speakTls =
@@ -221,7 +221,7 @@ const speakTls =
 const speakPlainly =
   '-ERR This port does not speak TLS. Start the controller with --sentinel-cert-from FILE, or connect without TLS.\r\n';
 
-/** Takes connections, with TLS where there is a certificate. Those who come the other way are told so, and do not hang. */
+/** Accepts connections, with TLS if there is a certificate. A client in the wrong mode gets an error, and does not hang. */
 export class Listener {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();

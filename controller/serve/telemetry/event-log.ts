@@ -33,7 +33,7 @@ export class EventLog {
 
   note(event: ControllerEvent): void {
     const group = event.key;
-    // A log for people has the timeline's sentences for these.
+    // The human-readable log has the timeline's sentences for these.
     if (this.#log.say !== undefined && (event.kind === 'acted' || event.kind === 'leftOut')) return;
     switch (event.kind) {
       case 'event': {

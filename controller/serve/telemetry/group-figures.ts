@@ -12,7 +12,7 @@ export interface Known {
   readonly units: readonly string[];
   readonly sinks: readonly string[];
   readonly leaseSeconds: number;
-  /** When each host was last heard (ms): that renewed its lease. */
+  /** When each host last answered (ms): that renewed its lease. */
   readonly heardAt: ReadonlyMap<string, number>;
   readonly lag: LagClock;
   /** When the pass was made (ms), by the loop's clock, which does not follow the wall clock. */
@@ -31,7 +31,7 @@ interface Figure {
   readonly of: (known: Known, now: number) => readonly Sample[];
 }
 
-/** A value that nobody can tell now. The series stays, so that no alert resolves because its series is gone. */
+/** A value that is currently unknown. The series stays, so that no alert resolves because its series is gone. */
 const unknown = Number.NaN;
 const flag = (is: boolean): number => (is ? 1 : 0);
 
@@ -238,19 +238,16 @@ interface Mark {
   readonly offset: number;
 }
 
-/** More marks than this are thinned out: a replica may be away for days. */
+/** More marks than this are thinned out: a replica may be down for days. */
 const mostMarks = 120;
 
-/**
- * How long a replica is behind its primary: the time since the primary passed the point that the replica has reached. Redis
- * itself tells only bytes.
- */
+/** Lag in seconds: the time since the primary passed the replica's offset. Redis itself reports only bytes. */
 export class LagClock {
   #history = '';
-  /** Where the primary's stream was, and when (ms); the oldest first. */
+  /** The primary's offset over time (ms), oldest first. */
   #marks: Mark[] = [];
 
-  /** `slowest`: how far the replica has come that is furthest behind. */
+  /** `history`: the primary's replication ID. `slowest`: the offset of the replica that is furthest behind. */
   note(history: string, mark: Mark, slowest: number): void {
     if (history !== this.#history) this.#marks = [];
     this.#history = history;

@@ -15,9 +15,9 @@ export interface Answers {
   /** Why the controller is not ready yet, or nothing. */
   readonly whyNotReady: () => string | undefined;
   readonly metrics: () => Promise<{ readonly type: string; readonly text: string }>;
-  /** What a proxy asks about a node, by its URL; undefined: it asks for something else. */
+  /** Answers a proxy's health check of a node; undefined if the URL is not one. */
   readonly health?: (url: string) => Promise<HealthAnswer | undefined>;
-  /** Answers a request that is none of these; false: nor is it one of its own. */
+  /** The web UI's handler for all other requests; false if it does not handle this one. */
   readonly page?: (request: IncomingMessage, response: ServerResponse) => Promise<boolean>;
   /** Further names that the Host header may have. */
   readonly hostNames?: readonly string[] | undefined;
@@ -30,7 +30,7 @@ interface Listening {
   close(): Promise<void>;
 }
 
-/** `/healthz`, `/readyz`, `/metrics` and the page on `host:port`. Resolves once it listens; throws UnderstudyError. */
+/** `/healthz`, `/readyz`, `/metrics` and the web UI on `host:port`. Resolves once it listens; throws UnderstudyError. */
 export async function serveHttp(
   place: string,
   answers: Answers,
@@ -120,7 +120,7 @@ async function answer(
 export interface HostPolicy {
   /** The address or name that the server listens on. */
   readonly listensOn: string;
-  /** The names of --http-host. If there are any, they also bind proxies. */
+  /** The names of --http-host. If there are any, they also restrict proxied requests. */
   readonly names: readonly string[];
   readonly isTls: boolean;
 }
@@ -141,7 +141,7 @@ export function isAllowedHost(
   if (isLoopback(name) || isAmong(names)) return true;
   if (isLoopback(listensOn)) return false;
   if (isIP(name) !== 0 || privateName.test(name) || isAmong([listensOn, hostname()])) return true;
-  // Only signs of a proxy that a script cannot forge count, so X-Forwarded-* does not. Browsers send Sec-Fetch-* only by HTTPS.
+  // Only signs of a proxy that a script cannot forge count, so X-Forwarded-* does not. Sec-Fetch-* is sent only by HTTPS.
   const isProxied =
     Number(port) !== socket.localPort || (headers.via ?? headers['sec-fetch-site']) !== undefined;
   return names.length === 0 && (isTls || isProxied);

@@ -180,7 +180,7 @@ function known({ decision, situation }: Decided, before: Known | undefined): Kno
   };
 }
 
-/** From a switchover in milliseconds to a night without a person (s). */
+/** Histogram buckets (s), from a switchover of milliseconds to an outage that waits for an operator. */
 const buckets = [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800];
 
 const parts: readonly (readonly [string, string, (record: TransitionRecord) => number | undefined])[] = [
@@ -214,12 +214,12 @@ class ChangeFigures {
     });
   }
 
-  /** A new group. Its series begin with 0: an increase from nothing would be seen by no rule. */
+  /** Starts a new group's series at 0, since alert rules see no increase from a missing series. */
   begin(group: string): void {
     for (const kind of transitionKinds) this.#changes.inc({ group, kind }, 0);
   }
 
-  /** Status went from one record to the next. */
+  /** Counts the changes of primary that were completed between two versions of status. */
   note(group: string, before: Status, after: Status): void {
     for (const record of freshChanges(before, after)) {
       const { kind } = record;

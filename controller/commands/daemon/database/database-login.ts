@@ -17,7 +17,7 @@ export async function tryDatabaseLogin(connectionString: string): Promise<Chains
       client: chainOf(cert?.toString() ?? '', ca?.toString()),
     };
   } finally {
-    // A lost server never answers the goodbye.
+    // Not awaited: an unreachable server would never acknowledge the disconnect.
     void client.end().catch(() => undefined);
     setImmediate(() => stream.destroy());
   }

@@ -65,7 +65,7 @@ const secretsMs = 4_000;
 const successionMs = 100;
 const nowhere: Reach = { redis: [], hosts: [] };
 
-/** This process's part in one group: it probes and reports while it follows, and runs the loop while it leads. */
+/** This process's part in one group: as a follower it probes and reports, and as the leader it runs the loop. */
 export class GroupContender {
   readonly #key: string;
   readonly #options: ContenderOptions;
@@ -209,7 +209,7 @@ export class GroupContender {
       performTask: (task, context) => performTask(task, context, { over, portFindings, ...shared }),
       findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
       tell: (event) => {
-        // First, since clients wait for it.
+        // Routing is updated first, since clients wait for it.
         note(event);
         lines.note(event);
         if (event.kind === 'decided') {

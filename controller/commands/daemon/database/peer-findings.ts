@@ -16,7 +16,7 @@ interface Controllers {
   readonly now: number;
 }
 
-/** A restart, or a slow probe, is no finding. */
+/** Grace period (ms), so that a restart or a slow probe causes no finding. */
 const patienceMs = 15_000;
 
 const peerReasons: readonly string[] = [Reason.PeerControllerMissing, Reason.PeerControllerImpaired];
@@ -116,8 +116,8 @@ function fenceProblemOf(
 }
 
 /**
- * What a controller may tell its peers about its secrets. The tag is keyed with the SSH key, so it reveals nothing to a
- * reader of the database. Its first part shows whether two tags have the same key.
+ * What a controller may report to its peers about its secrets. The tag is keyed with the SSH key, so it reveals nothing
+ * to a reader of the database. Its first part shows whether two tags have the same key.
  */
 export async function secretReport({ spec }: FailoverGroup): Promise<SecretReport> {
   const sources = secretSourcesIn(spec);

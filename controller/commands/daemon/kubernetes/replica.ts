@@ -40,7 +40,7 @@ export interface ReplicaTerms extends Pick<ControllerOptions, 'namesOf'> {
   readonly metrics: Metrics;
   readonly findingSources?: readonly FindingSource[];
   readonly performTask?: PerformTask;
-  /** Also hears of everything that the loop does. */
+  /** An additional listener for the loop's events. */
   readonly note?: (event: ControllerEvent) => void;
   /** Wraps the connections of the loop, for tests. Absent: a wrapper that refuses hosts on the controller's machine. */
   readonly over?: ((connect: ConnectGroup) => ConnectGroup) | undefined;
@@ -66,7 +66,7 @@ export class Replica {
   readonly #rejection = Promise.withResolvers<ApiFault>();
   readonly #sweep: NodeJS.Timeout;
   #events: GroupEvents;
-  /** Of the current or last term. */
+  /** The shard's store for the current or last term. */
   #shardStore: ShardStore | undefined;
 
   constructor(access: KubeAccess, terms: ReplicaTerms) {
@@ -117,7 +117,7 @@ export class Replica {
     );
   }
 
-  /** One term of leading, from the first look to the last. */
+  /** Runs the loop for one term as leader. */
   async lead(term: Term): Promise<void> {
     const { log, metrics, probeMs, over = withoutLocalHosts } = this.#terms;
     const lines = new EventLog(log);
@@ -211,11 +211,11 @@ class FaultLog {
   }
 }
 
-/** A healthy watch is never silent for more than 25 s: then the server ends it, and a new one begins. */
+/** A healthy Kubernetes watch is never idle for more than 25 s: then the server closes it, and a new one begins. */
 const longestHealthyMs = 30_000;
 const longestSilenceMs = 60_000;
 
-/** Whether a mirror of this age (ms) still follows the API server. */
+/** Whether a mirror of this age (ms) is still in sync with the API server. */
 export const isMirrorFresh = (staleMs: number | undefined): boolean =>
   staleMs !== undefined && staleMs <= longestHealthyMs;
 

@@ -47,7 +47,7 @@ export interface ClusterRunOptions
   readonly leaseNamespace?: string;
   /** The first part of this process's name in the election; absent: the host's name. */
   readonly identity?: string;
-  /** See ReplicaTerms. */
+  /** Wraps the connections of the loop, for tests. */
   readonly over?: ReplicaTerms['over'];
 }
 
@@ -146,7 +146,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
       if (event.kind === 'leading') standbyPage.stop();
       lease.note(event);
       if (event.kind === 'following') alarm.forgetWrites();
-      // What this replica knows of the groups grows old from now on.
+      // What this replica knows of the groups goes stale from now on.
       if (event.kind === 'lost') {
         served.side?.feed.clear();
         directory.clear();
@@ -186,7 +186,7 @@ async function sentinelFor(
 
 const controllerAdvice = clusterAdvice();
 
-/** The groups of a cluster, as the page names them. */
+/** Finds a cluster's group by its key, for the web UI. */
 const documentIn =
   (store: Replica['store']): FindDocument =>
   (key) => {

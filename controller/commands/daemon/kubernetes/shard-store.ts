@@ -9,7 +9,7 @@ const noHold: Leadership = { leftMs: () => 0 };
 
 /** The store as a shard's leader may use it: it has only the groups that the shard holds. */
 export interface ShardStore extends Required<StorePort> {
-  /** Connections that change nothing once the hold under which they were made is over. */
+  /** Wraps connections so that they refuse changes once the shard's hold on the group has ended. */
   guard(connect: ConnectGroup): ConnectGroup;
 }
 

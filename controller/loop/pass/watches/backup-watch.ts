@@ -39,7 +39,7 @@ interface Source {
   readonly signal: AbortSignal;
 }
 
-/** Makes the backups of the schedule, beside the looks. */
+/** Runs the scheduled backups in the background. */
 export class BackupWatch {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'> | undefined;
@@ -79,7 +79,7 @@ export class BackupWatch {
       due !== undefined &&
       last !== undefined &&
       (due.at > (recordedRun(clocks, last, due) ?? 0) || isBackupRetryOpen(status, last, clocks));
-    // A drill that may be due at the same minute goes first: it would end the connection that the copy comes over.
+    // A drill that may be due at the same minute goes first: it would close the connection that transfers the backup.
     const mayDrill =
       group.spec.drill !== undefined && onWall(wall, clocks.now) - (due?.at ?? 0) < drillFirstMs;
     // The nodes of a group that a restore keeps closed may have old data, which must not become the latest backup.
@@ -109,7 +109,7 @@ export class BackupWatch {
     };
   }
 
-  /** Runs a manual backup in turn with the scheduled ones. A good one counts as theirs. */
+  /** Queues a manual backup with the scheduled ones. If it succeeds, it counts for the schedule. */
   manual<T extends { readonly backup?: Backup }>(work: () => Promise<T>): Promise<T> {
     return this.#queue.add(async () => {
       const time = isoTime(wallNow(this.#clock));

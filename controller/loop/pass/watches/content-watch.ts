@@ -6,7 +6,7 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { InSyncProbes } from './in-sync-probes.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
-/** A disconnected or promoted replica and its primary, whose histories do not show how their data relates. */
+/** A disconnected or promoted replica and its primary, whose replication IDs do not show how their data relates. */
 export interface Pair {
   readonly replica: string;
   readonly primary: string;
@@ -93,7 +93,7 @@ function isOutdated(
   pair: Pair | undefined,
   { seen, nodes }: Omit<Surroundings, 'ledger'>,
 ): boolean {
-  // A comparison may have failed because one of the two was away, or over the previous connections.
+  // A comparison may have failed because one of the two was unreachable, or over the previous connections.
   if (known === undefined || pair === undefined)
     return pair === undefined && known?.result.state !== 'different';
   const { result, changes } = known;
@@ -119,7 +119,7 @@ export function pairOf(
     const endpoint = nodes.get(other.name)?.endpoint;
     return endpoint?.host === redis.of.host && endpoint.port === redis.of.port;
   });
-  // A former primary's pod starts as a replica of itself.
+  // A previous primary's pod starts as a replica of itself.
   const source = followed?.name === name ? onlyPrimary(seen) : followed;
   if (source?.redis.state !== 'answers' || source.redis.role !== 'primary') return undefined;
   // A new, empty replica has nothing to compare. One that was emptied by its primary has.
@@ -139,7 +139,7 @@ function onlyPrimary({ nodes }: Observation): NodeObservation | undefined {
   return second === undefined ? only : undefined;
 }
 
-/** A primary that has restarted from an AOF names no previous history, so its offset does not show whether it has run writes. */
+/** A primary restarted from an AOF has no previous replication ID, so its offset does not show whether it has run writes. */
 function promotedPair(replica: string, own: PrimaryView, { seen, ledger }: Surroundings): Pair | undefined {
   if (own.previousReplicationId === undefined) return undefined;
   for (const { name: primary, redis } of seen.nodes) {

@@ -9,7 +9,7 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { Calendar } from '../calendar.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
-/** Knows when a drill is due, and has a client of its own write while one is under way. */
+/** Reports when a drill is due, and runs a test client that writes during the drill. */
 export class DrillWatch {
   readonly #lifetime: Lifetime;
   readonly #calendar: Calendar;
@@ -51,16 +51,16 @@ export class DrillWatch {
   }
 }
 
-/** The pause (ms) after each write, and after one that no node took. */
+/** The pause (ms) after each write, accepted or not. */
 const restMs = 10;
-/** A key that was not written yet when a refusal shows that this user may write none. */
+/** Matches the errors which show that this user may not write keys. */
 const noRight = /^(NOPERM|NOAUTH)/;
-/** So many keys are looked for at once. */
+/** How many keys are checked in one request. */
 const portion = 1_000;
 
 type Written = { readonly acked: readonly string[]; readonly gapMs: number } | { readonly problem: string };
 
-/** Writes as a program of the group does, and follows the primary. */
+/** Writes as a program of the group does, to whichever node is the primary. */
 async function writeUntil(
   isOver: () => boolean,
   { startTime }: Drill,
@@ -81,7 +81,7 @@ async function writeUntil(
       lastAck = now;
       acked.push(key);
     } else {
-      // As a program does that knows all nodes: it asks the next one.
+      // Try the next node, as a client that knows all nodes would.
       at = (at + 1) % clients.length;
       if (typeof answer === 'object' && noRight.test(answer.refusal))
         return { problem: `Its user may not write keys: ${answer.refusal}` };
@@ -112,14 +112,14 @@ async function probeOf(
   };
 }
 
-/** How many acknowledged writes the primary lacks; undefined: no node can tell. */
+/** How many acknowledged writes the primary lacks; undefined: unknown. */
 async function missing(
   startTime: string,
   acked: readonly string[],
   clients: readonly ClientPort[],
 ): Promise<number | undefined> {
   for (const client of clients) {
-    // The primary is the node that takes a write.
+    // The primary is the node that accepts a write.
     if ((await client.write(`understudy:drill:${startTime}:end`)) !== 'done') continue;
     let found = 0;
     for (let from = 0; from < acked.length; from += portion) {

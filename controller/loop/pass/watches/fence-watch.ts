@@ -5,11 +5,11 @@ import type { FencePort } from '../../../ports/fence.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
-/** The time (ms) between two questions. It doubles from the shortest to the longest while nothing changes. */
+/** The time (ms) between two checks of a fence. It doubles from the shortest to the longest while nothing changes. */
 const shortestMs = 1_000;
 const longestMs = 30_000;
 
-/** On a host that answers, the state of Redis says nothing about the fence. And its agent would slow the failover down. */
+/** A change of this value speeds up fence checks. It omits Redis on a live host: a check would only slow the failover. */
 const signOfMachine = ({ redis, host }: NodeObservation): string =>
   host.state === 'answers' ? host.state : `${redis.state} ${host.state}`;
 
@@ -19,18 +19,18 @@ interface Watched {
   /** When (ms) its answer last changed. */
   changedAt: number;
   power: string;
-  /** No probe has carried it yet. */
+  /** The last answer, until a probe has included it. */
   answer?: FenceAnswer | undefined;
 }
 
 /**
- * Asks each fence whether its node is off, so that a broken one is known before it is needed. No probe waits for the answer:
- * it goes with the next one that begins after it.
+ * Asks each fence whether its node is off, so that a broken one is known before it is needed. No probe waits for the
+ * answer: the first one that begins after it includes it.
  */
 export class FenceWatch {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #monitors: Jobs<Watched>;
-  /** Which machines answered the last probe, and since when (ms). A container that has moved comes back with a wrong fence. */
+  /** Which machines answered the last probe, and since when (ms). A moved container comes back with a wrong fence. */
   #nodes = { picture: '', since: 0 };
 
   constructor(lifetime: Lifetime) {

@@ -12,7 +12,7 @@ export interface Lifetime {
 /** It must not reject, and must release what it has opened once `signal` is aborted. */
 type Work<Result> = (signal: AbortSignal) => Promise<Result | undefined>;
 
-/** Work that a pass starts and does not wait for. It has no timer and never overlaps itself. A later pass reads its result. */
+/** Work that a pass starts and does not wait for. It has no timer, and runs never overlap. A later pass reads its result. */
 export class Job<Result> {
   readonly #clock: Clock;
   readonly #cancelled = new AbortController();

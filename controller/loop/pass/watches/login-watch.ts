@@ -26,7 +26,7 @@ type Fault = NonNullable<FailedLogins[Part]>;
 /** The attempts of one login. The groups that use it share them. */
 interface Attempts {
   readonly id: string | undefined;
-  /** Of the group that made the last attempt. */
+  /** The last attempt's job, which belongs to the group that started it. */
   job?: Job<void>;
   /** When (ms) the last finished attempt began. */
   triedAt: number;
@@ -40,7 +40,7 @@ interface Terms extends Lifetime {
   readonly probeMs: number;
   /** From 0 to 1. It spreads the attempts of groups that were connected together. */
   readonly phase: number;
-  /** The watches of all groups. */
+  /** The login pollers of all groups. */
   readonly all: () => Iterable<LoginWatch>;
 }
 
@@ -83,7 +83,7 @@ export class LoginWatch {
           attempts.job = new Job(this.#terms);
           attempts.job.once(() => this.#attempt(login, attempts, isExpired));
         }
-        // An expired certificate is no passing fault.
+        // An expired certificate is not transient, so it needs no second failure.
         const fault = attempts.failures >= confirmingFailures || isExpired ? attempts.fault : undefined;
         if (fault !== undefined)
           failedLogins = { ...failedLogins, [node.name]: { ...failedLogins?.[node.name], [part]: fault } };

@@ -40,10 +40,10 @@ export class ProgramWatch {
   }
 }
 
-/** How often a source is asked: so many times in the time that a program may be silent, and at least this often (ms). */
+/** A heartbeat is polled this many times per `staleAfterSeconds`, and at least every `rarestMs`. */
 const asksPerSilence = 6;
 const rarestMs = 10_000;
-/** The same while the next heartbeat would end an outage. */
+/** The longest poll interval (ms) while the next heartbeat would end an outage. */
 const awaitedMs = 250;
 const longestProblem = 300;
 
@@ -58,13 +58,13 @@ interface Beat {
   readonly tookMs: number;
 }
 
-/** A stamp that is as before is no heartbeat, even if a step of the source's clock has changed its age. */
+/** An unchanged stamp is not a new heartbeat, even if a step of the source's clock has changed its age. */
 function steadyBeat({ beatAt, tookMs }: Beat, beat: Beat): Beat {
   // Some sources count in whole seconds.
   return Math.abs(beat.beatAt - beatAt) <= 1_000 + tookMs + beat.tookMs ? beat : { beatAt, tookMs };
 }
 
-/** Asks the sources of the programs' heartbeats. No look waits for them: each answer goes with the next look. */
+/** Polls the sources of the programs' heartbeats. No probe waits for an answer: the next one includes it. */
 export class HeartbeatWatch {
   readonly #clock: Clock;
   readonly #read: ReadHeartbeat;
@@ -116,7 +116,7 @@ export class HeartbeatWatch {
 const askAgainMs = 30_000;
 const askSoonMs = 5_000;
 
-/** Asks the hosts how the checks of the programs went, and for hashes of their files. No look waits for the answers. */
+/** Asks the hosts how the checks of the programs went, and for hashes of their files. No probe waits for the answers. */
 class RehearsalWatch {
   readonly #clock: Clock;
   readonly #dueAt = new Map<string, number>();
@@ -128,7 +128,7 @@ class RehearsalWatch {
     this.#questions = new Jobs(lifetime);
   }
 
-  /** What the hosts have answered since the last look. Asks again when it is time. */
+  /** What the hosts have answered since the last probe. Asks again when it is time. */
   take(spec: FailoverGroupSpec, nodes: Iterable<GroupNode>): Readonly<Record<string, RehearsalView>> {
     const asked = questionOf(spec);
     if (asked.checks.length + asked.files.length === 0) return {};
@@ -143,12 +143,12 @@ class RehearsalWatch {
     return answers;
   }
 
-  /** Checks were begun there: their end is awaited. */
+  /** Checks have started on the node, so it is polled again soon for their results. */
   begun(node: string): void {
     this.#dueAt.set(node, this.#clock.now() + askSoonMs);
   }
 
-  /** A warm program that starts on any node may follow a deployment, so all hosts are asked at once. A crash loop does not count. */
+  /** A warm program's start on any node may mean a deployment, so all hosts are asked at once. Crash loops do not count. */
   noteStarts({ units }: FailoverGroupSpec, { nodes }: Memory): void {
     const processes = units
       .filter(hasWatchedCode)
