@@ -30,7 +30,7 @@ export async function backupsIn(store: BackupStore): Promise<readonly Backup[]> 
   const known = new Set([...names].flatMap((name) => /^(.*)\.(?:json|parts)$/.exec(name)?.[1] ?? []));
   const isFirstPart = (id: string): boolean =>
     !names.has(manifestName(id)) && !names.has(partNames(id).writes);
-  // A backup for --undo that has lost its second part must not pass for all of the replaced data.
+  // A backup for --undo that has lost its second part is hidden: it no longer holds all of the replaced data.
   const ids = [...known].filter((id) => !(isFirstPart(id) && names.has(undoName(id))));
   const read = async (id: string): Promise<Backup[]> => {
     const file = names.has(manifestName(id)) ? manifestName(id) : partNames(id).manifest;
@@ -52,7 +52,7 @@ export async function backupsIn(store: BackupStore): Promise<readonly Backup[]> 
   return backups.sort((one, other) => rankOf(other) - rankOf(one));
 }
 
-/** The restore before which this backup was made has come to its end, so it can be undone. */
+/** Marks the restore that followed this backup as finished, so `restore --undo` may use the backup. */
 export async function noteRestored(
   store: BackupStore,
   { id, before = '' }: Pick<Backup, 'id' | 'before'>,
@@ -80,7 +80,7 @@ export async function removeParts(store: BackupStore, id: string): Promise<void>
 /** Deletes expired backups, and the partial files of killed ones. */
 export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
   for (const backup of expired(backups, keep)) await removeBackup(store, backup);
-  // This clock may be ahead, so files that were begun after the previous backup get the benefit of the doubt.
+  // This clock may be ahead, so partial files that were begun after the previous backup are kept.
   const abandoned = stampOf(Date.now() - abandonedMs);
   const previous = backups[1]?.id.slice(0, abandoned.length) ?? abandoned;
   const [cutoff = abandoned] = [previous, abandoned].sort();
@@ -94,7 +94,7 @@ export const readBackup = (
   backup: Pick<Backup, 'id' | 'format' | 'sha256'>,
 ): AsyncGenerator<Buffer> => unpacked(store, filesOf(backup).data, backup.sha256);
 
-/** The same for its second part, which has only gzip's own checksum. */
+/** Streams a backup's second part (the later writes), which has only gzip's own checksum. */
 export const readLaterWrites = (store: BackupStore, { id }: Backup): AsyncGenerator<Buffer> =>
   unpacked(store, partNames(id).writes);
 

@@ -65,7 +65,7 @@ export class DirectoryStore implements BackupStore {
     await this.#setAccess(folder, dirname(path), 0o770).finally(() => folder.close());
   }
 
-  /** What root creates goes to whoever may write the parent, its owner or its group, so that the service keeps its access. */
+  /** Gives what root creates the parent folder's owner and group, so that the service keeps its access. */
   async #setAccess(created: FileHandle, parent: string, widest: number): Promise<void> {
     const { uid, gid, mode } = await stat(parent);
     // A network share may refuse chown; it then decides ownership itself.
@@ -75,7 +75,7 @@ export class DirectoryStore implements BackupStore {
   }
 }
 
-/** Unlike a rename, a link replaces nothing. Some network shares have none. */
+/** Uses a hard link, which unlike a rename never overwrites a file. Some network shares have no hard links. */
 async function putInPlace(part: string, target: string): Promise<void> {
   try {
     await link(part, target);

@@ -7,7 +7,7 @@ export class Damaged extends UnderstudyError {
   }
 }
 
-/** Any failure as a message that names its place. */
+/** Wraps an error in an UnderstudyError whose message begins with `place`, unless it is one already. */
 export function failureAt(place: string, cause: unknown): UnderstudyError {
   if (cause instanceof UnderstudyError) return cause;
   const why = cause instanceof Error ? cause.message.replace(/\.$/, '') : 'unknown error';

@@ -10,7 +10,7 @@ import { DirectoryStore } from './directory-store.ts';
 export interface StoreTerms {
   readonly group: FailoverGroup;
   readonly secrets: Pick<SecretsPort, 'read'>;
-  /** A folder on this machine; absent: where the spec says. */
+  /** A folder on this machine. Default: spec.backup.to. */
   readonly to?: string | undefined;
   /** Within the group's folder. */
   readonly subfolder?: string;
@@ -22,7 +22,7 @@ export interface StoreTerms {
 /** Aborted work has this long (ms) to delete its partial file. Then the store is closed, which fails a request that hangs. */
 const cleanupMs = 1_000;
 
-/** Opens the place of the group's backups for as long as `work` needs it. Throws UnderstudyError. */
+/** Opens the group's backup store for as long as `work` needs it. Throws UnderstudyError. */
 export async function inStore<T>(terms: StoreTerms, work: (store: BackupStore) => Promise<T>): Promise<T> {
   const store = await storeOf(terms);
   let timer: NodeJS.Timeout | undefined;

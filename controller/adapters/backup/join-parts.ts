@@ -1,4 +1,4 @@
-/** Makes an ordinary backup of one in two parts (docs/design/restore.md#saving-ahead). */
+/** Merges a two-part backup (an RDB and the later writes) into an ordinary one (docs/design/restore.md#saving-ahead). */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
@@ -16,8 +16,8 @@ import { withTemporaryServer } from './temporary-server.ts';
 type Terms = Pick<BackupTerms, 'store' | 'signal'>;
 
 /**
- * Another process may join the same backup, or may have died doing so. So the first whole file stays, and the manifest
- * describes what is read back. The parts go last. Throws UnderstudyError.
+ * Another process may join the same backup, or may have died doing so. So an existing joined file is never replaced, and the
+ * manifest describes what is read back. The parts are deleted last. Throws UnderstudyError.
  */
 export async function joinParts(terms: Terms, parts: Backup): Promise<void> {
   const { store } = terms;
@@ -30,7 +30,7 @@ export async function joinParts(terms: Terms, parts: Backup): Promise<void> {
     });
     await store.write(manifest, oneChunk(manifestText(whole)));
   });
-  // Credentials that cannot delete are enough for a restore.
+  // A failure is ignored: a restore must work with credentials that cannot delete.
   await removeParts(store, parts.id).catch(() => undefined);
 }
 

@@ -2,7 +2,7 @@
 import { addAbortListener } from 'node:events';
 import type { SerialQueue } from '../../ports/task.ts';
 
-/** A load that gets no data for so long (ms) is given up, so that a hung store does not hold the queue. */
+/** A load is aborted after this long (ms) without data, so that a hung store does not block the queue. */
 const stallMs = 10_000;
 
 /** Unlike p-queue, it waits for running work that is aborted: a load must first stop its server. */
@@ -30,7 +30,7 @@ export async function* untilStalled(content: AsyncIterable<Buffer>): AsyncGenera
       yield value;
     }
   } finally {
-    // This would wait for a read that hangs.
+    // Not awaited, since it would wait for a read that hangs.
     chunks.return?.().catch(() => undefined);
   }
 }

@@ -3,7 +3,7 @@ import { attempt } from '../../ports/error-code.ts';
 
 const count = z.int().min(0);
 
-/** What is known of a backup. It is written last: without it, a backup is a half one. */
+/** A backup's metadata. It is written last, so a backup without a manifest is incomplete. */
 const manifestSchema = z.object({
   /** 2: it is still in two parts, of which the second has the writes after `offset`. */
   format: z.literal([1, 2]),
@@ -19,18 +19,18 @@ const manifestSchema = z.object({
   server: z.string(),
   memoryBytes: count,
   rdbBytes: count,
-  /** Of the file as it is kept. */
+  /** Size of the stored, compressed file. */
   bytes: count,
   sha256: z.string(),
   /** The number of keys in it. Absent: unknown. */
   keys: count.optional(),
-  /** Why it is not proved to be good. */
+  /** Why verification did not succeed. */
   problem: z.string().optional(),
   /** Set beside `problem`. False: verification could not finish, and the backup can still be restored. */
   damaged: z.boolean().optional(),
   /** Why it was verified without a temporary server. */
   notLoaded: z.string().optional(),
-  /** It was made before that backup was restored, and can undo that. */
+  /** The ID of the backup that was about to be restored when this one was made. This one can undo that restore. */
   before: z.string().optional(),
 });
 
@@ -38,7 +38,7 @@ export type Manifest = z.infer<typeof manifestSchema>;
 
 export interface Backup extends Manifest {
   readonly id: string;
-  /** The restore before which it was made came to its end. */
+  /** The restore that followed this backup has finished. */
   readonly canUndo?: true;
   /** It has no second part, and so only the data from the start of that restore. */
   readonly isFirstPart?: true;
@@ -46,13 +46,13 @@ export interface Backup extends Manifest {
 
 export const dataName = (id: string): string => `${id}.rdb.gz`;
 export const hasTwoParts = ({ format }: Pick<Manifest, 'format'>): boolean => format === 2;
-/** A file beside it, as the manifest cannot be changed. */
+/** The marker for `canUndo`. It is a separate file, since a manifest cannot be changed. */
 export const undoName = (id: string): string => `${id}.undo`;
 export const manifestName = (id: string): string => `${id}.json`;
 
 type Files = Readonly<Record<'manifest' | 'data', string>>;
 
-/** Parts have names of their own, so that no script or earlier release takes the first for all of the data. */
+/** Parts have their own file names, so that no script or earlier release mistakes the first part for a whole backup. */
 export const partNames = (id: string): Files & { readonly writes: string } => ({
   manifest: `${id}.parts`,
   data: `${id}.base.gz`,
@@ -66,7 +66,7 @@ export const filesOf = (backup: Pick<Backup, 'id' | 'format'>): Files =>
 
 export const isGood = ({ keys, problem }: Manifest): boolean => keys !== undefined && problem === undefined;
 
-/** Manifests of version 0.2 have no `damaged` field, and record damage only in these words. */
+/** Manifests of version 0.2 have no `damaged` field, and record damage only in the text of `problem`. */
 export const isRestorable = ({ damaged, problem = '' }: Manifest): boolean =>
   !(damaged ?? /is damaged|cannot be read/.test(problem));
 
@@ -86,7 +86,7 @@ export function timeOf(id: string): string | undefined {
 
 export const manifestText = (manifest: Manifest): string => `${JSON.stringify(manifest, undefined, 2)}\n`;
 
-/** undefined: it is none, or one of a later version. */
+/** undefined if the text is not a valid manifest, or is in a newer format. */
 export function readManifest(id: string, text: string): Backup | undefined {
   return attempt(() => ({ ...manifestSchema.parse(JSON.parse(text)), id }));
 }

@@ -64,7 +64,7 @@ export async function joinBackups(
 async function joinAll(context: JoinContext, store: BackupStore): Promise<string[]> {
   const warnings: string[] = [];
   const backups = await backupsIn(store).catch(() => []);
-  // A lone first part may yet get its second.
+  // Skip a backup that has only its first part: the second may still be written.
   for (const parts of backups.filter((one) => hasTwoParts(one) && one.isFirstPart !== true)) {
     context.say(`joining the two parts of ${parts.id}`);
     await joinParts({ store, signal: context.signal }, parts).catch((cause: unknown) =>

@@ -59,7 +59,7 @@ export class S3Store implements BackupStore {
     } catch (cause) {
       throw failureAt(this.place, cause);
     } finally {
-      // Where it failed, the rest is not read any more.
+      // After a failure, close the source without reading the rest.
       await parts.return(undefined).catch(() => undefined);
     }
   }
@@ -195,7 +195,7 @@ const noBucket =
 
 const uploadBlockBytes = 65_536;
 
-/** A fetch for the S3 library that throws on every error reply, and times out only when no byte moves for `silenceMs`. */
+/** A fetch for the S3 library that throws on every error reply, and times out only when no data is transferred. */
 const s3Fetch =
   (silenceMs: number, keys: readonly string[], closed: AbortSignal): typeof fetch =>
   async (url, init = {}) => {

@@ -31,7 +31,7 @@ export function serverProgram(): string {
   );
 }
 
-/** Whether it is of the same series as `server`, such as "Redis 7.0.15", which can then load what it saves. */
+/** Whether the local server has the product and minor version of `server` ("Redis 7.0.15"), so their RDBs are compatible. */
 export async function hasServerLike(server: string): Promise<boolean> {
   try {
     const { stdout } = await promisify(execFile)(serverProgram(), ['--version']);

@@ -12,7 +12,7 @@ import { inBlocks } from './chunks.ts';
 import { failureAt } from './failures.ts';
 
 const connectMs = 10_000;
-/** SFTP has no code for "it is there already": both may mean it. */
+/** The SFTP status code SSH_FX_NO_SUCH_FILE. */
 const noSuchFile = 2;
 
 /** A folder on another machine, by SFTP. */
@@ -49,7 +49,7 @@ export class SshStore implements BackupStore {
     try {
       await this.#makeFolder(files);
       await upload(files, part, content);
-      // Of SFTP's own: it refuses to replace a file.
+      // Unlike a POSIX rename, SFTP's refuses to replace a file.
       await this.#done((end) => files.rename(part, target, end));
     } catch (cause) {
       files.unlink(part, () => undefined);
@@ -90,7 +90,7 @@ export class SshStore implements BackupStore {
     const parts = this.#directory.split('/').filter(Boolean);
     const paths = parts.map((_, depth) => `/${parts.slice(0, depth + 1).join('/')}`);
     const exists = await succeeds(this.#done((end) => files.stat(this.#directory, end)));
-    // Most of them exist already.
+    // Errors are ignored: most of these folders exist already, and SFTP has no error code for that.
     if (!exists)
       for (const path of paths)
         await this.#done((end) => files.mkdir(path, { mode: 0o700 }, end)).catch(() => undefined);
@@ -124,7 +124,7 @@ async function* pipelined<T, R>(
         const step = Math.floor(Math.log2(congestedMs / (performance.now() - sentAt)));
         window = Math.max(1, Math.min(mostRequests, window + step));
       },
-      // It is thrown below, in its turn.
+      // A rejection is thrown below, when this reply is awaited.
       () => undefined,
     );
     pending.push(reply);
@@ -135,7 +135,7 @@ async function* pipelined<T, R>(
 
 const silenceMs = 60_000;
 
-/** ssh2 never answers a request that is made after the connection has closed. */
+/** Adds a timeout: ssh2 never answers a request that is made after the connection has closed. */
 function answered<T>(request: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new Error(`no reply for ${silenceMs / 1000} s`)), silenceMs);

@@ -31,11 +31,11 @@ export interface BackupTerms {
   readonly store: BackupStore;
   /** Take it from this node, whatever its role. */
   readonly from?: string | undefined;
-  /** It is made before that backup is restored. */
+  /** The ID of the backup that is about to be restored, if this one is made to undo that. */
   readonly before?: string;
   /** The later writes will be stored beside it. */
   readonly isFirstPart?: boolean;
-  /** So many good backups are kept; absent: all. */
+  /** How many good backups to keep. Default: all. */
   readonly keep?: number | undefined;
   /** The IDs of backups that stay, whatever `keep` says. */
   readonly spared?: readonly string[];
@@ -56,7 +56,7 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
   const at = await unusedSecond(store);
   const id = `${stampOf(at)}-${node.name}`;
-  // Read beside the copy, for which programs may be waiting. An unreadable manifest must not prevent a backup.
+  // Runs in parallel with the copy, for which programs may be waiting. An unreadable manifest must not prevent a backup.
   const earlier = backupsIn(store).catch(() => []);
   const format = isFirstPart ? 2 : 1;
   const files = filesOf({ id, format });
@@ -92,7 +92,7 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
   return backup;
 }
 
-/** Puts a backup after the earlier ones, even if its clock or theirs was wrong. */
+/** Makes a backup sort after the earlier ones, even if its clock or theirs was wrong. */
 function dated(time: string, [newest]: readonly Backup[]): Pick<Manifest, 'time' | 'sortTime'> {
   const isInOrder = newest === undefined || rankOf(newest) < rankOf({ time });
   return isInOrder ? { time } : { time, sortTime: wholeSecond(rankOf(newest) + 1_000) };
@@ -108,7 +108,7 @@ async function unusedSecond(store: BackupStore): Promise<number> {
   }
 }
 
-/** Checks the RDB while it packs and stores it. */
+/** Checks the RDB while it compresses and stores it. */
 async function upload(
   store: BackupStore,
   name: string,
@@ -166,7 +166,7 @@ interface Source {
   readonly view: ServerView;
 }
 
-/** A standby that follows its primary; without one, the primary itself. */
+/** The node `from`, if given. Otherwise a replica whose link is up, or else the primary. */
 async function sourceOf({ nodes, from }: BackupTerms): Promise<Source> {
   const looks = await Promise.all(
     [...nodes].map(async (node) => ({ node, view: await node.redis.observe() })),

@@ -103,7 +103,7 @@ export async function withTemporaryServer<T>(
 
 export const canLoad = (memoryBytes: number): boolean => attempt(() => programFor(memoryBytes)) !== undefined;
 
-/** Counts a container's limit too: exceeding it would kill the controller. */
+/** The server binary, if the data fits in memory. A container's limit counts too: exceeding it would kill the controller. */
 function programFor(bytes: number): string {
   const program = serverProgram();
   const free = process.availableMemory();
@@ -116,7 +116,7 @@ function programFor(bytes: number): string {
   return program;
 }
 
-/** Stops early if the server has exited, whose log then has the reason. */
+/** Pipes the RDB to the server. Stops early if the server has exited; its log then has the reason. */
 async function feed(input: Duplex, data: Dataset, signal: AbortSignal | undefined): Promise<void> {
   const close = (): void => void input.destroy();
   input.on('error', () => undefined);
@@ -157,7 +157,7 @@ async function hasLoaded(redis: Redis): Promise<boolean> {
   }
 }
 
-/** Only corruption condemns the file. Another version or a missing module says nothing about it. */
+/** Only corruption marks the file as damaged. A version mismatch or a missing module does not. */
 function loadFailure(program: string, log: string): UnderstudyError {
   const lines = log.split('\n').filter((line) => line.trim() !== '' && !/warning/i.test(line));
   const line =

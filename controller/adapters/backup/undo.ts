@@ -6,7 +6,7 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import { failedRestore } from '../../../reconcilers/restore/undo.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** Whether a restore keeps the group closed. Once it has ended, that lasts until an operator chooses the data. */
+/** Whether a restore keeps the primary unavailable. If it has ended, that lasts until an operator chooses the data. */
 export const isClosedByRestore = (status: Status): boolean =>
   conditionOf(status, 'PrimaryAvailable')?.reason === Reason.RestoreInProgress;
 

@@ -10,11 +10,11 @@ import { connectPostgres } from '../postgres/connect.ts';
 import { sqlStateOf } from '../postgres/sql-state.ts';
 import { Deadline } from '../time/deadline.ts';
 
-/** However many groups ask one database. */
+/** Per database, however many groups query it. */
 const mostConnections = 4;
-/** Neither a connection nor a query may take longer (ms). The server gives up just before, and says why. */
+/** Timeout for connecting and for a query, in ms. The server's own timeout fires just before, and gives the reason. */
 const limitMs = 5_000;
-/** Queries this close together (ms) share one question about the server's state. */
+/** How long (ms) the server's state is cached. */
 const stateMs = 1_000;
 
 /** Connections to the databases that hold heartbeats: a few for each, shared by all groups. They can only read. */
@@ -51,7 +51,7 @@ export class PostgresPools {
     });
     let fault: Error | undefined;
     try {
-      // First, so that the row is at least as new as this says.
+      // Read the state first, so that the row is at least as new as the state says.
       const state = await this.#stateOf(pool, client);
       if (state.hindrance !== undefined) this.#discard(connection, pool);
       await client.query('BEGIN READ ONLY');
@@ -67,7 +67,7 @@ export class PostgresPools {
       await client.query('ROLLBACK').catch((cause: Error) => {
         fault = cause;
       });
-      // One that cannot even roll back is closed.
+      // A connection that cannot roll back is closed.
       client.release(fault);
       if (fault !== undefined) this.#discard(connection, pool);
     }
@@ -96,7 +96,7 @@ export class PostgresPools {
     pool.then(endWhenServed).catch(() => undefined);
   }
 
-  /** The library is loaded only by who needs it. */
+  /** Imports `pg` lazily, so that only a process that needs it loads it. */
   async #open(connection: string, inCluster: boolean, onLost: () => void): Promise<Pool> {
     const { default: pg } = await import('pg');
     const { client, config } = await connectPostgres(connection, limitMs, { onlyReads: true, inCluster });
@@ -107,11 +107,11 @@ export class PostgresPools {
       idleTimeoutMillis: 60_000,
       allowExitOnIdle: true,
     });
-    // An idle connection that ends is no fault: the next question opens another.
+    // Losing an idle connection is harmless: the next query opens another.
     pool.on('error', onLost);
-    // Nor is one that ends in the middle of a question: that is answered, and an event that nobody hears would end the process.
+    // A running query reports a lost connection itself, but an error event without a listener would crash the process.
     pool.on('connect', (opened) => void opened.on('error', () => undefined));
-    // Its last connection ends when nobody asks through it any more, as after a change of password.
+    // Discard a pool whose last connection has closed: it is no longer used, as after a change of password.
     pool.on('remove', () => pool.totalCount === 0 && onLost());
     return pool;
   }
@@ -125,7 +125,7 @@ async function clientOf(pool: Pool): Promise<PoolClient> {
   throw new Error('timeout exceeded when trying to connect');
 }
 
-/** A pool that has ended would never answer those who still wait for a connection. */
+/** Waits for queued callers first, since a closed pool would never give them a connection. */
 async function endWhenServed(pool: Pool): Promise<void> {
   while (pool.waitingCount > 0) await delay(100);
   await pool.end();
@@ -137,20 +137,20 @@ const longestAgeSeconds = 315_360_000;
 function signIn(row: readonly unknown[] | undefined): Reply<SignOfLife> {
   if (row === undefined) return unreadable('the query gives no row. Is the name of the program in it right?');
   const [age, node] = row;
-  // numeric comes as text, so that no digit is lost.
+  // The driver returns the type numeric as a string, so that no digit is lost.
   const isNumber = typeof age === 'number' || (typeof age === 'string' && /^-?\d+(\.\d+)?$/.test(age));
   const ageSeconds = isNumber ? Number(age) : Number.NaN;
   if (!Number.isFinite(ageSeconds))
     return unreadable('the first column of the query is no number of seconds.');
   if (Math.abs(ageSeconds) > longestAgeSeconds)
     return unreadable('the first column of the query is a time, not an age. Subtract it from now().');
-  // Only what may be the name of a node: it is shown to people, beside commands.
+  // Accept only a plausible node name: it is shown to operators, next to commands.
   const from = typeof node === 'string' && /^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/.test(node) ? { node } : {};
   return { kind: 'done', value: { ageSeconds, ...from } };
 }
 
 const longest = 200;
-/** One line that does not fill the status. */
+/** Shortens an error to one line for status. */
 const plain = (text: string): string => remoteText(text).slice(0, longest);
 
 type ServerState = Pick<SignOfLife, 'hindrance' | 'lagSeconds'>;
@@ -168,7 +168,7 @@ const aboutServer = `SELECT pg_is_in_recovery() AS "isStandby",
   CASE WHEN current_setting('synchronous_standby_names') = '' OR current_setting('synchronous_commit') IN ('off', 'local')
     THEN false ELSE NOT EXISTS (SELECT FROM pg_stat_replication) END AS "lacksStandby"`;
 
-/** Only privileged roles see when the receiver last heard its primary. Others know that it ends after its timeout. */
+/** Only privileged roles see when the WAL receiver last heard its primary. For others, its timeout is the upper bound. */
 const aboutStandby = `SELECT EXISTS (SELECT FROM pg_stat_wal_receiver) AS "isReceiving",
   pg_is_wal_replay_paused() AS "isPaused",
   pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn() AS "isBehind",
@@ -217,7 +217,7 @@ function standbyState(standby: Standby | undefined): ServerState {
   return lagSeconds === never ? unknown : { lagSeconds: Math.max(0, lagSeconds) };
 }
 
-/** undefined: the server refuses the question, as some hosted ones do. */
+/** undefined if the server refuses the query, as some hosted ones do. */
 async function rowIfAllowed<Row>(client: ClientBase, text: string): Promise<Row | undefined> {
   try {
     return (await client.query(text)).rows[0];

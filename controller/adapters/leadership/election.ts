@@ -115,7 +115,7 @@ export class Election<Fault> {
     return holder === '' ? 0 : Math.max(0, this.#times.leaseMs - (performance.now() - this.#changedAt));
   }
 
-  /** One attempt to get the lease, or to renew it over what was seen last. */
+  /** One attempt to acquire the lease, or to renew it if it still has the version in `last`. */
   async #try(timeoutMs: number, last?: SeenLease): Promise<Held | 'taken' | 'failed'> {
     const { identity, tell } = this.#terms;
     try {
@@ -260,7 +260,7 @@ interface Held {
   readonly since: Stopwatch;
 }
 
-/** Faults are left to the store, which knows their remedy. */
+/** Logs every event except faults. The store logs those, since it knows their remedy. */
 export function logElection(log: Log, event: ElectionEvent<unknown>, fields: { group?: string } = {}): void {
   if (event.kind === 'leading') log.write('info', 'leading', fields);
   if (event.kind === 'lost') log.write('warn', 'no longer leading', { ...fields, detail: event.why });

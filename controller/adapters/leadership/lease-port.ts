@@ -1,4 +1,4 @@
-/** The part of a coordination.k8s.io/v1 Lease that an election is about. Its times are for people only. */
+/** The fields of a coordination.k8s.io/v1 Lease that the election uses. Its timestamps are informational only. */
 export interface LeaseRecord {
   readonly holderIdentity: string;
   readonly leaseDurationSeconds: number;

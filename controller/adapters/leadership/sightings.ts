@@ -3,15 +3,15 @@ import { addressOf } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 
 /**
- * What a controller saw before its term and cannot probe once the primary is gone. Without it, a new leader would ask the
- * operator instead of failing over.
+ * What a controller observed before it became leader, and cannot probe once the primary is gone. Without it, a new leader
+ * would ask the operator instead of failing over.
  */
 export class Sightings {
   readonly #now: () => number;
   /** When each replica last heard its primary: a closed link does not show how stale it is. */
   readonly #heard = new Map<string, { readonly of: string; readonly at: number }>();
 
-  /** `now` is monotonic. Probes and terms each have a clock of their own, so only ages are carried over. */
+  /** `now` is monotonic. A follower's probes and each leader term use separate clocks, so only ages are carried over. */
   constructor(now: () => number = () => performance.now()) {
     this.#now = now;
   }
@@ -25,7 +25,7 @@ export class Sightings {
     }
   }
 
-  /** The memory that a term begins with, at this time of its clock. */
+  /** The initial memory of a leader's term. `now` is by that term's clock. */
   memory(now: number): Memory {
     let memory = emptyMemory;
     for (const [name, { of, at }] of this.#heard)

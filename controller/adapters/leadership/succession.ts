@@ -31,7 +31,7 @@ interface Candidate {
 }
 
 export interface Peer extends Candidate {
-  /** When (ms) the leader last saw a new report of it. */
+  /** When (ms) the leader last saw a new report from this peer. */
   readonly heardAt: number;
 }
 

@@ -19,7 +19,7 @@ export interface LogFields {
   readonly epoch?: number;
   readonly outcome?: string;
   readonly reason?: string;
-  /** The fact and the next step, in our own words. */
+  /** The fact and the next step, in text that the controller wrote itself. */
   readonly detail?: string;
   readonly ms?: number;
 }
@@ -27,7 +27,7 @@ export interface LogFields {
 /** One line: a constant message and its fields. */
 export interface Log {
   write(level: Level, message: string, fields?: LogFields): void;
-  /** Writes a sentence as it is. Only a log for people has this. */
+  /** Writes a sentence as it is. Only the text format has this method. */
   say?(level: Level, group: string | undefined, sentence: string): void;
   /** Whether lines of that level are kept. */
   keeps(level: Level): boolean;
@@ -76,12 +76,12 @@ function textLog(least: LogLevel, stderr: LineSink): Log {
 
 /** Lines are dropped beyond this many unread bytes, so that a stalled reader does not stall a failover. */
 const mostUnread = 1_048_576;
-/** How soon (ms) a reader that takes nothing just now is tried again. */
+/** Retry delay (ms) while the pipe to the reader is full. */
 const stalledMs = 100;
 
 /**
- * Lines on their way to stderr. Where nobody takes them, because the reader is gone or the disk is full, they are
- * dropped. pino's own destination then tries for ever when the process ends.
+ * Buffers lines for stderr, and drops them if they cannot be written because the reader is gone or the disk is full. In that
+ * case pino's own destination would retry for ever when the process exits.
  */
 class LineSink {
   readonly masker: Masker = new Masker();
@@ -93,14 +93,14 @@ class LineSink {
     this.#next();
   }
 
-  /** Returns when what has not been sent yet is written or dropped. */
+  /** Synchronously writes the buffered lines, or drops them. */
   flush(): void {
     const rest = Buffer.from(this.#waiting);
     this.#waiting = '';
     try {
       for (let from = 0; from < rest.length; ) from += writeSync(2, rest, from);
     } catch {
-      // Nobody takes them.
+      // stderr is not writable, so the lines are dropped.
     }
   }
 

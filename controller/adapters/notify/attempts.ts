@@ -8,7 +8,7 @@ const firstPauseMs = 1_000;
 const longestPauseMs = 60_000;
 /** A sink that fails for less than this (ms) is not reported: it may only be restarting. */
 const blipMs = 60_000;
-/** Whatever the other side does, an attempt ends after this long (ms): some servers go on answering for ever. */
+/** Overall timeout of one attempt, in ms: some servers never finish their response. */
 const longestTryMs = 60_000;
 
 /** The attempts to reach one sink: when the next is due, and since when they have failed. */
@@ -35,7 +35,7 @@ export class Attempts {
     return delivery;
   }
 
-  /** undefined: there was none yet. A failure is worth a line in status once it has lasted. */
+  /** undefined before the first attempt. A failure is reported only once it has lasted for `blipMs`. */
   get report(): Pick<SinkReport, 'failing'> | undefined {
     if (!this.#isTried) return undefined;
     const since = this.#since;

@@ -1,4 +1,4 @@
-/** Reaches a sink wherever the machine's other programs do. */
+/** DNS and socket options for sinks. They reach every host that the machine's other programs can. */
 import type { LookupAddress } from 'node:dns';
 import { lookup, Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
@@ -6,8 +6,8 @@ import type { LookupFunction } from 'node:net';
 import { lookupWith } from '../redis/transport/host-names.ts';
 
 /**
- * Finds the addresses of a name without the threads that the system's own lookup takes. There are few of them: while a DNS
- * server is silent, some sinks would take all, and the controller could not even connect to Redis.
+ * Resolves a name without the small thread pool that the system's lookup uses. While a DNS server is unreachable, a few
+ * sinks would occupy all of its threads, and the controller could not even connect to Redis.
  */
 export const lookUpBy = (resolver: () => Resolver): LookupFunction =>
   lookupWith((name) => addressesOf(name, resolver));
@@ -29,7 +29,7 @@ async function addressesOf(name: string, resolver: () => Resolver): Promise<Look
   ];
   if (found.length > 0 && name.includes('.')) return found;
   if (four.status === 'rejected' && four.reason?.code === 'ETIMEOUT') throw four.reason;
-  // No server is silent, so the system's lookup is quick too. It also knows search domains and mDNS.
+  // DNS did not time out, so the system's lookup is quick too. It also knows search domains and mDNS.
   return lookup(name, { all: true });
 }
 

@@ -1,17 +1,17 @@
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** What came of one attempt to send something. */
+/** The result of one delivery attempt. */
 export type Delivery =
   | { readonly kind: 'delivered'; readonly detail: string }
   | {
       readonly kind: 'failed';
-      /** For a person, and for status: it holds no secret, and nothing that the other side wrote. */
+      /** Shown to operators and in status, so it contains no secret and no text from the service. */
       readonly problem: string;
-      /** The beginning of what the other side wrote. Only the person who asks for a test sees it. */
+      /** The start of the service's reply. Only `notify test` shows it. */
       readonly detail?: string;
-      /** How long (ms) the other side wants to be left alone. */
+      /** The delay (ms) that the service asks for before a retry. */
       readonly retryAfterMs?: number;
-      /** The other side will never take this very message. */
+      /** The service has rejected this message permanently. */
       readonly isRefused?: true;
     };
 
@@ -21,7 +21,7 @@ export const failed = (problem: string, detail?: string): Extract<Delivery, { ki
   ...(detail === undefined ? {} : { detail }),
 });
 
-/** Does that without ever rejecting. `done`: what could not be done then, such as sent. */
+/** Runs `work`, and turns an exception into a failed delivery. `done`: the verb for its message, such as "sent". */
 export async function attempted(done: string, work: () => Promise<Delivery>): Promise<Delivery> {
   try {
     return await work();

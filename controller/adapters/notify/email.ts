@@ -11,10 +11,10 @@ import { type Message, markOf, subjectOf } from './message.ts';
 
 type EmailSpec = NonNullable<SinkSpec['email']>;
 
-/** Neither the connection nor an answer may take longer (ms). */
+/** Timeout for connecting and for each reply, in ms. */
 const limitMs = 15_000;
 
-/** The server of an email sink. undefined: it is no SMTP URL, has an unknown option, or an unescaped password cuts it short. */
+/** Parses an SMTP URL. undefined if it is invalid, has an unknown option, or is cut short by an unescaped password. */
 export function smtpUrl(text: string): URL | undefined {
   const url = URL.parse(text);
   if (url === null || !/^smtps?:$/.test(url.protocol)) return undefined;
@@ -31,7 +31,7 @@ export function plainLoginWarning(url: URL | undefined): string | undefined {
   return 'The SMTP password is sent without TLS if the server offers no STARTTLS. Add ?requireTLS=true to the URL, or use smtps://.';
 }
 
-/** The mailboxes of one sink. It remembers who has got a message that others refuse, so that only those get it again. */
+/** Sends the mails of one sink. It remembers which recipients accepted a message, so a retry goes only to the others. */
 export class Mailer {
   readonly #spec: EmailSpec;
   readonly #reached = new Map<string, readonly string[]>();
@@ -58,7 +58,7 @@ export class Mailer {
         return { kind: 'delivered', detail: withoutLogin(response, url) };
       }
       this.#reached.set(message.id, [...reached, ...accepted.map(String)]);
-      // No older mail is in the outbox any more.
+      // Forget mails that are too old to be in the outbox.
       for (const id of [...this.#reached.keys()].slice(0, -longestOutbox)) this.#reached.delete(id);
       return partly(rejectedErrors as readonly Refusal[]);
     } catch (cause) {
@@ -82,7 +82,7 @@ function partly(refusals: readonly Refusal[]): Delivery {
 
 const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
 
-/** Without a login, the server may be the machine's own, which listens only on port 25. */
+/** Without credentials or a port, falls back to port 25: the machine's own mail server may listen only there. */
 async function socketTo(
   url: URL,
   port = Number(url.port || (url.protocol === 'smtps:' ? 465 : 587)),
@@ -98,7 +98,7 @@ async function socketTo(
   }
 }
 
-/** Where plain text would do, any certificate does (RFC 7435). A password for another machine needs a valid one. */
+/** If plain text is acceptable, so is any certificate (RFC 7435). A password for a remote server needs a valid one. */
 const isOpportunistic = (url: URL): boolean =>
   url.protocol === 'smtp:' &&
   !requiresStartTls(url) &&
@@ -133,7 +133,7 @@ function senderOf(url: URL): string {
   return user.includes('@') ? user : `understudy@${isIP(hostOf(url)) === 0 ? url.hostname : ownName()}`;
 }
 
-/** Mails about one trouble are one thread, since each names the same first mail. */
+/** Mails about one alert form a thread, since they share a References header. */
 function mail(message: Message, to: readonly string[], from: string) {
   const { id, group, subject, text, time } = message;
   const name = (words: string): string => `<${words.replace(/[^A-Za-z0-9.-]/g, '-')}@understudy>`;
@@ -152,7 +152,7 @@ function mail(message: Message, to: readonly string[], from: string) {
 const withoutLogin = (reply: string, url: URL): string =>
   redactReply(reply, [...loginOf(url), `${url.username}\0${url.password}`]);
 
-/** SMTP's own words stay out of status: only its code is told. */
+/** Turns an error into a failed delivery. Status gets only the SMTP code, not the server's text. */
 function judged(cause: unknown, url: URL): Delivery {
   const { responseCode, code, message } = cause as { responseCode?: number; code?: string; message?: string };
   const detail = message && withoutLogin(message, url).slice(0, 300);

@@ -9,19 +9,19 @@ export interface HttpRequest {
   readonly url: URL;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** Secrets that are no whole word of the URL or of the Authorization header. */
+  /** Further secrets to mask, besides the parts of the URL and the Authorization header. */
   readonly secrets?: readonly string[];
 }
 
-/** A service that takes longer (ms) counts as away. */
+/** Request timeout, in ms. */
 const limitMs = 10_000;
 const longestDetail = 300;
 /** Far more is read than shown, so that a secret is whole when it is masked. */
 const longestReply = 65_536;
-/** Nobody is left alone for longer (ms) than this, whatever Retry-After says. */
+/** Upper limit for Retry-After, in ms. */
 const longestRestMs = 3_600_000;
 
-/** The JSON request that all services take. */
+/** Builds a POST request with a JSON body. */
 export const posting = (
   url: URL,
   body: unknown,
@@ -38,7 +38,7 @@ export async function send(
   review = (delivery: Delivery): Delivery => delivery,
 ): Promise<Delivery> {
   try {
-    // The machine's authorities take tens of milliseconds to load, and few sinks need them.
+    // The system's CA certificates take tens of milliseconds to load, and few sinks need them.
     const answer = await answerTo(request).catch((cause) =>
       isUntrusted(cause) ? answerTo(request, { ca: systemAuthorities() }) : Promise.reject(cause),
     );
@@ -63,7 +63,7 @@ interface Answer {
   readonly detail: string;
 }
 
-/** Not by fetch, which takes 10 MB more. Redirections are not followed. */
+/** Avoids fetch, which needs 10 MB more memory. Redirects are not followed. */
 async function answerTo(
   { method = 'POST', url, headers = {}, body = '' }: HttpRequest,
   trust: { readonly ca?: string[] } = {},

@@ -11,7 +11,7 @@ export interface Service {
   send(message: Message): Promise<Delivery>;
   /** For a service that expires alerts: called every minute with those that still fire. */
   repeat?(firing: readonly Message[]): Promise<Delivery>;
-  /** The states in which `notify test` sends its message. Default: news. */
+  /** The states in which `notify test` sends its message. Default: `news`, a one-off event. */
   readonly testStates?: readonly Message['state'][];
   warning?(): Promise<string | undefined>;
 }
@@ -21,14 +21,14 @@ const repeatMs = 60_000;
 const mostRefusals = 5;
 
 /**
- * Sends the messages on record to one service, in order and one at a time. The record is the queue: a delivery that was not
- * recorded before the controller exited is repeated, with the same ID.
+ * Sends the messages of the outbox in status to one service, in order and one at a time. That outbox is the only queue: a
+ * delivery that was not recorded before the controller exited is repeated, with the same ID.
  */
 export class MessageSink implements Sink {
   readonly #service: Service;
   readonly #context: SinkContext;
   readonly #attempts: Attempts;
-  /** Messages that have arrived, until the record no longer has them. */
+  /** IDs of delivered messages that are still in the outbox. */
   readonly #delivered = new Set<number>();
   readonly #refusals = new Map<number, number>();
   #waiting: readonly Notice[] = [];

@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { Notice } from '../../../crd/notice-status.ts';
 import { terminalOutput } from '../../ports/terminal-text.ts';
 
-/** A notice as it goes out. Its id is the same however often it is sent. */
+/** A notification as it is sent. Its ID stays the same across retries. */
 export interface Message extends Omit<Notice, 'id' | 'to'> {
   readonly id: string;
   readonly group: string;
@@ -12,7 +12,7 @@ export interface Message extends Omit<Notice, 'id' | 'to'> {
 const plain = (text: string): string =>
   terminalOutput(stripVTControlCharacters(text).replace(/\r\n?/g, '\n'), false);
 
-/** With its time: when a lost status file lets the numbers begin again, no id is used twice. */
+/** The ID includes the time, so it stays unique even if a lost status file restarts the numbering. */
 export function messageOf(group: string, { id, to: _to, ...notice }: Notice): Message {
   return {
     ...notice,
@@ -23,10 +23,10 @@ export function messageOf(group: string, { id, to: _to, ...notice }: Notice): Me
   };
 }
 
-/** The title with the group's name: people have several. */
+/** Prefixes the title with the group's name, since an operator may have several groups. */
 export const subjectOf = ({ group, title }: Message): string => `${group}: ${title}`;
 
-/** A mark that is seen before the words are read. */
+/** An emoji that shows the state or severity at a glance. */
 export function markOf({ state, severity }: Pick<Message, 'state' | 'severity'>): string {
   if (state === 'resolved') return '✅';
   return severity === 'critical' ? '🔴' : severity === 'warning' ? '🟠' : '🔵';

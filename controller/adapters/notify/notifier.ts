@@ -12,7 +12,7 @@ interface Held {
   readonly sink: Sink;
 }
 
-/** The sinks of all groups. One that is slow or away holds up no other, and no pass. */
+/** The sinks of all groups. A slow or unreachable sink blocks neither the others nor a reconcile pass. */
 export class Notifier implements NotifierPort {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'>;
@@ -39,7 +39,7 @@ export class Notifier implements NotifierPort {
       const name = names[at] ?? '';
       const one = this.#hold(stored, { name, spec, at });
       held.set(name, one);
-      // The alarm must go off while nothing can be saved: then the controller changes nothing, and fails over to nobody.
+      // Send no ping while status cannot be saved: the controller cannot fail over then, so the alarm must go off.
       if (!(spec.ping !== undefined && this.#unsaved.has(key))) one.sink.offer(stored);
       const { report } = one.sink;
       if (report !== undefined) reports[name] = report;
@@ -60,13 +60,13 @@ export class Notifier implements NotifierPort {
     this.#unsaved.delete(key);
   }
 
-  /** Ends the sinks of a group that are not `held` any more. */
+  /** Stops the sinks of a group that are not in `held`. */
   #end(key: string, held?: ReadonlyMap<string, Held>): void {
     for (const [name, { sink }] of this.#groups.get(key) ?? [])
       if (held?.get(name)?.sink !== sink) sink.stop?.();
   }
 
-  /** The sink as it is at work; a new one when its entry in the spec has changed. */
+  /** Returns the running sink, or a new one if its entry in the spec has changed. */
   #hold({ key, group }: OnRecord, { name, spec, at }: { name: string; spec: SinkSpec; at: number }): Held {
     const known = this.#groups.get(key)?.get(name);
     if (known?.spec === spec) return known;

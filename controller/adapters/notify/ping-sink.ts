@@ -22,7 +22,7 @@ function counted(delivery: Delivery): Delivery {
   return problem === undefined ? delivery : failed(problem, delivery.detail);
 }
 
-/** Healthy, and a failover would succeed, but for a node that somebody has drained: no alarm is needed then. */
+/** Whether the group is healthy and could fail over. A drained node is deliberate, so it raises no alarm. */
 function isProtected({ group, status }: OnRecord): boolean {
   const isDrained = (type: ConditionType): boolean =>
     conditionOf(status, type)?.reason === Reason.NodeDrained;
@@ -33,8 +33,8 @@ function isProtected({ group, status }: OnRecord): boolean {
 }
 
 /**
- * A dead man's switch. Only passes call it: when the controller dies, hangs, or no longer leads, nobody does, and the service
- * behind the URL raises the alarm.
+ * A dead man's switch. Only reconcile passes trigger a ping, so pings stop when the controller dies, hangs or no longer
+ * leads. The service behind the URL then raises the alarm.
  */
 export class PingSink implements Sink {
   readonly #settings: Settings;

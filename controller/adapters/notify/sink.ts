@@ -14,7 +14,7 @@ export interface SinkContext {
   readonly clock: Pick<Clock, 'now'>;
 }
 
-/** One entry of spec.notify at work. */
+/** The running instance of one entry of spec.notify. */
 export interface Sink {
   /** Called on every pass with the current record. The sink works in the background. */
   offer(stored: OnRecord): void;
@@ -28,13 +28,13 @@ export interface Sink {
   readonly report: SinkReport | undefined;
 }
 
-/** Reads the secrets of one sink, each time that they are needed: a changed one counts at once. */
+/** Reads the secrets of one sink on every use, so that a change takes effect at once. */
 export interface SinkSecrets {
   text(source: SecretSource, field: string): Promise<string>;
   url(urlFrom: SecretSource): Promise<URL>;
 }
 
-/** `place`: the sink in messages, such as spec.notify[0].slack. */
+/** `place`: the sink's path for error messages, such as spec.notify[0].slack. */
 export function sinkSecrets(
   secrets: Pick<SecretsPort, 'read'>,
   { place, namespace }: { readonly place: string; readonly namespace: string | undefined },

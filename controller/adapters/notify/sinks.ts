@@ -22,7 +22,7 @@ const messages =
 const post = ({ id }: Message, request: HttpRequest): Promise<Delivery> =>
   send({ ...request, headers: { 'idempotency-key': id, ...request.headers } });
 
-/** Every sink of the spec. One that is missing here does not compile. */
+/** A factory for each kind of sink. A missing kind is a compile error. */
 const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
   webhook: messages<'webhook'>(({ urlFrom, secretFrom }, secrets) => ({
     send: async (message) => {
@@ -81,7 +81,7 @@ export function sinkFor(spec: SinkSpec, context: SinkContext): Sink {
   return start(kindOf(spec));
 }
 
-/** A service that keeps alerts open ignores a second one under the same key. So an update is a new alert that closes this one. */
+/** Resolves a superseded alert. Services ignore a second alert under the same key, so an update is sent as a new alert. */
 function replacedBy({ replaces, ...message }: Message): Message | undefined {
   if (replaces === undefined) return undefined;
   const [title, text] = [`Superseded by: ${message.title}`, 'The problem continues under a newer alert.'];
@@ -199,8 +199,8 @@ function toNtfy(message: Message, topic: URL, token?: string): HttpRequest {
 }
 
 /**
- * https://developer.pagerduty.com/docs/events-api-v2/. What is wrong becomes an alert, and is resolved when it is over. What
- * has happened and is done, such as a failover, becomes a change event: nobody has to close it.
+ * https://developer.pagerduty.com/docs/events-api-v2/. An ongoing problem becomes an alert, which is resolved when it ends.
+ * A one-off event, such as a failover, becomes a change event, which nobody has to close.
  */
 function toPagerDuty(message: Message, server: string, routingKey: string): HttpRequest {
   const { group, state, subject, severity, text, time, kind, alert } = message;
@@ -222,8 +222,8 @@ function toPagerDuty(message: Message, server: string, routingKey: string): Http
 }
 
 /**
- * How long (ms) an alert lasts in Alertmanager, whatever its resolve_timeout. A firing one is repeated. News is not, and must
- * outlast group_interval, 5 minutes by default.
+ * How long (ms) an alert lasts in Alertmanager, whatever its resolve_timeout. A firing one is repeated. A one-off event
+ * (`news`) is not, and must outlast group_interval, 5 minutes by default.
  */
 const alertLifetimes = { firing: 300_000, news: 900_000, resolved: 0 } as const;
 

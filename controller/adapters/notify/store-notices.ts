@@ -91,7 +91,7 @@ export class StoreNotices {
     });
   }
 
-  /** Replaces a reminder that still waits, so that a sink that was away gets only one. */
+  /** Replaces a queued reminder, so that a sink that was unreachable gets only one. */
   #remind({ group }: OnRecord, outage: Outage): void {
     const { name, keepsAlerts } = this.#recipient;
     this.#notifiedAt = this.#clock.now();

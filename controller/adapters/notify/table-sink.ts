@@ -42,7 +42,7 @@ export class TableSink implements Sink {
   }
 
   async test({ key, group: { spec }, status }: OnRecord): Promise<Delivery> {
-    // Before the first record, or during a move, any content will do: it is rolled back.
+    // Before the first status, or during a change of primary, any content will do: the test is rolled back.
     const roles =
       programRoles(spec, status) ??
       spec.units.flatMap(({ name: unit }) =>
@@ -101,11 +101,11 @@ function runsOf({ statement, group, epoch, roles }: TableContent): readonly Valu
     group,
   }));
   if (namesIn(statement).includes('node')) return each;
-  // PRIMARY comes last, so that it stays.
+  // The last entry for a unit wins, and PRIMARY is sorted last.
   return [...new Map(each.map((values) => [values.unit, values])).values()];
 }
 
-/** Runs the statement for every program, all or nothing. `isTrial`: takes it back at the end. Never rejects. */
+/** Runs the statement for every program in one transaction. `isTrial`: rolls it back at the end. Never rejects. */
 export async function writeTable(
   connectionString: string,
   content: TableContent,
@@ -138,11 +138,11 @@ async function transact(
   content: TableContent,
   { isTrial, deadline }: { readonly isTrial: boolean; readonly deadline: number },
 ): Promise<Delivery> {
-  // `$role` becomes `$1`: the server gets the values apart from the text, so none can change it.
+  // `$role` becomes `$1`: the values are bound as parameters, which prevents SQL injection.
   const names = [...new Set(namesIn(content.statement))];
   const text = replaceNames(content.statement, (name) => `$${names.indexOf(name) + 1}`);
   await client.query('BEGIN');
-  // Otherwise the server goes on with a slow statement after this side has left.
+  // Otherwise the server keeps running a slow statement after this client has disconnected.
   await client.query(
     `SET LOCAL statement_timeout = ${Math.max(1, Math.round(deadline - performance.now()))}`,
   );
@@ -162,7 +162,7 @@ async function transact(
   return { kind: 'delivered', detail: plural(rows, 'row') };
 }
 
-/** What a person can do about it. */
+/** Advice for the operator, by SQLSTATE. */
 const hints: Readonly<Record<string, string>> = {
   '42P08': ' PostgreSQL cannot tell the type of a value: write $role::text',
   '42P18': ' PostgreSQL cannot tell the type of a value: write $role::text',
@@ -170,7 +170,7 @@ const hints: Readonly<Record<string, string>> = {
   '57014': ' It took too long: the table may be locked',
 };
 
-/** A server's own words may hold values: status gets only its code. */
+/** Turns an error into a failed delivery. The server's message may contain data, so status gets only its code. */
 function judged(cause: unknown, connectionString: string): Delivery {
   if (cause instanceof UnderstudyError) return failed(cause.message);
   const [code, { message }] = [sqlStateOf(cause), cause as Partial<Error>];
@@ -180,7 +180,7 @@ function judged(cause: unknown, connectionString: string): Delivery {
   return failed(`the database refused the ${what} (SQLSTATE ${code}).${hints[code] ?? ''}`, detail);
 }
 
-/** Where a program runs and where not, as a table shows it. */
+/** The role of one program on one node. */
 interface ProgramRole {
   readonly unit: string;
   readonly node: string;
@@ -190,8 +190,8 @@ interface ProgramRole {
 const passing = ['starting', 'stopping'];
 
 /**
- * PRIMARY for each program on the node where it runs, STANDBY on the others. undefined while something moves: then the table
- * keeps what it shows.
+ * PRIMARY for each program on the node where it runs, STANDBY on the others. undefined while the primary changes or a
+ * program starts or stops: the table is then left unchanged.
  */
 function programRoles(
   { units, nodes }: Pick<Situation['spec'], 'units' | 'nodes'>,

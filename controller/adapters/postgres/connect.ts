@@ -14,7 +14,7 @@ interface Connection {
 }
 
 interface Purpose {
-  /** A slow host that may take writes is worth waiting for. */
+  /** Wait for a slow host, since it may be the one that accepts writes. */
   readonly mustWrite?: boolean;
   /** A standby will do, if the string prefers one. */
   readonly onlyReads?: boolean;
@@ -43,7 +43,7 @@ const sessionTests: Readonly<Record<string, string>> = {
 };
 
 /**
- * Connects as psql does, with or without TLS as sslmode allows. Of several hosts it prefers one that takes writes, unless
+ * Connects as psql does, with or without TLS as sslmode allows. Of several hosts it prefers one that accepts writes, unless
  * the string asks for a standby. `limitMs` applies to each attempt.
  */
 export async function connectPostgres(
@@ -54,7 +54,7 @@ export async function connectPostgres(
   const parameters = parseConnectionString(connectionString, purpose.inCluster);
   return connect(parameters, limitMs, purpose).catch((cause: unknown) => {
     if (cause instanceof UnderstudyError || !mayBeMisread(connectionString)) throw cause;
-    // The errors of Node.js and of the server name the host, the port or the database.
+    // The original error names the host, port or database, which may really be parts of the password.
     const { code = 'no answer' } = cause as NodeJS.ErrnoException;
     throw invalidString(
       `leads to no connection (${code}). If its password contains /, ? or @, write those as %2F, %3F and %40.`,
@@ -100,11 +100,11 @@ async function connect(
   });
   const chosen = await chooseServer(openers, { turnMs: limitMs / (servers.length + 1), mustWrite });
   if (chosen !== undefined) return chosen;
-  // That one transport is not offered explains less than what went wrong on the other.
+  // An error that only says that TLS, or plain text, is not offered is the least useful, so prefer any other.
   throw faults.find((fault) => !refusesTransport(fault)) ?? faults.at(-1);
 }
 
-/** pg_hba.conf has no entry for it, or node-postgres reports a server without TLS. */
+/** pg_hba.conf has no entry for this transport (TLS or plain text), or the server has no TLS. */
 const refusesTransport = ({ code, routine, message }: Error & { code?: string; routine?: string }): boolean =>
   (code === '28000' && routine === 'ClientAuthentication') || message.includes('does not support SSL');
 
@@ -115,7 +115,7 @@ async function open(
   preferred: string,
 ): Promise<Connection | Error> {
   const client = new config.Client(config);
-  // The running query reports a lost connection; an event without a listener would end the process.
+  // The running query reports a lost connection; an event without a listener would crash the process.
   client.on('error', () => undefined);
   try {
     await client.connect();
@@ -148,9 +148,9 @@ function serversOf({
 }
 
 interface Terms {
-  /** A server that is silent for this long (ms) no longer holds up the next. */
+  /** If a server has not answered within this time (ms), the next is tried in parallel. */
   readonly turnMs: number;
-  /** Waits for the silent servers even if another one has answered. */
+  /** Waits for the pending servers even if a less suitable one has answered. */
   readonly mustWrite: boolean;
 }
 

@@ -34,7 +34,7 @@ function confined(parameters: ConnectionParameters): ConnectionParameters {
   return { port: '5432', dbname: user, ...parameters, sslcertmode: 'disable' };
 }
 
-/** What is ignored or read in another way, in sentences. A string that cannot be used has none. */
+/** Warns of entries that are ignored or reinterpreted. undefined if there are none, or if parsing fails. */
 export const connectionWarning = (written: string): string | undefined =>
   attempt(() =>
     read(written)
@@ -44,7 +44,7 @@ export const connectionWarning = (written: string): string | undefined =>
 
 const uriStart = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i;
 
-/** A password that nobody has escaped may reach to the last @ of a URI, or from `password=` to the end. */
+/** An unescaped password may extend to the last @ of a URI, or from `password=` to the end. */
 function secretPartOf(text: string): string {
   const plain = decoded(text);
   return [/:\/\/[^:]*:(.*)@/s, /(?:password|passwd|pwd)\s*=(.*)/is]

@@ -3,10 +3,10 @@ import { authMethods, type ConnectionParameters, sslModes } from './protection.t
 
 /** An entry of a connection string that libpq would refuse, or that we cannot honour. */
 export interface Flaw {
-  /** It quotes no value, since a missing one makes the password the value. */
+  /** Never quotes a value: if that is missing, the password after it is parsed as the value. */
   readonly what: string;
   readonly remedy: string;
-  /** Going on would log in to a server that the string does not name. */
+  /** Ignoring the entry would log in to a server that the string does not name. */
   readonly isFatal: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** What a keyword of another driver, or a misspelt one, asks for in libpq's terms. It can only add protection. */
+/** Translates another driver's keyword, or a misspelt one, into libpq parameters. This can only tighten security. */
 import { nearest } from '../../../crd/nearest-name.ts';
 
 /** Connection parameters under libpq's keywords. `host`, `hostaddr` and `port` are comma-separated lists. */
@@ -49,7 +49,7 @@ function atLeast(sslmode: string, all: ConnectionParameters): ConnectionParamete
 const verified = (sslmode: string, all: ConnectionParameters): ConnectionParameters =>
   requestedSslMode(all) === 'disable' ? {} : atLeast(sslmode, all);
 
-/** A value that nobody knows gets the strictest mode. */
+/** An unknown value gets the strictest mode. */
 const mode: Reading = (value, all) => {
   if (isOptional(value)) return rankOf(requestedSslMode(all)) < 0 ? atLeast('prefer', all) : {};
   if (isOn(value) || /^(no|skip).?verify$/i.test(value)) return atLeast('require', all);
@@ -61,7 +61,7 @@ const file =
   (value, all) =>
     all[keyword] === undefined ? { [keyword]: value } : {};
 
-/** By the letters of the keyword. */
+/** By keyword, in lower case and with everything but letters removed. */
 const readings: Readonly<Record<string, Reading>> = {
   sslmode: mode,
   tlsmode: mode,

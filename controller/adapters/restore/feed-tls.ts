@@ -30,7 +30,7 @@ const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.
 const membersOf = ({ nodes, restore }: Terms): GroupNode[] =>
   nodes.filter(({ name }) => restore.members.includes(name));
 
-/** Asks for every member, since a rollback may load into any. Throws UnderstudyError if other rights may help. */
+/** Checks TLS for every member, since a rollback may load into any. Throws UnderstudyError if other rights may help. */
 export async function whyNoFeed(terms: Terms): Promise<RestoreFailure | undefined> {
   try {
     for (const node of membersOf(terms)) await feedTls(terms, node, (await feedAddress(node.endpoint)).host);
@@ -41,7 +41,7 @@ export async function whyNoFeed(terms: Terms): Promise<RestoreFailure | undefine
   }
 }
 
-/** What `node` is shown when it connects to `host`. undefined: it speaks no TLS, and may do without. Throws UnderstudyError. */
+/** The TLS identity for serving `node` from `host`. undefined if it may replicate without TLS. Throws UnderstudyError. */
 export async function feedTls(
   terms: Terms,
   node: GroupNode,

@@ -38,7 +38,7 @@ export async function* onlyWrites(
     throw new RangeError('the replication stream ends within a command');
 }
 
-/** Returns its name. */
+/** Parses one command, and returns its name. */
 function* command(input: Scanner): Grammar<string> {
   let name: string | undefined;
   for (let words = yield* count('*'); words > 0; words -= 1) {

@@ -127,7 +127,7 @@ async function feed(job: Job): Promise<void> {
   const { password, formerPasswords } = await readRedisSecrets(group, secrets);
   const { host, listen } = await feedAddress(nodeOf(job, restore.to).endpoint);
   const { laterWrites } = copy;
-  // The same in every process, so that a new controller recognises a finished load. A load in two parts starts over.
+  // Deterministic, so that a new controller recognises a finished load. A two-part load gets a random ID, and starts over.
   const seed = laterWrites === undefined ? jobKey(restore) : randomUUID();
   const replicationId = createHash('sha256').update(seed).digest('hex').slice(0, 40);
   // The RDB stays on the node's disk with its own offset. After a restart, that must not look newer than the replicas.

@@ -10,9 +10,9 @@ import { onlyWrites } from './later-writes.ts';
 import { restoreEnded } from './restore-work.ts';
 
 const checkMs = 500;
-/** Fewer bytes stay in the backlog for now: each read is a connection that the primary logs. */
+/** Wait for this many bytes in the backlog before reading: each read is a connection that the primary logs. */
 const batchBytes = 262_144;
-/** They stay for at most this many checks, since a crash of the primary loses them. */
+/** A smaller batch is read after this many checks, since a crash of the primary would lose it. */
 const mostChecks = 4;
 
 /**

@@ -59,6 +59,6 @@ export async function saveCurrent(terms: Terms, ahead: string | undefined): Prom
 /** Call it only once status names the whole backup that replaces this one. */
 export async function removeSuperseded(store: BackupStore, ahead: string): Promise<void> {
   const backup = (await backupsIn(store)).find(({ id }) => id === ahead);
-  // Credentials that cannot delete are enough for a restore.
+  // A failure is ignored: a restore must work with credentials that cannot delete.
   if (backup !== undefined) await removeBackup(store, backup).catch(() => undefined);
 }

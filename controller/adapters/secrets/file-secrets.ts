@@ -113,7 +113,7 @@ export class FileSecrets implements SecretsPort {
     const watched = this.#watched.get(file);
     const text = textIn(path);
     setTimeout(() => {
-      // Closed meanwhile, or the file has changed again: then another look follows.
+      // No longer watched, or the file has changed again, which triggers another check.
       if (watched === undefined || this.#watched.get(file) !== watched || textIn(path) !== text) return;
       if (watched.secret.note(text)) this.#listener();
     }, settleMs).unref();

@@ -19,7 +19,7 @@ const prose: ReadonlySet<string> = new Set([
   'andThen',
 ]);
 
-/** Masks the status that a pass records, with its notifications. Drops a write whose only news is a masked secret. */
+/** Masks the status that a pass records, with its notifications. Drops a write whose only change is a masked secret. */
 export function withoutSecrets(
   decision: Decision,
   { status: recorded, wall }: Pick<Situation, 'status' | 'wall'>,
@@ -29,7 +29,7 @@ export function withoutSecrets(
   if (record === undefined) return decision;
   const status = mapStrings(record.status, (text, field) => (prose.has(field) ? masker.mask(text) : text));
   if (status === record.status) return decision;
-  // The lift of a write fence may need the write as proof that this controller still leads.
+  // Lifting a write fence may need the write as proof that this controller still leads.
   const isNeeded = decision.actions.some(opensToWrites) || isWorthWriting(recorded, status, wall);
   const masked = isNeeded ? [{ ...record, status }] : [];
   return { ...decision, status, actions: decision.actions.flatMap((one) => (one === record ? masked : one)) };

@@ -5,7 +5,7 @@ import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.
 
 const field = 'spec.redis.auth.passwordFrom';
 
-/** What the connections of a group to Redis are made with. */
+/** The credentials for a group's Redis connections. */
 interface RedisSecrets {
   readonly password?: Secret;
   /** All that is known about `password`. */

@@ -18,7 +18,7 @@ export interface SecretSurroundings {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** For commands: while a service is stopped, its systemd credentials are read from the files that they are copied from. */
   readonly unitText?: UnitText;
-  /** Learns of each secret that `FileSecrets` reads. */
+  /** Receives each secret that `FileSecrets` reads, in order to mask it. */
   readonly masker?: Masker | undefined;
 }
 
@@ -38,7 +38,7 @@ export async function resolveSecret(
   );
 }
 
-/** The last line end and the blank lines around a secret are no part of it. Spaces on its own line may be. */
+/** Strips the final newline and surrounding blank lines. Spaces on the secret's own line may belong to it, and stay. */
 export function withoutNewline(text: string): string {
   return text.replace(/^(\ufeff?)\s*\n/, '$1').replace(/(\S[^\S\r\n]*)[\r\n]\s*$/, '$1');
 }

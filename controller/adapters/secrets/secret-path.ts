@@ -23,13 +23,13 @@ export function readablePath(file: string, env: NodeJS.ProcessEnv = process.env)
 /** Gives the unit file of a service with its drop-ins, as `systemctl cat` does. Rejects where there is none. */
 export type UnitText = (service: string) => Promise<string>;
 
-/** As this machine's systemd has it. */
+/** Asks this machine's systemd. */
 export const unitText: UnitText = async (service) =>
   (await promisify(execFile)('systemctl', ['cat', '--', service], { timeout: 5_000 })).stdout;
 
 const copied = /^\/run\/credentials\/([^/]+)\/([^/]+)$/;
 
-/** The service for which systemd copies a secret there when it starts (LoadCredential=). */
+/** The service whose credentials folder (LoadCredential=) contains this file, if any. */
 export const serviceOf = (file: string): string | undefined => copied.exec(file)?.[1];
 
 /** The file that systemd copies the secret from, if a unit names one. Root can read it also while the service is stopped. */

@@ -17,7 +17,7 @@ const notYet: readonly (readonly [RegExp, string])[] = [
 
 export const notUtf8 = 'must be saved as UTF-8, and seems to be Latin-1';
 
-/** Keys and certificates may have comments in any encoding. A connection string gets a warning of its own. */
+/** Detects invalid UTF-8. Keys and certificates may have comments in any encoding; connection strings get a warning. */
 export const isMisread = (text: string, isPassword: boolean): boolean =>
   text.includes('\ufffd') && (isPassword || !/\s|^postg/.test(text.trim()));
 
@@ -51,7 +51,7 @@ export class SavedSecret extends Secret {
   }
 }
 
-/** What a server may know this password as, the value in use first. Usually there is only that one. */
+/** The password's variants in white space and byte order mark that a server may have, the one in use first. Usually one. */
 export function spellingsOf({ current, saved = current, former = [] }: SecretValue): readonly Secret[] {
   const text = saved.reveal();
   const withBom = saved instanceof SavedSecret && saved.hadBom ? `\ufeff${text}` : text;

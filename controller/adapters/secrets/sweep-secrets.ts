@@ -1,7 +1,7 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { StorePort } from '../../ports/store.ts';
 
-/** How often (ms) the secrets that no group names are let go. */
+/** How often (ms) secrets that no group refers to are forgotten. */
 const sweepMs = 60_000;
 
 /** The timer does not keep the process alive. */

@@ -12,7 +12,7 @@ export class WatchedSecret {
   #isSpoilt = false;
   /** How many changes were noticed. */
   changes = 0;
-  /** What its readers hold, even if the source has changed since. */
+  /** The value that was last read. Callers may still use it, even if the source has changed since. */
   lastRead = '';
 
   /** `inUse`: the password as the servers knew it last. It stays if `value` differs from it only in outer white space. */
@@ -41,7 +41,7 @@ export class WatchedSecret {
     };
   }
 
-  /** Takes the present text. True when something changed. */
+  /** Records the source's current text. Returns whether anything changed. */
   note(saved: string | undefined): boolean {
     const text = saved === undefined ? undefined : withoutBom(saved);
     const isSpoilt = !this.#isSecret(text);

@@ -1,4 +1,4 @@
-/** A patient deadline reads the clock this often (ms). What a gap has beyond `longestGapMs` is this process's own delay. */
+/** A stall-tolerant deadline reads the clock this often (ms). The part of a gap beyond `longestGapMs` counts as a stall. */
 const stepMs = 100;
 const longestGapMs = 120;
 
@@ -15,7 +15,7 @@ export class Deadline {
     this.#extraMs = extraMs;
   }
 
-  /** Counts only the time in which this process runs and waits in `race` or `onExpiry`. It then bounds no effect. */
+  /** Excludes stalls of this process while it waits in `race` or `onExpiry`. It then cannot bound when a call acts. */
   patient(): this {
     this.#isPatient = true;
     return this;
@@ -29,7 +29,7 @@ export class Deadline {
     return Math.max(0, this.#at + (this.#extraMs?.() ?? 0) - now);
   }
 
-  /** Returns what cancels the call. `readsFirst`: the sockets are read before it, since Node runs overdue timers first. */
+  /** Returns a cancel function. `readsFirst`: read the sockets before `call`, since Node runs overdue timers before I/O. */
   onExpiry(call: () => void, readsFirst = true): () => void {
     let afterReading: NodeJS.Immediate | undefined;
     const arm = () => setTimeout(check, this.#isPatient ? Math.min(stepMs, this.left) : this.left);
@@ -51,7 +51,7 @@ export class Deadline {
   }
 }
 
-/** Ends with another deadline, or sooner if a time that may be renewed runs out. */
+/** Expires with `deadline`, or sooner if `capMs`, a renewable time such as a lease, runs out. */
 export class CappedDeadline extends Deadline {
   readonly #leftMs: () => number;
 

@@ -25,7 +25,7 @@ export function monotonicClock(): Clock {
       await delay(milliseconds);
     },
     absences: () => {
-      // Only a clock that is asked needs a timer.
+      // Start the timer on first use.
       log ??= tickingLog(offset);
       return log.tick(offset + performance.now());
     },
@@ -46,7 +46,7 @@ function tickingLog(offset: number): AbsenceLog {
 const tickMs = 250;
 /** A longer gap (ms) between two ticks is an absence. A shorter one is ordinary load. */
 const longestGapMs = 750;
-/** Older ones are forgotten and count as watched, so a controller that stalls all the time still ends its waits. */
+/** Older absences are forgotten and count as running time, so waits still end in a controller that stalls constantly. */
 const mostKept = 32;
 
 /** The times in which this process did not run, found by the gaps between its ticks. */

@@ -1,4 +1,4 @@
-/** Which certificates a TLS connection depends on, and when they end. */
+/** Which certificates a TLS connection depends on, and when they expire. */
 import { X509Certificate } from 'node:crypto';
 import { type DetailedPeerCertificate, getCACertificates, type TLSSocket } from 'node:tls';
 import type { Validity } from '../../../reconcilers/facts/observation.ts';
@@ -18,7 +18,7 @@ const certificatesIn = (pem: string): X509Certificate[] =>
     (block) => attempt(() => new X509Certificate(block)) ?? [],
   );
 
-/** What the server has sent, its own certificate first. A closed socket no longer knows. */
+/** The certificates that the server has sent, its own first. A closed socket no longer has them. */
 export function presentedOn(socket: TLSSocket): Buffer[] {
   const seen = new Set<DetailedPeerCertificate>();
   let next: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true);

@@ -69,7 +69,7 @@ async function differing(keys: readonly Buffer[], replica: LiveKeys, primary: Li
   if (keys.length === 0) return [];
   const [own, theirs] = await Promise.all([replica.values(keys), primary.values(keys)]);
   const slackMs = own.isRelative || theirs.isRelative ? relativeSlackMs : 0;
-  // This allows a resync, so a field must have expired by the clocks of both servers.
+  // A match allows a resync, so a field counts as expired only if the clocks of both servers agree on that.
   const now = Math.min(replica.now, primary.now);
   return keys.filter((_, at) => {
     if (isGone(own.payloads[at], now) && isGone(theirs.payloads[at], now)) return false;

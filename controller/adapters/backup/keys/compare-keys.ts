@@ -12,7 +12,7 @@ export interface Comparison {
   readonly expired: number;
   readonly missing: KeyNames;
   readonly otherValue: KeyNames;
-  /** The value is the same. */
+  /** Keys with the same value, but a different expiry. */
   readonly otherExpiry: KeyNames;
 }
 

@@ -8,7 +8,7 @@ import { isRefusal } from './live-primary.ts';
 const batchBytes = 4_000_000;
 const [firstBatch, largestBatch] = [8, 2_000];
 
-/** The controller's own commands. Knowing them spares the permission for COMMAND INFO on a server that nobody else uses. */
+/** The controller's own commands. If a server has run only these, no permission for COMMAND INFO is needed. */
 const ownCommands =
   /^(acl|auth|client|command|config|hello|info|ping|p?sync|pubsub|replconf|replicaof|role|bgsave|script)(\||$)/;
 
@@ -42,7 +42,7 @@ export class LiveKeys {
     this.#signal = signal;
   }
 
-  /** Checks that this process answers, and counts the keys without a TTL by database. Expired keys may linger on a replica. */
+  /** Checks the server's run ID, and counts the keys without a TTL by database. Expired keys may linger on a replica. */
   async open(runId: string): Promise<ReadonlyMap<number, number>> {
     const info = parseInfo(String(await this.#call('INFO')));
     if (info.get('run_id') !== runId) throw new Error('the server has restarted');
@@ -60,7 +60,7 @@ export class LiveKeys {
     return counts;
   }
 
-  /** A time that the server's clock has reached. */
+  /** A lower bound for the server's current time, in ms. */
   get now(): number {
     return this.#clockOffsetMs + performance.now();
   }
@@ -99,7 +99,7 @@ export class LiveKeys {
     this.#bulk ??= this.#node.bulk?.();
     const replies = await (await this.#bulk)?.send(keys.map((key) => [command, key]));
     if (replies === undefined) throw new Error('no access to keys');
-    // The rest of a refusal may name a key.
+    // Report only the error code: the rest of the reply may contain a key name.
     const code = replies.find(isRefusal)?.toString().slice(1).split(' ')[0];
     if (code !== undefined) throw new Error(`${command} was refused (${code})`);
     return replies;
@@ -118,7 +118,7 @@ export class LiveKeys {
     const names = [...stats.matchAll(/^cmdstat_(\S+?):calls=[1-9]/gm)].map(([, name = '']) => name);
     // CONFIG RESETSTAT counts itself, and erases the others.
     if (names.includes('config|resetstat')) return true;
-    // Every primary runs the controller's trial of a write. A client that uses nothing else is overlooked: this is an estimate.
+    // Every primary runs the write trial, so its command is ignored, even if a client sent it: this is an estimate.
     const others = names.filter((name) => !ownCommands.test(name) && name !== emptyWrite[0]);
     if (others.length === 0) return false;
     const described = await this.#call('COMMAND', 'INFO', ...others).catch(() => [null]);

@@ -28,7 +28,7 @@ function* commandsFor(
   for (const entry of entries) yield command(entry);
 }
 
-/** The primary's keys, as the operator's user, and its state, as the controller's. Methods throw UnderstudyError. */
+/** Reads and writes the primary's keys as the operator's user, and INFO as the controller's. Throws UnderstudyError. */
 export class LivePrimary {
   readonly name: string;
   readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;

@@ -8,7 +8,7 @@ import type { SnapshotPlace } from './stored-snapshots.ts';
 
 export interface PlaceTerms extends Pick<StoreTerms, 'group' | 'secrets'> {
   readonly node: string;
-  /** Leads to the node's own pod, whatever DNS says by then. */
+  /** Connection options that reach the node's own pod, even if DNS changes meanwhile. */
   readonly checkedOptions: () => Promise<RedisNodeOptions>;
   readonly databaseFolder?: OpenFolder | undefined;
 }
@@ -17,7 +17,7 @@ export interface PlaceTerms extends Pick<StoreTerms, 'group' | 'secrets'> {
 const sidecarAttempts = 10;
 const sidecarPauseMs = 500;
 
-/** Where the snapshots of a node without a host can be, if any of several controllers may lead. The best comes first. */
+/** The stores for snapshots of a node without a host, best first. Every controller that may lead can reach them. */
 export function snapshotPlaces({
   group,
   secrets,

@@ -22,10 +22,10 @@ export interface SnapshotPlace {
 interface StoredOptions {
   /** New snapshots go to the first. */
   readonly places: readonly [SnapshotPlace, ...SnapshotPlace[]];
-  /** This node's snapshots in status. They stand until their store has answered. */
+  /** This node's snapshots in status. They are assumed to exist until their store has been listed. */
   readonly recorded: readonly Pick<HostCopy, 'path' | 'bytes' | 'epoch'>[];
   readonly open: (order: PullOrder, signal: AbortSignal) => Promise<RdbStream>;
-  /** A command exits before a listing would be of use. */
+  /** Whether to poll the stores. False for a CLI command, which exits before a listing would be of use. */
   readonly isWatching: boolean;
 }
 
@@ -58,7 +58,7 @@ function labelled(folder: string, label: string): HostCopy | undefined {
 const dateIn = (name: string): number =>
   Date.parse(name.replace(/T(\d\d)-(\d\d)-([\d.]+Z).*/, 'T$1:$2:$3')) || 0;
 
-/** By name: a later snapshot has a higher rank. It is the date, or what a file `NAME_rank_N` says if a clock was wrong. */
+/** Sort keys by snapshot name; later is higher. The key is the date, or N of a file `NAME_rank_N` if a clock was wrong. */
 function ranksIn(names: readonly string[]): Map<string, number> {
   const ranks = new Map<string, number>();
   for (const file of names) {
@@ -68,7 +68,7 @@ function ranksIn(names: readonly string[]): Map<string, number> {
   return ranks;
 }
 
-/** Streams snapshots of one node into a store. A node without snapshots costs no access to it between its restarts. */
+/** Streams snapshots of one node into a store. While the node has none, the store is listed at most once per restart. */
 export class StoredSnapshots implements PulledSnapshotsPort {
   readonly #options: StoredOptions;
   readonly #closed = new AbortController();
@@ -77,9 +77,9 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   #copying: SnapshotDisk['copying'];
   #listingDueAt = 0;
   #runId: string | undefined;
-  /** The Redis process after whose start damaged files were last looked for. */
+  /** The run ID of Redis when the store was last checked for damaged files. */
   #listedRunId: string | undefined;
-  /** By folder: the latest listing, so that a slow one cannot replace it. */
+  /** By folder: a token of the latest listing, so that a slower, earlier one cannot overwrite its result. */
   readonly #listings = new Map<string, object>();
   /** By folder. */
   readonly #ranks = new Map<string, ReadonlyMap<string, number>>();
@@ -155,7 +155,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     if (place === undefined) throw new Error('the spec no longer names its store');
     const store = await place.open();
     try {
-      // The verdict on a comparison needs the snapshot's history, which status does not have.
+      // Judging a comparison needs the snapshot's replication ID and offset, which status does not have.
       await this.#list(place, store);
       yield* await store.read(basename(path));
     } finally {
@@ -213,7 +213,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   }
 }
 
-/** The label goes first: one without its snapshot would allow a resync. */
+/** Deletes the label first: a label without its snapshot would allow a resync. */
 async function removeFrom(store: FileStore, path: string): Promise<void> {
   const own = (await store.names()).filter((name) => name.split('_')[0] === basename(path));
   for (const name of own.sort().reverse()) await store.remove(name);

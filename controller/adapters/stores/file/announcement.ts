@@ -6,7 +6,7 @@ import { codeOf } from '../../../ports/error-code.ts';
 import { expiredSeconds } from '../../../ports/presence.ts';
 
 const replyMs = 1_000;
-/** No path has this character. */
+/** The result of `ask` after a timeout. No path contains this character, so it cannot be a real reply. */
 const silent = '\0';
 
 /** The path with its folder's links resolved. Synchronous, like the check of the locks in that folder: it runs twice a second. */
@@ -58,7 +58,7 @@ export class Announcement {
   }
 }
 
-/** What a controller sends first. `silent`: the kernel has accepted the connection, and the controller has not. */
+/** What a controller sends first, or '\0' if the kernel has accepted the connection but the controller does not respond. */
 async function ask(path: string, event: 'connect' | 'data', ms = replyMs): Promise<string | undefined> {
   for (const address of addressesOf(path)) {
     const socket = connect(address).setTimeout(ms);
@@ -81,7 +81,7 @@ export async function isControllerRunning(path: string): Promise<boolean> {
   return (await ask(path, 'connect')) !== undefined;
 }
 
-/** Whether that controller's event loop stands still. */
+/** Whether that controller is running but unresponsive, because its event loop is blocked. */
 export async function isControllerSilent(path: string): Promise<boolean> {
   return (await ask(path, 'data', expiredSeconds * 1000)) === silent;
 }

@@ -135,7 +135,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
   };
 }
 
-/** Locks and announces again after a clean or a link swap, until the returned function is called. */
+/** Renews the locks and the announcement after a `git clean` or a link swap, until the returned function is called. */
 async function keepClaim(
   path: string,
   claim: Claim,

@@ -73,7 +73,7 @@ export class FileStore implements StorePort {
   /** Rejects when the path cannot be read at all. */
   async start(onChange: (key: string) => void): Promise<void> {
     this.#folder = (await stat(this.#path)).isDirectory() ? this.#path : dirname(this.#path);
-    // While this is set, the watch starts no look of its own.
+    // While this is set, the folder watch starts no poll of its own.
     this.#looking = this.#lookUntilSettled();
     await this.#looking.finally(() => {
       this.#looking = undefined;
@@ -82,7 +82,7 @@ export class FileStore implements StorePort {
     this.#schedule(this.#lookOnceMore ? movingMs : untilBeat(pollMs));
   }
 
-  /** The first look may meet a file in the middle of being written. */
+  /** The first poll may find a file that is still being written. */
   async #lookUntilSettled(): Promise<void> {
     for (let checks = 0; (await this.#look()) === 'moving' && checks < maxStartChecks; checks += 1)
       await delay(movingMs);
@@ -97,7 +97,7 @@ export class FileStore implements StorePort {
     if (owner === undefined) return undefined;
     const { group, record, source } = owner;
     const problem = this.#problemOf(source);
-    // The reader's directory and environment are unknown, so only the service's own folder goes without saying.
+    // The operator's directory and environment are unknown, so printed commands omit --file only for the service's folder.
     const inFolder =
       this.#path === serviceFolder ? optionsAmong(this.#files.size + this.#shadowed.length, key) : undefined;
     return this.#inForce({
@@ -116,7 +116,7 @@ export class FileStore implements StorePort {
     return undefined;
   }
 
-  /** Nothing can keep a group whose file is removed, so its leases stay on the nodes. */
+  /** Files have no finalizers, so the leases of a group whose file is removed stay on the nodes. */
   async claim(): Promise<Outcome> {
     return { kind: 'done' };
   }
@@ -245,7 +245,7 @@ export class FileStore implements StorePort {
     return added.length > 0 || before.length !== this.#skipped.length;
   }
 
-  /** Runs beside the checks, so that a large folder delays no edit. */
+  /** Reports ignored group files. Runs in the background, so that searching a large folder delays no edit. */
   async #nameIgnored(): Promise<void> {
     const [{ onSkipped }, begun, before] = [this.#options, performance.now(), this.#ignored];
     if (onSkipped === undefined || this.#folder !== this.#path || begun < this.#searchAt) return;

@@ -34,7 +34,7 @@ export class FolderWatch {
       const target = await realpath(path).catch(() => path);
       folders.add(dirname(target));
     }
-    // A watch that is opened after close() would keep the process from ending.
+    // A watch that is opened after close() would keep the process from exiting.
     if (this.#isClosed) return;
     for (const [folder, watcher] of this.#watchers)
       if (!folders.has(folder)) {

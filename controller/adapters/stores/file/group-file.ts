@@ -130,8 +130,8 @@ export class GroupFile {
 }
 
 /**
- * The last valid text of a group's file, kept beside its status. A controller that starts while the file has a mistake goes on
- * with it: without, there would be no failover until somebody sees the mistake.
+ * The last valid text of a group's file, kept beside its status. A controller that starts while the file is invalid uses
+ * this text. Otherwise there would be no failover until somebody fixes the file.
  */
 export class KeptText {
   readonly #file: string;
@@ -161,7 +161,7 @@ export class KeptText {
     return undefined;
   }
 
-  /** Nobody waits for it, and a disk that is full does no harm now. */
+  /** Saves the text in the background. Errors, such as a full disk, are ignored. */
   keep(text: string): void {
     this.#writing = this.#writing.then(() => this.#write(text)).catch(() => undefined);
   }
@@ -171,7 +171,7 @@ export class KeptText {
     await this.#writing;
   }
 
-  /** Somebody removed the group: a later file of this name is a new one. */
+  /** Deletes the saved text of a removed group, so that a later file with this name does not inherit it. */
   async forget(): Promise<void> {
     await this.#writing;
     await Promise.allSettled(this.#records.map((record) => rm(`${record}.spec`, { force: true })));

@@ -95,7 +95,7 @@ export class GroupRecord {
     return this.#writes.add(() => this.#write(status, version));
   }
 
-  /** A lease on record proves that a silent node stops its programs. That no longer holds once its watchdog is removed. */
+  /** A recorded lease proves that an unreachable node stops its programs, but not once its watchdog is removed. */
   forgetLeases(): Promise<void> {
     return this.#writes.add(async () => {
       const { status } = this.#record;

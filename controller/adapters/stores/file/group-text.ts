@@ -23,7 +23,7 @@ const resemblesGroup = (text: string): boolean =>
   /^kind: *["']?FailoverGroup/im.test(text) ||
   (/\bprimary:/.test(text) && /\bnodes:/.test(text));
 
-/** Parsing blocks the loop, so a longer text must look like a group. */
+/** Parsing blocks the event loop, so a longer text is parsed only if it looks like a group. */
 const maxStrayLength = 16_384;
 
 /** Parses one file of a folder. Another program's file gets advice on how to keep it, not on how to make it a group. */

@@ -12,7 +12,7 @@ export interface IgnoredGroup {
 /** In any letter case. */
 export const searchedEndings: readonly string[] = ['.yaml', '.yml', '.json', '.yaml.txt', '.yml.txt'];
 
-/** The folder may be a home directory. */
+/** Limits for the search, since the folder may be a whole home directory. */
 const maxFolders = 500;
 const maxFiles = 500;
 const maxNamed = 20;

@@ -12,7 +12,7 @@ export const serviceDatabaseFile = '/etc/understudy/store-url';
 export const gitFolder = (stateDir: string | undefined): string =>
   resolve(stateDir || userRoot(), 'git-groups');
 
-/** The file to use when --file is not given. Whoever is woken at night should not have to know it. */
+/** The file to use when --file is not given, so that an operator on call need not know the path. */
 export function defaultFile(
   env: NodeJS.ProcessEnv,
   stateDir: string | undefined = env.UNDERSTUDY_STATE_DIR,
@@ -23,7 +23,7 @@ export function defaultFile(
   return places.find(existsSync) ?? localFile;
 }
 
-/** The file or folder that a bare command opens in this shell. Empty if it opens a database. */
+/** The file or folder that a command without flags opens in this shell. Empty if it opens a database. */
 export function defaultPath(): string {
   const path = resolve(defaultFile(process.env));
   const isReplaced = path === serviceFolder && existsSync(serviceDatabaseFile);
@@ -31,8 +31,8 @@ export function defaultPath(): string {
 }
 
 /**
- * The arguments that select the group of a file, for a reader whose bare command opens `opened`. `inFolder` selects it
- * within its folder; without that, only the file itself does.
+ * The flags that select the group of a file, for an operator whose commands open `opened` by default. `inFolder`: the flags
+ * that select the group within its folder. If absent, the file is named with --file.
  */
 export function optionsForFile(
   file: string,
@@ -43,6 +43,6 @@ export function optionsForFile(
   return (dirname(file) === opened ? inFolder : undefined) ?? ['--file', file];
 }
 
-/** Selects a group among `count` documents. */
+/** The flags that select a group among `count` documents. */
 export const optionsAmong = (count: number, name: string): readonly string[] =>
   count > 1 ? ['--group', name] : [];

@@ -21,7 +21,7 @@ export const preparedDraftOf = (file: string): string => join(dirname(file), `.$
 
 const { O_RDONLY, O_WRONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
 
-/** The actions that waited for a write get the disk and the processor to themselves for this long (ms). */
+/** Delay (ms) before the next draft is prepared, so that the actions that waited for a write get the disk and CPU first. */
 const yieldMs = 30;
 
 interface Draft {

@@ -54,7 +54,7 @@ export function stateDiskFindings(dir: string): FindingSource {
   return () => (finding === undefined ? [] : [finding]);
 }
 
-/** The record as a command reads it. On a full disk, the controller may have been unable to record that. */
+/** Adds the full-disk finding to the status that a command reads, since the controller may have been unable to save it. */
 export function withFullDisk(status: Status, dir: string | undefined): Status {
   const found = dir === undefined ? undefined : stateDiskFinding(dir);
   if (found?.reason !== Reason.ControllerDiskFull) return status;

@@ -105,8 +105,8 @@ export async function writeStatusFile(
 }
 
 /**
- * What cannot be recorded is not done: on a full disk there would be no failover. So some room is kept for the record. Random
- * bytes, since some file systems keep no room for others.
+ * Status is saved before any action, so a full disk would prevent a failover. A spare file reserves space for it. The file
+ * holds random bytes, since some file systems allocate no space for compressible data.
  */
 const spareBytes = 262_144;
 const spareOf = (file: string): string => join(dirname(file), `.${basename(file)}.spare`);
@@ -125,7 +125,7 @@ async function writeWithSpare(file: string, text: string, copy?: string): Promis
 async function keepSpare(spare: string): Promise<void> {
   const kept = stampNow(spare);
   const isWhole = kept !== 'missing' && 'size' in kept && kept.size === BigInt(spareBytes);
-  // On a disk that is still full, as much as there is room for.
+  // If the disk is still full, this reserves as much as fits.
   if (!isWhole) await writeFile(spare, randomBytes(spareBytes)).catch(() => undefined);
 }
 

@@ -77,7 +77,7 @@ const neverSent = new Set([
   'ERR_TLS_CERT_ALTNAME_INVALID',
 ]);
 
-/** No answer came. */
+/** The fault for a request that got no response. */
 export function faultOfNoAnswer(cause: unknown, what: string): ApiFault {
   if (cause instanceof ApiFault) return cause;
   const code = codeIn(cause);

@@ -110,7 +110,7 @@ export function toStored(status: Status, lastValidSpec: string | undefined): obj
   };
 }
 
-/** The object with another time of its last check. */
+/** A copy of the object with a new `status.lastCheckTime`. */
 export const checkedAt = (object: KubeObject, time: number): KubeObject => ({
   ...object,
   status: { ...(object.status as object), lastCheckTime: isoTime(time) },

@@ -61,7 +61,7 @@ export class KeptObject {
   #live: KubeObject | undefined;
   #wish: Wish | undefined;
   #busy = false;
-  /** Begins the work that waits for its turn, at once. */
+  /** Starts the queued work immediately. */
   #begin: (() => void) | undefined;
   /** Set when another object was wanted during the work: it has to run once more. */
   #again: { readonly urgent: boolean } | undefined;

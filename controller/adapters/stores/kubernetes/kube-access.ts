@@ -18,11 +18,11 @@ export interface ApiCall {
   readonly path: string;
   readonly query?: Readonly<Record<string, string | number | boolean>>;
   readonly body?: unknown;
-  /** Of a PATCH. */
+  /** The Content-Type of a PATCH. */
   readonly patch?: (typeof PatchType)[keyof typeof PatchType];
   /** The Accept header. Absent: plain JSON. */
   readonly accept?: string;
-  /** Absent: the access's own. */
+  /** Default: the timeout of this `KubeAccess`. */
   readonly timeoutMs?: number;
 }
 
@@ -60,7 +60,7 @@ interface AccessOptions {
 }
 
 const defaultTimeoutMs = 5_000;
-/** The library aborts a watch that was silent for 30 s. The server ends each watch sooner, so only a dead one is aborted. */
+/** The library aborts a watch that was idle for 30 s. The server ends each watch sooner, so only a dead one is aborted. */
 const watchSeconds = 25;
 const watchSlackMs = 3_000;
 
@@ -133,7 +133,7 @@ export class KubeAccess {
       this.#note({ method: call.method, resource: resourceOf(call.path), code });
     const request = new AbortController();
     const deadline = new Deadline(call.timeoutMs ?? this.#timeoutMs);
-    // A write must not outlast the Lease, so only a read gets back the time that this process was stalled.
+    // A write must not outlast the Lease, so only a read's timeout is extended by the time that this process was stalled.
     const isPatient = call.method === 'GET' && call.timeoutMs === undefined;
     // This closes one connection: a late answer, as from a slow webhook, says nothing about the others.
     const cancel = (isPatient ? deadline.patient() : deadline).onExpiry(() => request.abort());

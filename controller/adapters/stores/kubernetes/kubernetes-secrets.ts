@@ -23,7 +23,7 @@ const listsPerTurn = 8;
 
 interface Mirror {
   readonly reflector: Reflector;
-  /** Resolves when the list is requested. The wait for that is our own, so no timeout counts it. */
+  /** Resolves when the list is requested. Until then it waits in our own queue, which does not count toward the timeout. */
   readonly requested: Promise<void>;
   readonly listed: Promise<void>;
 }

@@ -29,20 +29,20 @@ const writesAtOnce = 16;
 const longestWaitMs = 5_000;
 /** How often to try again to save a spec that an old CRD drops. */
 const saveSpecMs = 60_000;
-/** How long (ms) a refused write waits to learn whether our own refresh was in its way. */
+/** How long (ms) a refused write waits to learn whether it conflicted with our own `refreshCheck`. */
 const refreshWaitMs = 100;
 
 /** What is known of one object. */
 interface Known {
   readonly raw: KubeObject;
   readonly object: GroupObject;
-  /** The version that the loop sees. A new time of the last check does not change it, so that outdates no decision. */
+  /** The version that the loop sees. A change of `lastCheckTime` alone keeps it, and so invalidates no decision. */
   readonly version: string;
   /** The last valid document of this object; not of an earlier object with the same name. */
   readonly good: FailoverGroup | undefined;
   /** Its spec as JSON. */
   readonly spec: string | undefined;
-  /** What `get` gave last. Each pass asks several times. */
+  /** The cached result of `get`, which each pass calls several times. */
   stored?: StoredGroup;
 }
 
@@ -107,7 +107,7 @@ export class KubernetesStore implements StorePort {
     if (turn === this.#listening) this.#onChange = onChange;
   }
 
-  /** Also reports every change that comes from the cluster to somebody who only reads, as long as the mirror lasts. */
+  /** Sets a read-only listener for every change from the cluster. It is still called after `stop`. */
   onSeen(listener: (key: string) => void): void {
     this.#onSeen = listener;
   }
@@ -179,7 +179,7 @@ export class KubernetesStore implements StorePort {
     return this.#known.get(key)?.object.lastCheck;
   }
 
-  /** Writes that time alone. The loop does not notice it. */
+  /** Writes only `status.lastCheckTime`. This triggers no reconcile pass. */
   async refreshCheck(key: string, time: number): Promise<Outcome> {
     const raw = this.#known.get(key)?.raw;
     if (raw === undefined) return nothingThere(key);
@@ -330,7 +330,7 @@ export class KubernetesStore implements StorePort {
     for (const { seen } of flights) seen.add(version);
     const awaited = this.#awaited.get(key);
     if (this.#reflector.isListing) {
-      // A list without news needs no second one, which would meet the next writes in turn.
+      // A list without changes needs no relist, which would overlap the next writes in turn.
       for (const flight of flights) flight.listed ||= version !== this.#known.get(key)?.object.version;
     } else if (awaited !== undefined && object !== undefined) {
       if (awaited === version) this.#awaited.delete(key);

@@ -72,7 +72,7 @@ export class PasswordStore {
     clearInterval(this.#timer);
   }
 
-  /** One request at a time, for all who wait. */
+  /** Saves with one request at a time. All waiting callers share the next request. */
   #sync(): Promise<void> {
     this.#queued ??= this.#running.then(async () => {
       this.#queued = undefined;

@@ -25,7 +25,7 @@ export class PrunedStatuses {
     if (field === undefined) this.#pruned.delete(key);
     else {
       const { primaryLastSeen, ...others } = written;
-      // reconcilers/report/conditions.ts tells from this field which conditions the CRD accepts.
+      // reconcilers/report/conditions.ts infers from this field which conditions the CRD accepts.
       const whole = primaryLastSeen === undefined || kept.primaryLastSeen === undefined ? others : written;
       this.#pruned.set(key, { written: whole, kept: JSON.stringify(kept), field, at: performance.now() });
     }

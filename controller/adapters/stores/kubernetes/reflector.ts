@@ -30,7 +30,7 @@ function keyOf({ metadata: { namespace, name } }: KubeObject): string {
 
 /**
  * A mirror of an API collection: it lists, watches with bookmarks, and lists again after every fault or lost
- * connection: etcd may have been restored meanwhile, and a watch from a future version is silent.
+ * connection: etcd may have been restored meanwhile, and a watch from a future version delivers no events.
  * The mirror outlasts every fault; `staleMs` says how old it may be.
  * Source: https://kubernetes.io/docs/reference/using-api/api-concepts/#efficient-detection-of-changes
  */

@@ -57,8 +57,8 @@ export const beatStatement =
   };
 
 /**
- * A controller that cannot see beats, for lack of rights or as one of 0.4.0, takes a beating lease for expired. This turns
- * its takeover into a change of the row that ends the beats, so it waits for one more lease.
+ * A controller that cannot see beats (it lacks the rights, or is release 0.4.0) mistakes a beating lease for expired. This
+ * trigger turns its takeover into an update that ends the beats, so it waits for one more lease duration.
  */
 const guard = `BEGIN
   EXECUTE format('UPDATE %I.%I SET revision = revision + 1, value = $1 WHERE group_name = $2 AND kind = $3', TG_TABLE_SCHEMA, TG_TABLE_NAME)

@@ -2,7 +2,7 @@ import type { FileStore, OpenFolder } from '../../../ports/files/file-store.ts';
 import { inBlocks } from '../../backup/chunks.ts';
 import type { Database, DatabaseFault, Statement } from './database.ts';
 
-/** Failover needs the same database, and PostgreSQL does not tell how much disk it has left. */
+/** Size limit of a folder. Failover needs the same database, and PostgreSQL does not report its free disk space. */
 const folderBytes = 1_073_741_824;
 const blockBytes = 524_288;
 const statementMs = 60_000;

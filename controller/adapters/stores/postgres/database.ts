@@ -23,7 +23,7 @@ export class DatabaseFault extends UnderstudyError {
 /** Builds SQL. `quote` makes a literal of a text. */
 export type Statement = (quote: (text: string) => string) => string;
 
-/** After a failed attempt to connect, statements fail without another for this long (ms). */
+/** After a failed attempt to connect, statements fail immediately for this long (ms). */
 const reconnectMs = 500;
 
 /**
@@ -152,7 +152,7 @@ export class Database {
     return fault;
   }
 
-  /** Says goodbye without waiting for the answer, which a lost server never gives. */
+  /** Closes the connection without waiting for the server, which may be unreachable. */
   #disconnect(): void {
     const client = this.#client;
     this.#client = undefined;

@@ -30,7 +30,7 @@ export interface GroupRows {
   readonly spec: SpecValue;
   /** The stored document, with its requests and generation. */
   readonly parsed: ParsedGroup;
-  /** That, or else the last valid document. */
+  /** The stored document if it is valid, or else the last valid one. */
   readonly inForce: { readonly group: FailoverGroup; readonly document: string } | undefined;
   readonly status: Status;
 }
@@ -71,7 +71,7 @@ export function readGroupRows(
   return { spec, parsed, status, inForce: valid.ok ? { group: valid.group, document } : undefined };
 }
 
-/** The arguments that select a group, for a reader whose bare command opens the database of the file `opened`. */
+/** The flags that select a group, for an operator whose commands use the database file `opened` by default. */
 export const optionsForDatabase = (
   file: string,
   name: string,

@@ -12,9 +12,9 @@ interface MirrorOptions {
 
 /** Polling needs no session, so it works through a pooler. */
 const pollMs = 200;
-/** A term cannot last on commits that take much longer (ms). */
+/** A write counts as slow above this (ms). With much slower commits, a leader cannot keep its lease. */
 const slowMs = 1_000;
-/** For how long (ms) a slow or failed write counts. */
+/** How long (ms) a slow or failed write counts as recent. */
 const troubleMs = 15_000;
 
 /** These rows are never deleted, and their revisions only grow. A lower one shows that the database was restored. */
@@ -99,7 +99,7 @@ export class Mirror {
       else if (!found.has(id) && this.#rows.get(id) === known) this.#drop(known);
     }
     for (const { ageMs: _, ...row } of found.values()) this.#takeAnswer(row, before.get(idOf(row)));
-    // Status first: beside an older one, the spec would look like a new request.
+    // Write status back first: next to an older status, the spec would look like a new request.
     for (const row of undone.sort((one, other) => other.kind.localeCompare(one.kind)))
       await this.#writeBack(row, found.get(idOf(row))?.revision ?? 0);
     this.#readAt = performance.now();
@@ -150,8 +150,8 @@ export class Mirror {
   }
 
   /**
-   * Answers on different connections overtake each other. A lower revision therefore shows a restore only if the higher
-   * one was known `before` the question was asked.
+   * Replies on different connections may arrive out of order. A lower revision therefore shows a restore only if the higher
+   * one was known `before` the query was sent.
    */
   #takeAnswer(row: Row, before: Row | undefined): void {
     const known = this.get(row);
@@ -184,7 +184,7 @@ export class Mirror {
   }
 }
 
-/** Any other error is a bug, and ends the process. */
+/** Any other error is a bug, and crashes the process. */
 export function asFault(cause: unknown): DatabaseFault {
   if (cause instanceof DatabaseFault) return cause;
   throw cause;

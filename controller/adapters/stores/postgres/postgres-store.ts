@@ -27,7 +27,6 @@ interface Read {
   readonly rows: GroupRows | undefined;
   /** By text, so that a spec stays the same object while only status changes. */
   readonly documents: ReadonlyMap<string, ParsedGroup>;
-  /** What `get` gave last. */
 }
 
 /** The groups of a PostgreSQL database, as its mirror has them. The mirror outlives the store. */
@@ -47,7 +46,7 @@ export class PostgresStore implements StorePort {
     this.#leading = leading;
   }
 
-  /** A status that is outdated because this read failed cannot be written over. */
+  /** A failed refresh is safe to ignore: a write that is based on an outdated status is refused. */
   async start(onChange: (key: string) => void): Promise<void> {
     this.#unsubscribe = this.#mirror.onChange(({ group, kind }) => {
       const isNews = kind === 'spec' || (kind === 'status' && this.#writing !== group);
@@ -139,7 +138,7 @@ export class PostgresStore implements StorePort {
       return parsed;
     });
     const read = { spec, status, rows, documents };
-    // A client may ask for any name.
+    // Cache only groups that exist, since a client may ask for any name.
     if (spec !== undefined) this.#read.set(group, read);
     return read;
   }

@@ -14,7 +14,7 @@ const memberSchema = z.object({
   hasDatabase: z.boolean().optional(),
   /** Why it cannot probe the group. */
   problem: z.string().optional(),
-  /** Why it keeps losing the lease. Its terms are too short to say so in status. */
+  /** Why it keeps losing the lease. It never leads for long enough to write that to status. */
   flapping: z.string().optional(),
   /** The fields of the spec whose secrets it cannot read. */
   unreadable: z.array(z.string()).optional(),
@@ -34,20 +34,20 @@ export const membersIn = (rows: readonly Row[], group: string): Member[] =>
     .filter((row) => row.group === group && row.kind.startsWith(prefix))
     .flatMap(({ value }) => memberSchema.safeParse(value).data ?? []);
 
-/** After this long (ms), a controller that needs rewritten rows, or has shut down, is no longer expected back. */
+/** After this long (ms), a controller that cannot see beats, or has shut down, is no longer expected back. */
 const returnMs = 60_000;
-/** A crash of the database advances every sequence once. So a beat after a longer silence (ms) proves nothing. */
+/** A crash of the database advances every sequence once. So a beat after a longer gap than this (ms) proves nothing. */
 const silenceMs = 15_000;
 /** How often (ms) missing sequences are created. A fault starts that time again: a restore may be about to create them. */
 const reinstallMs = 600_000;
-/** The same (ms) after the table was busy. */
+/** The shorter retry delay (ms) after a lock timeout. */
 const lockedMs = 15_000;
 
 interface Sighting {
   readonly revision: number;
   /** When (ms) the row was first seen, or last seen to change. */
   readonly changedAt: number;
-  /** When (ms) that last proved its writer alive. */
+  /** When (ms) a change of the row last proved its writer alive. */
   readonly heard?: { readonly identity: string; readonly at: number } | undefined;
 }
 
@@ -62,7 +62,7 @@ export class Roster {
   #installAt = 0;
   readonly stop: () => void;
 
-  /** `forgetMs`: a controller that has been silent for this long loses its row, unless it ran on a node. */
+  /** `forgetMs`: a controller that has not reported for this long loses its row, unless it ran on a node. */
   constructor(mirror: Mirror, group: string, forgetMs = 3_600_000) {
     this.#forgetMs = forgetMs;
     this.#mirror = mirror;
@@ -80,7 +80,7 @@ export class Roster {
     });
   }
 
-  /** A report that fails is followed by another. */
+  /** Writes this controller's row. A database fault is not thrown, since the next report follows soon. */
   async report(name: string, member: Member): Promise<void> {
     const key = { group: this.#group, kind: `${prefix}${encodeURIComponent(name)}` };
     this.#ownKind = key.kind;
@@ -121,7 +121,7 @@ export class Roster {
     await this.#mirror.allowBeats(key);
   }
 
-  /** A container may have another host name at each start. Commands need the rows of nodes, whose number is bounded. */
+  /** Deletes stale rows: a container may get a new host name at each start. The few rows of nodes stay, for commands. */
   async #forget(): Promise<void> {
     for (const [kind, { changedAt }] of this.#sightings) {
       const row = this.#mirror.get({ group: this.#group, kind });

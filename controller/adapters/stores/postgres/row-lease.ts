@@ -63,7 +63,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
     const put = (value: object, expected: Condition['expected']): Promise<Row | undefined> =>
       this.#mirror.put(this.#key, value, { ...condition, expected, limitMs: deadline.left });
     const written = renewed ?? (await put({ ...record, beats }, condition.expected));
-    // If the role has just lost the sequence, a peer that still watches it has seen no renewal.
+    // If the role has just lost access to the sequence, a peer that still polls it has seen no renewal.
     return written !== undefined && written.beat === undefined ? put(record, written.revision) : written;
   }
 

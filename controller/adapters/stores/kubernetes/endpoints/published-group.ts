@@ -21,7 +21,7 @@ import {
 import type { HostAddresses } from './host-addresses.ts';
 import { idOf, type OwnedMirror } from './owned-mirror.ts';
 
-/** A write, and its delay: the time (ms) from when it was due until it was done. */
+/** A completed write to a Service or EndpointSlice. */
 export interface Write {
   readonly id: string;
   readonly method: string;
@@ -52,7 +52,7 @@ export class PublishedGroup {
   readonly #kept = new Map<string, KeptObject>();
   /** By id, once an object was checked: what is wrong with it, if anything. */
   readonly #faults = new Map<string, Finding | undefined>();
-  /** The news that was already reported, by subject. */
+  /** The message of the last reported event, by subject. */
   readonly #reported = new Map<string, string>();
   /** By node: the address at which a probe last reached its host name. */
   readonly #reached = new Map<string, { readonly host: string; readonly ip: string }>();
@@ -168,7 +168,7 @@ export class PublishedGroup {
     if (isFirst && names.shortened) this.#context.tell(this.#key, nameNews(names));
   }
 
-  /** Reports news once, for as long as it stays the same. */
+  /** Emits an event, unless it repeats the last one for this subject. */
   #tell(subject: string, news: KubeEvent | undefined): void {
     if (news === undefined) this.#reported.delete(subject);
     else if (this.#reported.get(subject) !== news.message) {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { apiGroup, kind } from '../../../../../crd/failover-group.ts';
 
-/** One thing that an operator wants to read in `kubectl describe fg`. */
+/** An Event, as `kubectl describe fg` shows it. */
 export interface KubeEvent {
   readonly type: 'Normal' | 'Warning';
   readonly reason: string;

@@ -28,7 +28,7 @@ interface Series extends EventTerms {
 const sameWithinMs = 600_000;
 const longestQueue = 200;
 const mostSeries = 2_000;
-/** Pauses before the next attempt, after a lost answer or a short outage. Sending a request twice does no harm. */
+/** Retry backoff after a lost answer or a short outage. Sending a request twice does no harm. */
 const retryMs: readonly number[] = [200, 1_000, 3_000];
 
 /**
@@ -51,7 +51,7 @@ export class EventRecorder {
     this.#terms = { now: () => Date.now(), ...terms };
   }
 
-  /** Returns at once. `news` holds no secret: its words come from conditions and outcomes. */
+  /** Returns at once. The event holds no secret: its text comes from conditions and outcomes. */
   record(ref: ObjectRef, news: KubeEvent): void {
     const now = this.#terms.now();
     const key = JSON.stringify([ref.uid, ref.namespace, ref.name, news.type, news.reason, news.message]);

@@ -78,7 +78,7 @@ export class ClaimApi {
 
 const attempts = 3;
 
-/** Ends `Ready` on a released group that no shard has taken. Conditional, so it never overwrites a new holder. Rejects with ApiFault. */
+/** Clears `Ready` on a released group that no shard took. Never overwrites a new holder. Rejects with ApiFault. */
 async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
   const message = `No running shard selects this group, so there is no failover. Check its labels: ${commandLine(['kubectl', '-n', namespace, 'get', 'failovergroup', name, '--show-labels'])}`;

@@ -3,7 +3,7 @@ import type { KubeObject } from '../kube-access.ts';
 const holderAnnotation = 'shard.understudy.dev/holder';
 const challengeAnnotation = 'shard.understudy.dev/challenge';
 
-/** The holder of a group that its last shard has let go. A missing annotation does not prove that: `kubectl replace` drops it. */
+/** The holder value of a released group. A missing annotation does not prove a release: `kubectl replace` drops it. */
 export const released = '';
 
 /** Which shard may manage a group, as one version of the object records it. */
