@@ -1,6 +1,6 @@
-/** An ordinary client of one Redis, as programs are: it is sent away when the primary changes. */
+/** An ordinary client of one Redis. Like the group's programs, it is disconnected when the primary changes. */
 export interface ClientPort {
-  /** Writes a key that soon expires. A text: why the server refuses it. lost: it may have been written or not. */
+  /** Writes a key that soon expires. `refusal`: the server's error. lost: the key may have been written or not. */
   write(key: string): Promise<'done' | 'lost' | { readonly refusal: string }>;
   /** How many of these keys are there; undefined: no answer. */
   count(keys: readonly string[]): Promise<number | undefined>;

@@ -1,11 +1,11 @@
-/** A client that reads and writes any key, byte by byte. */
+/** A binary-safe client that reads and writes any key. */
 export interface DirectClient {
   /** Rejects with the server's refusal. */
   callBuffer(command: string, ...words: (string | Buffer | number)[]): Promise<unknown>;
   disconnect(): void;
 }
 
-/** Somebody else than the controller's own user, who may read no keys. */
+/** Credentials of another user, since the controller's own may lack access to keys. */
 export interface OtherLogin {
   readonly username: string;
   readonly password: string;

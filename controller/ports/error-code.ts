@@ -3,13 +3,13 @@ import { UnderstudyError } from './understudy-error.ts';
 
 export { attempt } from '../../crd/attempt.ts';
 
-/** Why a call of the system failed, such as ENOENT, for messages to people. */
+/** The code of a failed system call, such as ENOENT, for messages. */
 export const codeOf = (cause: unknown): string => (cause as NodeJS.ErrnoException).code ?? 'unknown error';
 
 /** The message of whatever was thrown. */
 export const wordsOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
-/** A connection to a name with several addresses fails with an AggregateError, which has no message. Its first error has one. */
+/** Connecting to a name with several addresses fails with an AggregateError. It has no message, but its first error has. */
 export function firstError(cause: unknown): unknown {
   return cause instanceof AggregateError && cause.errors.length > 0 ? firstError(cause.errors[0]) : cause;
 }

@@ -22,9 +22,9 @@ export interface GroupChoice extends KubeChoice {
   /** --database-from: a file with a PostgreSQL connection string. */
   readonly databaseFrom?: string | undefined;
   readonly namespace?: string | undefined;
-  /** Learns of the secrets that the command reads. */
+  /** The secrets that the command reads are added to it. */
   readonly masker?: Masker | undefined;
-  /** Hears of what is ignored in the connection string. */
+  /** Called with a warning about ignored parts of the connection string. */
   readonly warn?: ((warning: string) => void) | undefined;
 }
 

@@ -56,12 +56,12 @@ export interface GroupNode {
   readonly name: string;
   readonly endpoint: Endpoint;
   readonly redis: RedisNodePort;
-  /** Tells the connections the group's ID and the nodes' earlier addresses. */
+  /** Passes the group's ID and the nodes' earlier addresses to the connections. */
   readonly noteRecord?: (status: Status) => void;
   readonly isDnsSilent?: () => boolean;
   /** A client like those of the group's programs. Absent: this kind of node has none. */
   readonly client?: () => ClientPort;
-  /** For what a person does with single keys. */
+  /** A client for an operator's commands on single keys. */
   readonly direct?: (login?: OtherLogin) => DirectClient;
   /** Connects a pipeline for reading or writing many keys. */
   readonly bulk?: (login?: OtherLogin) => Promise<BulkClient>;
@@ -69,7 +69,7 @@ export interface GroupNode {
   readonly snapshot?: (range?: StreamRange, signal?: AbortSignal) => Promise<RdbStream>;
   /** Compares the keys of this replica with those of a primary, if the processes are still these. May reject. */
   readonly compareWith?: (primary: GroupNode, order: ComparisonOrder) => Promise<ContentResult>;
-  /** Whether their AOFs prove that a restarted primary has every write of this replica. Absent: its files are out of reach. */
+  /** Whether their AOFs prove that a restarted primary has every write of this replica. Absent: no access to its files. */
   readonly hasSameAppends?: (primary: GroupNode, since: SinceInSync) => Promise<boolean>;
   /** Compares a preserved snapshot with the keys of this primary, if its process is still that one. May reject. */
   readonly compareSnapshot?: (order: SnapshotOrder) => Promise<Omit<SnapshotContent, 'time'>>;

@@ -55,7 +55,7 @@ export interface StartHook {
 export interface CopyOrder {
   readonly path: string;
   readonly epoch: number;
-  /** The replication history of the file's data, and its offset there. The host records both beside the copy. */
+  /** The replication ID and offset of the file's data. The host records both beside the copy. */
   readonly replicationId: string;
   readonly offset: number;
   /**
@@ -88,11 +88,11 @@ export interface HostPort {
   /** done only when every unit runs, its gate open; a unit that does already is left alone. */
   startUnits(units: readonly string[], epoch: number): Promise<Outcome>;
   /**
-   * done only when every unit is proved stopped: main process and its children gone. One that waits behind a shut gate is left
+   * done only when every unit is proved stopped: main process and children gone. One that waits behind a shut gate is left
    * there: it has done nothing yet.
    */
   stopUnits(units: readonly string[], epoch: number): Promise<Outcome>;
-  /** done when the host has begun to stop them: a later look shows how that ends. A program may take minutes. */
+  /** done when the host has begun to stop them: a later probe shows the result. A program may take minutes. */
   beginStop(units: readonly string[], epoch: number): Promise<Outcome>;
   /**
    * Starts units behind shut gates, and does not wait until they have loaded. One that has passed its gate is stopped first.
@@ -100,22 +100,22 @@ export interface HostPort {
   warmUp(units: readonly string[], epoch: number): Promise<Outcome>;
   /** Stops units that ignore their gates. They are not warmed up again there before `node install` is run. */
   shutOut(units: readonly string[], epoch: number): Promise<Outcome>;
-  /** Ends units at once and without warning, as a crash does (SIGKILL). done also where they do not run. */
+  /** Kills units with SIGKILL, as a crash would. done also if they are not running. */
   kill(units: readonly string[], epoch: number): Promise<Outcome>;
   /** Begins checks: units that run once. `rehearsal` shows how they end. */
   runChecks(units: readonly string[], epoch: number): Promise<Outcome>;
-  /** How these checks last went there, and hashes of these files. Hosts of older versions lack this call. */
+  /** The last results of these checks, and hashes of these files. Hosts of older versions lack this call. */
   rehearsal?(asked: RehearsalQuestion): Promise<Reply<Rehearsed>>;
   /** Carries out one of `hostOrders`, for the node as a whole. */
   order(order: HostOrder, epoch: number): Promise<Outcome>;
   /**
    * Begins to copy a file on the node under a dated name, and waits for at most a second. underway: the copy goes on, and
-   * later looks show its progress. On a remote machine it goes on even if this controller ends.
+   * later probes show its progress. On a remote machine it goes on even if this controller exits.
    */
   copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>>;
-  /** What the machine is like, by the names that deploy/understudy-node gives (examine). Hosts of older versions lack this call. */
+  /** Facts about the machine, as `examine` of deploy/understudy-node prints them. Hosts of older versions lack this call. */
   examine?(peers: readonly Endpoint[]): Promise<Reply<readonly string[]>>;
-  /** Whether the machine can open a TCP connection to this address within a second. False also if it cannot say. Never rejects. */
+  /** Whether the machine can open a TCP connection to this address within a second. False also if unknown. Never rejects. */
   reaches?(peer: Endpoint): Promise<boolean>;
   /** The programs there that are connected to a Redis on these ports. */
   clients?(ports: readonly number[]): Promise<Reply<readonly ConnectedProgram[]>>;
@@ -123,10 +123,10 @@ export interface HostPort {
   logOf?(unit: string): Promise<Reply<readonly string[]>>;
   /** What CONFIG REWRITE has left in this config file, by default that of Redis's unit. undefined: the host cannot say. */
   configLeftovers?(configFile?: string): Promise<readonly Leftover[] | undefined>;
-  /** The content of a copy of diverged data on its disk. Throws UnderstudyError. Hosts of older versions lack this call. */
+  /** The content of a preserved snapshot on its disk. Throws UnderstudyError. Hosts of older versions lack this call. */
   readCopy?(path: string): Promise<AsyncIterable<Buffer>>;
   /**
-   * Deletes a preserved snapshot; done also if it is gone already. It carries no epoch, because only an operator asks for it.
+   * Deletes a preserved snapshot; done also if it is gone already. It carries no epoch, since only an operator asks for it.
    * An older node script refuses with NotSupported.
    */
   removeCopy?(path: string): Promise<Outcome>;
@@ -142,7 +142,7 @@ export interface HostPort {
   recordStart?(record: StartRecord, epoch: number): Promise<void>;
   /** undefined: the host is known to have none. */
   startHook?(): StartHook | undefined;
-  /** When a program last touched a file there, or whether its page answers now. Hosts of older versions lack this call. */
+  /** When a program last touched a file there, or whether its URL answers now. Hosts of older versions lack this call. */
   signOfLife?(source: HostSource): Promise<Reply<SignOfLife>>;
   /** Called when a unit's state may have changed by itself. */
   onChange(listener: () => void): void;

@@ -1,9 +1,9 @@
 /** The whole data set of a Redis at one moment, in the format of its snapshots. */
 export interface RdbStream {
-  /** The replication history of the data, and how far it had come. */
+  /** The replication ID and offset of the data. */
   readonly replicationId: string;
   readonly offset: number;
-  /** Must be read to its end, or left: either closes the connection. */
+  /** Read it to its end, or break out of the loop: either closes the connection. */
   readonly content: AsyncIterable<Buffer>;
   /** For a reader that may fail before it has begun. */
   readonly close?: () => void;

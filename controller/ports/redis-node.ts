@@ -28,8 +28,8 @@ export interface UserAccessPort {
  */
 export interface RedisNodePort {
   /**
-   * Looks once; connects first when there is no connection. Never rejects; bounded by the adapter's timeouts. `mayRecall`:
-   * what rarely changes, such as settings, may be as it was at one of the last looks.
+   * Probes once; connects first when there is no connection. Never rejects; bounded by the adapter's timeouts. `mayRecall`:
+   * values that rarely change, such as settings, may be reused from a recent probe.
    */
   observe(mayRecall?: boolean): Promise<RedisView>;
   claim(epoch: number): Promise<Outcome>;
@@ -41,12 +41,12 @@ export interface RedisNodePort {
   /** CLIENT UNPAUSE, or FAILOVER ABORT if a FAILOVER holds the writes. */
   resumeWrites(heldBy?: 'pause' | 'failover'): Promise<Outcome>;
   /**
-   * REPLICAOF host port. Refused when the connection is not the one of the last look, as for `promote`. Unless `verbatim`, a
+   * REPLICAOF host port. Refused when the connection is not that of the last probe, as for `promote`. Unless `verbatim`, a
    * node's name may be replaced with its IP address. `detail.offset`: where its data ends.
    */
   follow(primary: Endpoint, how?: 'verbatim'): Promise<Outcome>;
   /**
-   * REPLICAOF NO ONE. Refused when the connection is not the one of the last look: the server may have restarted since.
+   * REPLICAOF NO ONE. Refused when the connection is not that of the last probe: the server may have restarted since.
    * `pauseMs`: in the same round trip, writes are first paused for this long, or resumed if it is 0.
    */
   promote(pauseMs?: number): Promise<Outcome>;
@@ -61,7 +61,7 @@ export interface RedisNodePort {
   dropLateClients?(seconds?: number): Promise<Outcome>;
   /** Closes a replica's connection to its primary. `detail.address`: its own end of that connection, if there was one. */
   dropLink?(): Promise<Outcome>;
-  /** Makes a replica of this primary copy all data again. Refused when the connection is not the one of the last look. */
+  /** Forces a full resync from this primary. Refused when the connection is not that of the last probe. */
   resyncFrom?(primary: Endpoint): Promise<Outcome>;
   /** Closes the connection of the replica at this `ip:port`, if there is one. */
   dropReplica?(address: string): Promise<Outcome>;
@@ -69,7 +69,7 @@ export interface RedisNodePort {
   persistConfig(): Promise<Outcome>;
   /** Lets only these nodes connect as guarded replicas, until the server restarts. Refused if its run ID has changed. */
   admitReplicas(replicas: readonly string[], runId: string): Promise<Outcome>;
-  /** Makes the node replicate as its guard user, or as the group's user. While off, `persistConfig` also saves admissions. */
+  /** Makes the node replicate as its guard user, or as the group's. While off, `persistConfig` also saves admissions. */
   setGuard(on: boolean): Promise<Outcome>;
   /** Sets masterauth and masteruser to the group's login; the secret stays in the adapter. */
   setReplicationLogin(): Promise<Outcome>;
@@ -77,7 +77,7 @@ export interface RedisNodePort {
   acceptPassword(): Promise<Outcome>;
   /** Makes the group's password the only one that the node accepts (requirepass, or the ACL user's passwords). */
   retirePassword(): Promise<Outcome>;
-  /** Adds or removes a password by its SHA-256; never removes the group's own. `detail.aclFile`: where it was saved, if anywhere. */
+  /** Adds or removes a password by its SHA-256; never removes the group's. `detail.aclFile`: where it was saved, or ''. */
   setPasswordHash?(hash: string, isAccepted: boolean): Promise<Outcome>;
   setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome>;
   /** SCRIPT KILL, without a claim: a busy server accepts no other command. Refused when the script has written something. */
@@ -94,7 +94,7 @@ export interface RedisNodePort {
   expectRoleChange?(): void;
   /** What a call that begins now gets on top of the command timeout (ms) for the round trip. Absent: nothing. */
   allowanceMs?(): number;
-  /** Called when the held connection ends: the fastest sign of a death. */
+  /** Called when the persistent connection is lost, which is the earliest sign of a crash. */
   onLost(listener: () => void): void;
   close(): void;
 }

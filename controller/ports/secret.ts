@@ -29,7 +29,7 @@ function spellingsOf(secret: string): string[] {
   ];
 }
 
-/** A login is encoded as a whole. These are the characters that only the secret determines, at each of its three offsets. */
+/** Base64 encodes credentials as a whole. These parts depend only on the secret, at each of its three possible offsets. */
 const base64PartsOf = (secret: string): string[] =>
   [0, 1, 2].flatMap((offset) => {
     const bytes = Buffer.from(' '.repeat(offset) + secret);
@@ -139,7 +139,7 @@ function finder(known: ReadonlyMap<string, KnownSecret>): (text: string) => Map<
   };
 }
 
-/** Removes secrets from text that leaves the process: those that it was told of, and those that their form gives away. */
+/** Removes secrets from text that leaves the process: those that were added, and those recognisable by their form. */
 export class Masker {
   readonly #known = new Map<string, KnownSecret>();
   readonly #now: () => number;
@@ -149,7 +149,7 @@ export class Masker {
     this.#now = now;
   }
 
-  /** Adds a secret that was read, and its secret parts, such as the password of a URL. Without a holder it stays for good. */
+  /** Adds a secret that was read, and its secret parts, such as a URL's password. Without a holder it stays for good. */
   add(secret: Secret, holder: object = this): void {
     this.#add(withParts(secret.reveal()), holder);
   }

@@ -36,7 +36,7 @@ export interface SecretsPort {
   pathOf?(source: SecretSource): string | undefined;
   /** By host, the SSH adapter's record of refused keys. It is one for the process, since a host bans the whole address. */
   readonly loginBackoffs?: Map<string, object>;
-  /** Another value whenever a secret of the group's connections has changed. Cheap. */
+  /** A value that changes whenever a secret of the group's connections does. Cheap. */
   version(group: FailoverGroup): string;
   /** Whether a password's source differs from the value in use, which happens only for outer white space. Cheap. */
   differsInWhitespace?(source: SecretSource, namespace?: string): boolean;

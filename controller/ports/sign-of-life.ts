@@ -1,4 +1,4 @@
-/** A program's last sign of life, as the source of its heartbeat tells it. */
+/** A program's last heartbeat, as its source reports it. */
 export interface SignOfLife {
   /** undefined: the source has none. */
   readonly ageSeconds?: number;
@@ -6,7 +6,7 @@ export interface SignOfLife {
   readonly stamp?: number;
   /** The node that it came from, if the source names it. */
   readonly node?: string;
-  /** Why newer signs of life might not reach the source. */
+  /** Why newer heartbeats might not reach the source. */
   readonly hindrance?: string;
   /** The source is a copy, which may lack what was written in this time. */
   readonly lagSeconds?: number;

@@ -37,7 +37,7 @@ export interface RejectedGroup extends Pick<StoredGroup, 'key' | 'status' | 'ver
 
 /** Where specs come from and where status goes. Spec is never written through it. */
 export interface StorePort {
-  /** Starts watching; resolves with the first listing. `onChange` gets the key of every group that appears, changes or goes. */
+  /** Starts watching; resolves with the first listing. `onChange` gets the key of each added, changed or deleted group. */
   start(onChange: (key: string) => void): Promise<void>;
   keys(): readonly string[];
   get(key: string): StoredGroup | undefined;
@@ -52,7 +52,7 @@ export interface StorePort {
    * nodes, and this is called after its last pass.
    */
   handOver?(key: string): void;
-  /** Writes are atomic, and durable (fsync) once `done`. Refused with Conflict or StoreUnavailable; unknown when in doubt. */
+  /** Writes are atomic, and durable (fsync) once `done`. Refused with Conflict or StoreUnavailable; unknown if in doubt. */
   writeStatus(key: string, status: Status, version: string): Promise<Outcome>;
   stop(): Promise<void>;
 }

@@ -22,7 +22,7 @@ export type UnderstudyErrorCode =
   | 'TaskFailed'
   /** The controller froze while a command waited for it. */
   | 'ControllerStuck'
-  /** The person ended the command before its end. */
+  /** The user interrupted the command. */
   | 'Interrupted';
 
 /** The message is for a person: the fact, then the next step. Secrets in it are masked. */

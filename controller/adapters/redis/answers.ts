@@ -26,7 +26,7 @@ export function list(answer: Answer | undefined): string[] {
     : [];
 }
 
-/** The text of a string answer; nothing for any other. */
+/** The text of a string answer; empty for any other. */
 export function textOf(answer: Answer | undefined): string {
   return answer !== undefined && 'value' in answer && typeof answer.value === 'string' ? answer.value : '';
 }

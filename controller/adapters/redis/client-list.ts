@@ -59,7 +59,7 @@ export function controllersIn(answer: Answer | undefined): ListedClient[] {
       id: idOf(line),
       name: fieldOf(line, 'name'),
       address: fieldOf(line, 'addr'),
-      // It is negative if the connection has been silent since the server's clock was set back.
+      // It is negative if the connection has been idle since the server's clock was set back.
       idleSeconds: Math.abs(Number(fieldOf(line, 'idle'))),
     }));
 }

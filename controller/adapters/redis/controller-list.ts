@@ -18,7 +18,7 @@ import { RedisReason } from './refusals.ts';
 import type { Connection, Wire } from './transport/connection.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 
-/** Every release reads this as epoch 0. The second digit tells it from a claim. */
+/** Every release reads this as epoch 0. The second digit distinguishes it from a claim. */
 const tripwireSuffix = ':00';
 
 export const isTripwire = ({ name }: Pick<ListedClient, 'name'>): boolean => name.endsWith(tripwireSuffix);

@@ -7,7 +7,7 @@ import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { supportedRoundTripMs } from './transport/round-trip.ts';
 import { tlsTerms } from './transport/tls-terms.ts';
 
-/** What a person asks for may take a while (ms). */
+/** Command timeout (ms). It is long, since an operator's commands may be slow. */
 const commandMs = 60_000;
 /** Until ioredis has its first reply: TCP, up to two for TLS, its login, its ready check and the command. */
 const firstReplyTrips = 6;

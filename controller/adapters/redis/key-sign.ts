@@ -2,13 +2,13 @@ import type { Reply } from '../../ports/redis-node.ts';
 import { type SignOfLife, unreadable } from '../../ports/sign-of-life.ts';
 import { type Answer, errorOf, list } from './answers.ts';
 
-/** A key of a type without a text, such as a hash, exists all the same. */
+/** The error for a key that exists but is not a string, such as a hash. */
 const otherType = /^WRONGTYPE/;
-/** A Unix time from here on is in milliseconds. */
+/** A Unix time of at least this value is in milliseconds. */
 const firstInMs = 1e11;
 
 /**
- * The sign of life in the answers to TIME, EXISTS and GETRANGE. The server's own clock counts: the program may run on its
+ * A heartbeat's age from the answers to TIME, EXISTS and GETRANGE. It uses the server's clock: the program may run on its
  * machine.
  */
 export function signInKey([time, exists, held]: readonly Answer[]): Reply<SignOfLife> {

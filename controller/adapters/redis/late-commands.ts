@@ -7,8 +7,8 @@ import type { HeldConnection } from './transport/held-connection.ts';
  * minute with the command in its socket, and Linux lets it read that even after a reset. Or the controller dies during a
  * partition, and its kernel sends the command again when the network is back.
  *
- * Redis reads a piece, answers what was whole in it, and only then reads on. The second command is so long that what
- * follows is never in the same piece. The first answer meets a closed socket, the second one fails at the latest, and Redis
+ * Redis reads a chunk, answers the complete commands in it, and only then reads on. The second command is so long that what
+ * follows is never in the same chunk. The first answer meets a closed socket, the second one fails at the latest, and Redis
  * closes the connection with the rest unread. Measured with Redis 7.0.15 and 8.0.2 and Valkey 8.1.1, with and without TLS;
  * 16 kB were too few, 33 kB were enough. No server knows a section of that name, so both answers are short.
  */
@@ -32,7 +32,7 @@ export const isHarmfulLate = ([name, verb, setting]: Command): boolean =>
   (name === 'acl' && verb === 'SETUSER') ||
   (name === 'config' && verb === 'SET' && String(setting).startsWith('min-replicas-'));
 
-/** Runs the commands so that none that is harmful outlives our end of the connection. */
+/** Runs the commands so that the server cannot execute a harmful one after we have closed the connection. */
 export async function runWhileOpen(
   connection: Wire,
   commands: readonly Command[],

@@ -40,13 +40,13 @@ export class NodePassword {
     this.#mayHaveOthers = former.length > 0 || isRotating || this.#isNew;
   }
 
-  /** The node may have other passwords than the current one, and each look asks for them. */
+  /** The node may have other passwords than the current one, and each probe asks for them. */
   get isRotating(): boolean {
     return this.#mayHaveOthers;
   }
 
   /**
-   * The question of a look whose answer `standing` reads. ACL GETUSER needs a right that a named user may have only for
+   * The probe command whose answer `standing` reads. ACL GETUSER needs a right that a named user may have only for
    * rotations (docs/redis-acl.md), so it is asked only when a rotation is possible. `requirepass` is not enough then: it
    * does not show a second password, such as one left by a rotation that was cancelled halfway.
    */

@@ -14,9 +14,9 @@ export interface RedisNodeOptions {
   readonly username?: string;
   /** Absent: the server must ask for none. */
   readonly password?: Secret;
-  /** Former passwords, the newest first. They are tried when the server refuses `password`. */
+  /** Previous passwords, the newest first. They are tried when the server refuses `password`. */
   readonly formerPasswords?: readonly Secret[];
-  /** The servers may accept a second password. Looks check for it even if `formerPasswords` is empty. */
+  /** The servers may accept a second password. Probes check for it even if `formerPasswords` is empty. */
   readonly isRotating?: boolean;
   /** Hash of a password that the nodes accept on request. If it is that of `password`, a rotation begins. */
   readonly addedHash?: string | undefined;

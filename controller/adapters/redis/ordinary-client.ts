@@ -5,10 +5,10 @@ import { Connection, type ConnectionTerms } from './transport/connection.ts';
 import { RoundTrip } from './transport/round-trip.ts';
 import { tlsTerms } from './transport/tls-terms.ts';
 
-/** How long (s) a key that was written stays. */
+/** The TTL (s) of the keys that it writes. */
 const keptSeconds = 600;
 
-/** Connects when it has something to say, and again after it was sent away. */
+/** Connects on the first command, and again on the first one after a disconnect. */
 export class OrdinaryClient implements ClientPort {
   readonly #terms: ConnectionTerms;
   #connection: Connection | undefined;

@@ -18,7 +18,7 @@ export function presenceAt(redis: RedisNode, options: RedisNodeOptions): Presenc
   const isController = options.connectionName.startsWith('understudy:');
   let known: readonly number[] = [];
 
-  /** For anyone but a working controller. Among many clients, it looks no further while a known controller is live. */
+  /** For anyone but a working controller. Among many clients, it skips the full list while a known controller is live. */
   async function visit(visitor: RedisNode): Promise<ControllerConnection[] | undefined> {
     const brief = await visitor.query([countClients, ...(known.length > 0 ? [listById(known)] : [])]);
     if (brief.kind !== 'done') return undefined;

@@ -7,15 +7,15 @@ import type { RedisNodeOptions } from './options.ts';
 import { ByteReader } from './transport/byte-reader.ts';
 import { tlsTerms } from './transport/tls-terms.ts';
 
-/** A peer that sends nothing for so long (ms) is gone: a Redis that works on a snapshot sends an empty line each second. */
+/** Idle timeout (ms). A Redis that is preparing a snapshot sends an empty line each second. */
 const silenceMs = 60_000;
 
 const command = (...words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 
 /**
- * Asks a Redis for its whole data set, as a new replica does (redis-cli --rdb does the same). It forks to write it, and nothing
- * is stored on its disk if it replicates without one. With `range`, it asks as a replica that returns does.
+ * Asks Redis for its whole data set, as a new replica or redis-cli --rdb does. Redis forks to write it, and with diskless
+ * replication stores nothing on its disk. With `range`, this asks for a partial resync instead.
  */
 export async function openRdbStream(
   options: RedisNodeOptions,
@@ -79,7 +79,7 @@ async function part(
   return { ...position, content: reader.exactly(bytes) };
 }
 
-/** The next line that is not empty: those only say that the server is at work. */
+/** The next non-empty line. Empty lines are the server's keepalives. */
 async function filled(reader: ByteReader): Promise<string> {
   for (;;) {
     const line = await reader.line();

@@ -71,7 +71,7 @@ export class RedisNode implements Required<RedisNodePort> {
     this.access = new UserAccess({
       username: options.username,
       query: (commands) => {
-        // The next probe must not recall older users.
+        // The next probe must not reuse an older list of users.
         this.#look.changing();
         return this.query(commands).then((reply) => (reply.kind === 'done' ? reply.value : undefined));
       },
@@ -100,7 +100,7 @@ export class RedisNode implements Required<RedisNodePort> {
     this.#look = new Look(options.managedSettings, this.password, options.member && probe);
   }
 
-  /** Looks in one round trip over the lasting connection. If that ends meanwhile, it connects and asks again. */
+  /** Probes in one round trip over the persistent connection. If that is lost meanwhile, it reconnects and asks again. */
   async observe(mayRecall = false): Promise<RedisView> {
     const seen = await this.#link.notedIn(await this.#observe(mayRecall));
     const view =

@@ -10,8 +10,8 @@ export function pauseCommands(milliseconds: number | undefined): Command[] {
 }
 
 /**
- * Remembers the connection of the last look at a server. A decision holds only for the server process that answered that
- * look, and a connection ends with its process. Behind a new connection there may be a server that restarted without its
+ * Remembers the connection of a server's last probe. A decision holds only for the server process that answered that
+ * probe, and a connection ends with its process. Behind a new connection there may be a server that restarted without its
  * data.
  */
 export class LastLook {
@@ -21,7 +21,7 @@ export class LastLook {
     this.#connection = connection;
   }
 
-  /** The refusal of an order that is based on the last look, if this is another connection. */
+  /** Refuses a command that is based on the last probe, if the connection has changed since. */
   refusal(connection: Wire): Failure | undefined {
     if (this.#connection === undefined || this.#connection === connection) return undefined;
     const message =

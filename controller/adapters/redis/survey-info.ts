@@ -1,7 +1,7 @@
 import type { SurveyedInfo } from '../../../reconcilers/adopt/surveyed-host.ts';
 import { countKeys, modeOf, parseInfo, version } from './probe/info.ts';
 
-/** What INFO says to somebody who is about to take a Redis into a group. */
+/** The facts in INFO that matter before a Redis is added to a group. */
 export function surveyInfo(lines: readonly string[]): SurveyedInfo {
   const info = parseInfo(lines.join('\r\n'));
   const source = info.get('master_host');

@@ -3,8 +3,8 @@ import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
 import { newestListed, oldestListed } from '../../../reconcilers/facts/replication/kept-copies.ts';
 
 /**
- * Reads a line of the index that a host keeps beside its copies. deploy/understudy-node writes the same format:
- * `BYTES EPOCH HISTORY OFFSET TIME NAME`. HISTORY and TIME are `-` for copies that are older than the index.
+ * Parses a line of a host's index of preserved snapshots. deploy/understudy-node writes the same format:
+ * `BYTES EPOCH REPLID OFFSET TIME NAME`. REPLID and TIME are `-` for snapshots that are older than the index.
  */
 export function copyOfLine(line: string, folder = ''): HostCopy | undefined {
   const [, bytes, epoch, history, offset, time, name = ''] =

@@ -68,7 +68,7 @@ export class AgentFence implements FencePort {
     const { agent, limitMs } = this.#options;
     const call = await this.#prepare();
     if ('kind' in call) return call;
-    // The agent may send the order at any moment, so it must not outlive the term.
+    // The agent may send the power-off command at any moment, so it must not outlive the leader's term.
     const sending = new CappedDeadline(call.deadline, leftMs);
     if (sending.left === 0) return unusable(`${agent.name} off: no time was left to send the order.`);
     const run = await this.#run(call, 'off', sending);

@@ -1,11 +1,11 @@
-/* What an agent's `off` has done. ClusterLabs' fencing library logs in, reads the state, and switches only a machine that is on. */
+/* The result of an agent's `off`. ClusterLabs' library logs in, reads the state, and switches only a machine that is on. */
 
 import type { AgentRun } from './run-agent.ts';
 
-/** `unconfirmed`: it exited with 0, in words that are not the library's. `failed`: the order may have been sent. */
+/** `unconfirmed`: it exited with 0, but without the library's success message. `failed`: the command may have been sent. */
 export type OrderResult = 'switchedOff' | 'alreadyOff' | 'unconfirmed' | 'unsent' | 'failed';
 
-/** Errors of the library, each with the agents that raise it only before they send the order. Others do so after it too. */
+/** Errors of the library, each with the agents that raise it only before sending the command. Others also do so after it. */
 const earlyErrors: readonly { readonly error: RegExp; readonly agents: RegExp }[] = [
   {
     error: /Unable to connect\/login to fencing device$/m,

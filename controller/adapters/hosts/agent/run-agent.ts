@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { attempt, codeOf } from '../../../ports/error-code.ts';
 import type { Deadline } from '../../time/deadline.ts';
 
-/** Where agents are installed. PATH does not count, since only root can write to these. */
+/** Where agents are installed. Only root can write to these folders, so PATH is not searched. */
 export const agentFolders: readonly string[] = ['/usr/local/sbin', '/usr/sbin'];
 /** Nothing of the controller's environment, which may hold secrets. */
 const environment = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C.UTF-8', PYTHONNOUSERSITE: '1' };
@@ -21,7 +21,7 @@ export type AgentRun =
 export const findAgent = (name: string, folders = agentFolders): string | undefined =>
   folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
 
-/** Debian 13 has a package for each agent, and its `fence-agents` brings hundreds more. These are not named after the agent. */
+/** Debian 13 has a package per agent, and its `fence-agents` brings hundreds more. These are not named after the agent. */
 const otherPackages: readonly (readonly [RegExp, string])[] = [
   [/^fence_(idrac|ilo[345]|imm|ipmilanplus)$/, 'fence-agents-ipmilan'],
   [/^fence_ilo\d_ssh$/, 'fence-agents-ilo-ssh'],

@@ -25,8 +25,8 @@ interface Source {
 }
 
 /**
- * The copies of diverged data in one folder, `<date>-epoch<N>-<name>`, and an index of them. Only one copy is made at a
- * time. If this process ends during a copy, the next process has to start it again.
+ * The preserved snapshots in one folder, `<date>-epoch<N>-<name>`, and an index of them. Only one copy is made at a
+ * time. If this process exits during a copy, the next process has to start it again.
  */
 export class KeptCopies {
   #running: Promise<CopiedFile> | undefined;
@@ -101,7 +101,7 @@ async function copyInto(folder: string, { epoch, keep }: Terms, source: Source):
     const bytes = await sizeOf(partial);
     const made = { path, bytes, epoch, replicationId, offset, time };
     const { kept, surplus } = divide(made, await copiesIn(folder), keep);
-    // The index comes first: a look ignores entries whose file does not exist yet.
+    // The index comes first: a probe ignores entries whose file does not exist yet.
     await writeIndex(folder, kept);
     await rename(partial, path);
     await flushPath(folder);

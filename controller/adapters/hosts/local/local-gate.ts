@@ -18,7 +18,7 @@ import { dirname } from 'node:path';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { attempt } from '../../../ports/error-code.ts';
 
-/** How long (ms) and how often who waits is woken: a program may have been about to open the gate. */
+/** For how long (ms), and how often, readers are woken: a program may have been just about to open the old FIFO. */
 const wakesMs = 10_000;
 const wakeEveryMs = 50;
 
@@ -45,7 +45,7 @@ export class LocalGate {
     renameSync(made, this.#file);
   }
 
-  /** A plain file takes the place of the FIFO in one step. Then who waits there is woken, for a while again and again. */
+  /** Atomically replaces the FIFO with a plain file. Then wakes the FIFO's blocked readers, repeatedly for `wakesMs`. */
   open(epoch: number): void {
     if (this.#isOpenFor(epoch)) return;
     const old = `${this.#file}.was`;
@@ -67,12 +67,12 @@ export class LocalGate {
     return !this.isShut && existsSync(this.#file) && readFileSync(this.#file, 'utf8') === `${epoch}\n`;
   }
 
-  /** Where a program stands. `someProcess` applies a check to its processes. */
+  /** The gate's state, including whether the program waits at it. `someProcess` applies a check to its processes. */
   async look(
     someProcess: (passes: (pid: number) => boolean) => Promise<boolean>,
   ): Promise<NonNullable<UnitView['gate']>> {
     if (!this.isShut) {
-      // Whoever opened it may have been killed before all were awake.
+      // The controller that opened the gate may have been killed before it had woken every reader.
       wake(`${this.#file}.was`);
       return 'open';
     }
@@ -80,7 +80,7 @@ export class LocalGate {
   }
 }
 
-/** Opened for reading and writing, a FIFO never blocks, and whoever waits there finds a writer. false: it is gone. */
+/** Unblocks the FIFO's readers. Opening it for both reading and writing never blocks. false: the FIFO is gone. */
 function wake(fifo: string): boolean {
   try {
     const end = openSync(fifo, constants.O_RDWR | constants.O_NONBLOCK);

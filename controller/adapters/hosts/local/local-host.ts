@@ -134,7 +134,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
-  /** That it ignored its gate is known until this process ends: a folder of units has no installation to run again. */
+  /** Marks the units as ignoring their gates until this process exits: a local host has no `node install` to reset that. */
   async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
     for (const name of units) this.#ignoring.add(name);
     return this.beginStop(units, epoch);
@@ -153,7 +153,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
-  /** The stop goes on in the background, and looks show it. If this controller ends, the next one orders it again. */
+  /** The stop goes on in the background, and probes show it. If this controller exits, the next one repeats the command. */
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
     const accepted = await this.#under('programs', epoch, async () => undefined);
     if (accepted.kind !== 'done') return accepted;
@@ -168,7 +168,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
-  /** Whatever their gates are. */
+  /** Stops the units, including those that wait behind a shut gate. */
   #end(units: readonly string[], epoch: number): Promise<Outcome> {
     return this.#under('programs', epoch, async (folder) => {
       for (const name of units) await stopProcesses(folder.place(name), stopTermsOf(folder.place(name)));
@@ -190,7 +190,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         return this.#start('redis', [this.#options.redisUnit], epoch);
       case 'assignStandby':
         return this.#assignStandby(epoch);
-      // Nothing waits here before Redis stops, and such a node has no watchdog and no address of its own.
+      // A local node has no stop hook, no watchdog and no virtual IP, so there is nothing to do.
       case 'allowStop':
       case 'makeRoom':
       case 'expectAddress':

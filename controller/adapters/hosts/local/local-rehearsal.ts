@@ -9,10 +9,10 @@ import { uptimeSeconds } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import { lookAtUnit } from './unit-look.ts';
 
-/** How many characters of a failed check's log are told. */
+/** How many characters of a failed check's log are reported. */
 const longestLog = 500;
 
-/** How a check last went, by the record that its supervisor keeps. */
+/** The result of a check's last run, from its supervisor's record. */
 export async function checkIn(place: UnitPlace): Promise<CheckView> {
   const unit = place.name;
   if (statSync(place.file, { throwIfNoEntry: false }) === undefined) return { unit, state: 'missing' };

@@ -11,10 +11,10 @@ export function touched(path: string): Reply<SignOfLife> {
   };
 }
 
-/** A page that takes longer than this (ms) is served by a program that hangs. */
+/** HTTP timeout (ms). A program that takes longer counts as hung. */
 const pageMs = 3_000;
 
-/** Whether a page answers with status 200 now. */
+/** Whether the URL answers with status 200 now. */
 export async function answers(url: string): Promise<Reply<SignOfLife>> {
   const signal = AbortSignal.timeout(pageMs);
   const status = await fetch(url, { redirect: 'manual', signal }).then(

@@ -8,7 +8,7 @@ export interface ProcessId {
   readonly startTicks: number;
 }
 
-/** What /proc/PID/stat tells (proc_pid_stat(5)). */
+/** The fields of /proc/PID/stat (proc_pid_stat(5)). */
 export interface ProcessStat extends ProcessId {
   readonly command: string;
   readonly parent: number;
@@ -67,7 +67,7 @@ export function bootId(): string {
   return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
 }
 
-/** Seconds since boot, of a clock that no one sets. */
+/** Seconds since boot. Setting the wall clock does not affect them. */
 export function uptimeSeconds(): number {
   return Number.parseFloat(readFileSync('/proc/uptime', 'utf8'));
 }

@@ -8,7 +8,7 @@ type RestartPolicy = (typeof restartPolicies)[number];
 
 /** A unit as the local host runs it: the supported part of systemd.service(5). Only the stop timeout has another default. */
 export interface UnitDefinition {
-  /** The words of ExecStart=, with `$NAME` not yet replaced. Never empty. */
+  /** The program and arguments of ExecStart=, with `$NAME` not yet replaced. Never empty. */
   readonly command: readonly string[];
   /** Environment=, in order: later ones win. */
   readonly environment: readonly (readonly [name: string, value: string])[];
@@ -46,7 +46,7 @@ const onlyMe = (mine: string | number, name: string): Take => {
       : `${value}: a unit of the local host runs as the user of the controller (${name})`;
 };
 
-/** Left out silently, these would run something else than the file says: they are refused. Others are ignored. */
+/** The [Service] keys that are parsed, or refused because skipping them would change what runs. Others are ignored. */
 const serviceKeys: Readonly<Record<string, Take>> = {
   ExecStart: takeCommand,
   Environment: takeEnvironment,

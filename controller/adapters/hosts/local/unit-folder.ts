@@ -6,7 +6,7 @@ import { wordsOf } from '../../../ports/error-code.ts';
 import { writeDurably } from '../../files/durable-write.ts';
 import { HostFault } from './host-fault.ts';
 
-/** Where everything of one unit is. */
+/** The paths of one unit's files. */
 export interface UnitPlace {
   readonly name: string;
   /** `<directory>/<name>`: the unit file. */

@@ -64,7 +64,7 @@ export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): Start
 }
 
 /**
- * Starts the unit unless it runs. Resolves when its program is loaded; the next look shows whether it stays up. Call it
+ * Starts the unit unless it runs. Resolves when its program is loaded; the next probe shows whether it stays up. Call it
  * only under the folder's lock. Throws UnitDoesNotStart, or UnitDoesNotStop when processes of an earlier run cannot be
  * stopped.
  */
@@ -120,7 +120,7 @@ async function untilLaunched(place: UnitPlace, supervisor: number): Promise<void
           'UnitDoesNotStart',
           `${place.name}: its program could not be run; see ${place.log}.`,
         );
-      // The program ran and has already ended. A later look reports how.
+      // The program ran and has already exited. A later probe reports how.
       if (record.code !== undefined && record.code !== notRecordedCode) return;
     }
     if (gone)

@@ -12,7 +12,7 @@ import { recordOf } from './unit-look.ts';
 import { processesOf } from './unit-processes.ts';
 import { type UnitRecord, writeRecord } from './unit-record.ts';
 
-/** How a unit is asked to end. */
+/** How a unit is stopped. */
 export interface StopTerms {
   readonly killSignal: NodeJS.Signals;
   /** Seconds until SIGKILL. */
@@ -21,7 +21,7 @@ export interface StopTerms {
 
 const defaultStopTerms: StopTerms = { killSignal: 'SIGTERM', stopSeconds: 10 };
 
-/** The terms in the unit file, or defaults: a unit whose file is missing or invalid can still be stopped. */
+/** The stop options in the unit file, or defaults: a unit whose file is missing or invalid can still be stopped. */
 export function stopTermsOf(place: UnitPlace): StopTerms {
   const parsed = attempt(() => parseUnitFile(readFileSync(place.file, 'utf8'), place.file));
   return parsed?.ok === true ? parsed.definition : defaultStopTerms;
@@ -70,7 +70,7 @@ export async function stopProcesses(place: UnitPlace, terms: StopTerms): Promise
   settle(place, { code: 0, timedOut });
 }
 
-/** Ends the main process as a crash does: the supervisor sees that, and acts on it. */
+/** Kills the main process to simulate a crash. The supervisor then applies the unit's Restart= policy. */
 export function killMain(place: UnitPlace): void {
   const main = recordOf(place)?.main;
   if (main !== undefined) signal(livingProcess(main), 'SIGKILL');

@@ -5,7 +5,7 @@ const partsFolder = /^parts=.*\n/m;
 const reference = /^( *)(\.|cat) "\$parts\/([\w/.-]+)"$/;
 
 /**
- * Makes one self-contained script of an entry file in deploy and its sources in deploy/node. A line `. "$parts/FILE"` becomes
+ * Makes one self-contained script of an entry file in deploy and its parts in deploy/node. A line `. "$parts/FILE"` becomes
  * that file's code, and a line `cat "$parts/FILE"` a here-document with its text.
  */
 export async function assembleScript(entry: string): Promise<string> {
@@ -29,7 +29,7 @@ async function inline(text: string, folder: string): Promise<string> {
   return lines.join('\n');
 }
 
-/** A piped script is sent with each call. Here-documents stay as they are. */
+/** Strips comments and indentation, since a piped script is sent with each call. Here-documents stay as they are. */
 const withoutLayout = (code: string): string =>
   code.replace(
     /(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n|(?<=^\w+\(\) [{(](?: .*; \})?) #.*|^ +|^\n/gm,

@@ -11,7 +11,7 @@ interface Starting {
 
 type Reply = Answer | 'late' | 'starting' | undefined;
 
-/** A program that stays on a connection, answers questions and carries out orders. */
+/** A long-running program on an SSH channel, which answers queries and runs commands without a new session for each. */
 export class HeldProgram {
   readonly #ssh: NodeSSH;
   #channel: QuestionChannel | undefined;
@@ -30,10 +30,10 @@ export class HeldProgram {
   }
 
   /**
-   * One question at a time; `command` starts the program when it is not running. undefined: the program gives no answers
-   * here. late: no answer came in time. The channel is closed then, so that a late answer is never taken for that to another
-   * question. starting: the same for a program that was started just now. It keeps its channel, and its late answer is
-   * dropped.
+   * Sends one query at a time; `command` starts the program if it is not running. undefined: the program is unavailable on
+   * this connection. late: the query timed out. The channel is then closed, so its answer cannot be mistaken for that of
+   * a later query. starting: it timed out while the program was still starting. The channel stays open, and the late answer
+   * is dropped.
    */
   async ask(question: string, command: string, deadline: Deadline): Promise<Reply> {
     // The node's script ends without an answer when its file was replaced: the new one is asked at once.
@@ -65,8 +65,8 @@ export class HeldProgram {
   }
 
   /**
-   * An order is sent once, and only where the program runs already. undefined: it was not sent. cut: the program has ended,
-   * and may have carried it out.
+   * Sends a command once, and only if the program is already running. undefined: it was not sent. cut: the program exited
+   * without an answer, and may have run the command.
    */
   async order(order: string, deadline: Deadline): Promise<Answer | 'late' | 'cut' | undefined> {
     const channel = this.#channel;
@@ -78,7 +78,7 @@ export class HeldProgram {
     return answer ?? 'cut';
   }
 
-  /** The host allows so few sessions that this one is in the way of the others. An order there is carried out first. */
+  /** Gives up the channel, because the host allows too few sessions. A running command finishes first. */
   makeRoom(): void {
     this.#hasRoom = false;
     if (!this.#isOrdered) this.#channel?.close();
@@ -117,7 +117,7 @@ async function answerOf(
   return answer;
 }
 
-/** What a program said to a question, and when (performance.now) the question was sent and the whole answer here. */
+/** The program's output, with the times (performance.now) at which the query was sent and the answer was complete. */
 export interface Answer {
   readonly stdout: string;
   readonly sentAt: number;
@@ -125,7 +125,7 @@ export interface Answer {
 }
 
 const mostAnswerBytes = 1_048_576;
-/** Whoever can put a line into an answer cannot guess the number that ends it. */
+/** Query numbers start at a random value below this, so that a line injected into an answer cannot forge its end. */
 const highestFirstNumber = 2 ** 47;
 
 /**

@@ -3,26 +3,26 @@ import { leaseTimes } from '../../../../reconcilers/fencing/watchdog-times.ts';
 import type { Endpoint } from '../../../ports/redis-node.ts';
 import type { Secret } from '../../../ports/secret.ts';
 
-/** The terms that a node's watch needs to work alone. */
+/** The options that a node's watchdog needs to work without the controller. */
 export interface LeaseOptions {
   /** How long a renewal lasts. */
   readonly seconds: number;
   readonly redisPort: number;
-  /** The Redis of every other node: who is attached from there keeps the lease going. */
+  /** The Redis of every other node. A replica that is connected from one of them extends the lease. */
   readonly peers: readonly Endpoint[];
   readonly username?: string;
   readonly password?: Secret;
   /** Certificate of the authority (PEM), or empty for those of the system; undefined without TLS. */
   readonly ca?: string;
-  /** Units that have not ended by then are killed. */
+  /** Units that have not stopped by then are killed. */
   readonly stopDeadlineSeconds: number;
 }
 
-/** The part of the words of `arm` and its stdin that the lease itself does not change. */
+/** The arguments and stdin of the script's `arm`, as far as they stay the same between renewals. */
 export interface LeaseOrder {
   /**
-   * Names what the watch is told, so that one that was told otherwise is seen. The password is not in it: whoever
-   * reads the name could try passwords against it.
+   * A hash of the watchdog's options, which reveals a watchdog that runs with other ones. It excludes the password:
+   * anyone who reads the hash could try passwords against it.
    */
   readonly terms: string;
   /** DEADLINE REDISPORT PEERS UNIT… */
@@ -31,8 +31,8 @@ export interface LeaseOrder {
 }
 
 /**
- * The last peers are marks: the longest time (s) by which a replica extends the lease, and, for the script of c86ff7c, that
- * three checks in a row may fail. To an older script they are replicas that never come.
+ * Dummy peers whose ports carry settings: the longest time (s) by which a replica extends the lease, and, for the script of
+ * c86ff7c, that three checks in a row may fail. An older script takes them for replicas that never connect.
  */
 const patience = (seconds: number): string[] => [
   ...(seconds * 1000 > leaseTimes.heardMs ? [`0.0.0.0:${seconds}`] : []),
@@ -59,7 +59,7 @@ export function leaseOrder(
     addresses.length === 0 ? '-' : [...addresses, ...patience(seconds)].join(','),
     ...units,
   ];
-  // A shorter lease is a new order: a renewal never shortens one.
+  // `seconds` is hashed too: a renewal never shortens a lease, so a shorter one needs a new `arm`.
   const told = JSON.stringify([scriptVersion, seconds, words, username, password !== undefined, ca ?? null]);
   return {
     terms: createHash('sha256').update(told).digest('hex').slice(0, 16),

@@ -12,7 +12,7 @@ export interface Asked {
   readonly reply: ScriptReply;
 }
 
-/** What the shell of an ordinary login says to a command that it does not know. */
+/** A shell's exit code for an unknown command. */
 const notFound = 127;
 
 /** After this long (ms) a host without a held channel is asked again: `node install` may have been run. */
@@ -21,14 +21,14 @@ const refusalMs = 600_000;
 const slowStartMs = 500;
 /** A call is not sent if the login has left it less than this part of its time: its timeout would close the connection. */
 const leastShare = 0.25;
-/** Starts the program that answers looks, where the script is installed. */
+/** Starts the long-running program that answers probes, where the script is installed. */
 const serve = 'understudy-node serve';
-/** What it answers: questions that change nothing. */
+/** The read-only verbs that it accepts. */
 const looks = ['observe', 'role-at-start'];
-/** Orders that a script of this version takes there, too: those for which clients and programs wait. */
+/** The commands that it also accepts in the current version: those for which clients and programs wait. */
 const orders = ['start', 'stop', 'begin-stop', 'start-redis', 'stop-redis', 'expect-address', 'allow-stop'];
 
-/** How the script runs at the other end of a connection, and whether it answers looks over a held channel. */
+/** How the script runs at the other end of a connection, and whether it answers probes over a held channel. */
 interface ScriptEnd {
   readonly mode: ScriptMode;
   readonly servesLooks: boolean;
@@ -49,7 +49,7 @@ export class NodeCommands {
   readonly #connection: SshConnection;
   readonly #script: NodeScript;
   readonly #user: string;
-  /** By connection: a new one may lead to a host that was set up anew. */
+  /** Cached per connection, since the host may have been reinstalled before the next one. */
   readonly #ends = new WeakMap<SshSession, ScriptEnd>();
   readonly #greetings = new WeakMap<SshSession, Promise<ScriptEnd | Unreached>>();
 
@@ -63,7 +63,7 @@ export class NodeCommands {
     return this.#connection.deadline(floorMs);
   }
 
-  /** Never rejects; ends by the deadline, plus what a slow link or host needs (SshSession). What is `Unreached` was not sent. */
+  /** Never rejects; returns by the deadline, plus what a slow link or host needs (SshSession). `Unreached`: not sent. */
   async ask(call: ScriptCall, deadline: Deadline): Promise<Asked | Unreached> {
     const words = [call.verb, ...call.words];
     if (!words.every(isScriptWord)) {
@@ -101,7 +101,7 @@ export class NodeCommands {
     return { state: ran.kind === 'lost' ? 'silent' : 'unusable', detail };
   }
 
-  /** What a verb prints beyond its greeting, as it comes. Throws UnderstudyError. */
+  /** Streams the output of a verb. Throws UnderstudyError. */
   async stream(call: ScriptCall, deadline: Deadline): Promise<AsyncIterable<Buffer> & { destroy(): void }> {
     const session = await this.#connection.session(deadline);
     if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);
@@ -112,8 +112,8 @@ export class NodeCommands {
   }
 
   /**
-   * A held channel saves the host a new session, a call of sudo and a new shell: each second for the looks, and clients
-   * wait for orders. undefined: this call must be a command of its own, since none waits for another that hangs.
+   * A held channel saves the host a session, a sudo call and a shell: probes come each second, and clients wait
+   * for commands. undefined: the call needs its own session, also if the channel is busy, so that none waits for a hung one.
    */
   async #held(
     session: SshSession,
@@ -125,7 +125,7 @@ export class NodeCommands {
     const line = [verb, ...words].join(' ');
     if (end.servesOrders && orders.includes(verb)) {
       const done = await session.order(line, limitOf(session, deadline));
-      // Somebody may have put an older script there, which takes no orders.
+      // The script may have been replaced with an older one, which accepts no commands on this channel.
       if (done?.kind === 'lost') this.#ends.delete(session);
       return done;
     }
@@ -185,7 +185,7 @@ export class NodeCommands {
 const limitOf = (session: SshSession, deadline: Deadline): number =>
   Math.max(deadline.left, session.leastLimitMs);
 
-/** An order says `EPOCH/UNTIL/BOOT`, and to a script of the former version the epoch alone. */
+/** Reduces a command's `EPOCH/UNTIL/BOOT` to the epoch, for a script of the previous protocol version. */
 const withoutTime = (call: ScriptCall): ScriptCall => ({
   ...call,
   words: call.words.map((word) => /^(\d+)\/\S+\/\S+$/.exec(word)?.[1] ?? word),

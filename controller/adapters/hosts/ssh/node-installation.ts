@@ -13,10 +13,10 @@ import { type Command, type Ran, SshSession } from './transport/ssh-session.ts';
 
 export interface Installation {
   readonly group: string;
-  /** The login that is made for the controller. */
+  /** The user that is created for the controller. */
   readonly user: string;
   readonly redisUnit: string;
-  /** Where Redis keeps its data: copies are made from there only. undefined: where it does so now. */
+  /** Redis's data directory, the only place that snapshots are copied from. undefined: its current one. */
   readonly dataFolder: string | undefined;
   readonly units: readonly string[];
   /** What else the controller may use there, as KIND=NAME (deploy/understudy-node-install). */
@@ -48,8 +48,8 @@ const connectMs = 10_000;
 const loader = 'n=$1; shift; S=$(head -c "$n") && exec sh -c "$S" understudy-node-install "$@"';
 
 /**
- * Runs deploy/understudy-node-install on a host, by a login that may do anything there; `controller`: whose key
- * the new login takes. `guard` comes last, once the login was tried; `undo` takes a new installation back. Safe to repeat. Throws UnderstudyError when something is amiss on this side.
+ * Runs deploy/understudy-node-install as `admin`, and authorizes the key of `controller`. `guard` comes last, once that key
+ * has been tested; `undo` rolls a new installation back. Safe to repeat. Throws UnderstudyError for a local problem.
  */
 export async function installNode(
   admin: SshLogin | AdminShell,
@@ -95,8 +95,8 @@ export async function installNode(
 }
 
 /**
- * Installs and tries the login; only then come the guards, without which programs start as before. What does not work is
- * taken back, unless it replaced an installation.
+ * Installs, tests the controller's login, and only then adds the guards, without which programs start as before. A failed
+ * installation is rolled back, unless it replaced an earlier one.
  */
 export async function installTried(
   admin: SshLogin | AdminShell,

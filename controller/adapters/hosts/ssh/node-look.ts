@@ -12,7 +12,7 @@ export interface NodeLook extends Omit<Extract<HostView, { state: 'answers' }>, 
   readonly uptime: number;
   /** The line of the start record, or `none`. Absent: the host has no start hook. */
   readonly startRecord?: string | undefined;
-  /** `terms`: the name of the terms that the watch there has. */
+  /** `terms`: the hash of the options that the node's watchdog runs with. */
   readonly lease: LeaseView & { readonly terms?: string };
 }
 
@@ -83,7 +83,7 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
   };
 }
 
-/** An older script lists no stops. While Redis is about to stop, the stop of the virtual IP is queued behind the handover. */
+/** An older script lists no stops. While Redis is about to stop, the virtual IP's stop is queued behind the handover. */
 function isQueuedStop(line: string, unit: string, facts: ReadonlyMap<string, string>): boolean {
   if (!line.startsWith('Job=')) return false;
   const stops = facts.get('queued-stops')?.split(' ');

@@ -19,7 +19,7 @@ export interface ScriptCall {
   readonly limitSeconds: number;
 }
 
-/** The script's text is in no argument and no environment: Linux limits each to 128 KiB, and other users can read arguments. */
+/** The script comes from stdin: Linux limits an argument or variable to 128 KiB, and other users can read arguments. */
 const loader = 'UNDERSTUDY_NODE_TEXT=$(head -c "$1") && shift && eval "$UNDERSTUDY_NODE_TEXT"';
 const limiter = 'exec "$(command -v gnutimeout || echo timeout)" -k 1 "$@"';
 
@@ -29,7 +29,7 @@ const assembled = new Map<string, Promise<string>>();
 /** A script of deploy that runs on a host: understudy-node does everything that is done there. */
 export class NodeScript {
   readonly text: string;
-  /** Another for every other text. */
+  /** A hash of the text. */
   readonly version: string;
 
   constructor(text: string) {
@@ -37,7 +37,7 @@ export class NodeScript {
     this.version = createHash('sha256').update(text).digest('hex').slice(0, 16);
   }
 
-  /** Throws UnderstudyError when the program is not installed whole. */
+  /** Throws UnderstudyError if a file of the script is missing from this package. */
   static async read(name = 'understudy-node'): Promise<NodeScript> {
     const file = shippedFile('deploy', name);
     const text = assembled.get(name) ?? assembleScript(file);

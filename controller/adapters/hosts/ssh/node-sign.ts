@@ -1,6 +1,6 @@
 import type { SignOfLife } from '../../../ports/sign-of-life.ts';
 
-/** Reads the answer of deploy/node/units/heartbeats.sh. Pages, and the scripts of earlier releases, give only an age. */
+/** Parses the output of deploy/node/units/heartbeats.sh. HTTP checks, and scripts of earlier releases, give only an age. */
 export function signInLines(lines: readonly string[]): SignOfLife {
   const answer = lines.join('\n');
   const [, stamp, now] = /^written (\d+) (\d+)$/m.exec(answer) ?? [];

@@ -13,42 +13,42 @@ import type { Unreached } from './transport/ssh-login.ts';
 
 export interface WitnessOptions {
   readonly script: NodeScript;
-  /** Name of the group: what the host keeps for it is kept under this name. */
+  /** Name of the group, under which the host stores the group's state. */
   readonly group: string;
   readonly units: readonly string[];
   /** The unit that runs Redis. */
   readonly redisUnit: string;
-  /** Without it no watch is armed on the node. */
+  /** Without it no watchdog is armed on the node. */
   readonly lease?: LeaseOptions;
-  /** A look ends after this (ms); absent: 1.4 s. One in a session of its own also gets the time that the host needs to start it. */
+  /** Probe timeout (ms); default 1.4 s. A probe in its own session also gets the time that the host needs to start it. */
   readonly lookMs?: number;
 }
 
 const usualLookMs = 1_400;
 const scriptSeconds = 2;
 
-/** A renewal that was asked for, and when: it lasts from then, not from when it gets there. */
+/** A requested lease renewal. It counts from `askedAt`, not from its arrival at the node. */
 interface Renewal {
   readonly terms: LeaseTerms;
   readonly askedAt: number;
   readonly lease: LeaseOptions;
 }
 
-/** Looks at a node by its script, and keeps the node's lease in the same breath. */
+/** Probes a node through its script, and renews the node's lease in the same call. */
 export class NodeWitness {
   readonly #commands: NodeCommands;
   readonly #options: WitnessOptions;
   readonly #refused = new RefusedUnits();
   readonly #onLook: (look: NodeLook | undefined) => void;
   readonly #time = new NodeTime();
-  /** The last reply said so. An older script refuses a hold on the write fence. */
+  /** From the last reply. An older script lacks this feature, and refuses a hold on the write fence. */
   #wakesFence = false;
-  /** The password is not part of the terms, so each controller arms once. The node restarts no watchdog for that. */
+  /** The options hash excludes the password, so each controller arms once. That does not restart the node's watchdog. */
   #isToldByUs = false;
   #arming: Promise<boolean> | undefined;
   /** An older script arms no watchdog without units. Each attempt would cost a session. */
   #needsUnits = false;
-  /** Units that can only be looked at there, as of the last look. */
+  /** Units that the script may report but not start or stop, as of the last probe. */
   #notSetUp: ReadonlySet<string> = new Set();
 
   constructor(commands: NodeCommands, options: WitnessOptions, onLook: (look: NodeLook | undefined) => void) {
@@ -57,12 +57,12 @@ export class NodeWitness {
     this.#options = options;
   }
 
-  /** Without those that the host's script would refuse to start and stop. */
+  /** The given units, without those that the host's script would refuse to start and stop. */
   setUp(units: readonly string[]): readonly string[] {
     return units.filter((name) => !this.#notSetUp.has(name));
   }
 
-  /** Never rejects; see `lookMs` for when it ends. */
+  /** Never rejects; see `lookMs` for the timeout. */
   async look(terms: LeaseTerms | undefined): Promise<HostView> {
     const deadline = this.#deadline().patient();
     const askedAt = performance.now();
@@ -89,21 +89,21 @@ export class NodeWitness {
     const order = leaseOrder(renewal.lease, watched, this.#options.script.version);
     if (lease.state === 'absent' || lease.terms !== order.terms || !this.#isToldByUs) {
       const isArmed = await this.#armBy(deadline, renewal, order);
-      // Until the next look tells of the new watch, it counts as one like the last; with other terms, as one of the slowest.
+      // Until a probe reports the new watchdog, assume it is like the last, or the slowest kind if the options changed.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
       const next = lease.terms === order.terms ? lease : slowest;
       return this.#view(first.look, isArmed ? { ...next, state: 'armed' } : next);
     }
     if (first.isRenewed || deadline.left === 0) return this.#view(first.look, lease);
-    // Nothing was known of the node's time until now.
+    // The first probe could not renew the lease, since the node's uptime was not known yet.
     const second = await this.#ask(renewal, deadline);
     const { look } = 'state' in second ? first : second;
     return this.#view(look, look.lease);
   }
 
   /**
-   * The node's uptime `seconds` from now and its boot id, as `UNTIL/BOOT`: an order that bears it is refused there
-   * afterwards. Looks first when the last look is too long ago; undefined when that brings nothing.
+   * The node's uptime `seconds` from now and its boot id, as `UNTIL/BOOT`. The node refuses a command that carries it once
+   * that time has passed. Probes first if the last probe is too old; undefined if that gives no usable uptime.
    */
   async until(seconds: number): Promise<string | undefined> {
     const from = performance.now();
@@ -158,7 +158,7 @@ export class NodeWitness {
   }
 
   /**
-   * Arming needs a session of its own, so it may outlast the look; a later look shows the result. That cannot
+   * Arming needs a session of its own, so it may outlast the probe; a later probe shows the result. That cannot
    * extend a lease, whose end is fixed in the node's time. One runs at a time.
    */
   async #armBy(deadline: Deadline, renewal: Renewal, order: LeaseOrder): Promise<boolean> {
@@ -169,7 +169,7 @@ export class NodeWitness {
     return deadline.race(this.#arming, false);
   }
 
-  /** Starts the node's watch, or tells it the present terms. */
+  /** Starts the node's watchdog, or sends it the current options. */
   async #arm({ terms, askedAt }: Renewal, order: LeaseOrder): Promise<boolean> {
     const time = this.#time.after(askedAt, terms.seconds);
     if (time === undefined) return false;
@@ -184,7 +184,7 @@ export class NodeWitness {
     return true;
   }
 
-  /** The group does without leases from now on: a watch that nobody renews would end its units. */
+  /** For a group that no longer uses leases: without renewals, the watchdog would stop its units. */
   async #disarm({ epoch }: LeaseTerms): Promise<boolean> {
     const call = { verb: 'disarm', words: [this.#options.group, String(epoch)], limitSeconds: scriptSeconds };
     const asked = await this.#commands.ask(call, this.#deadline());
@@ -202,7 +202,7 @@ export class NodeWitness {
   }
 }
 
-/** A reading of the node's own clock, its uptime, and when it was heard here (ms, performance.now). */
+/** A reading of the node's own clock, its uptime, and when it was received (ms, performance.now). */
 interface Reading {
   readonly bootId: string;
   readonly uptime: number;
@@ -210,14 +210,14 @@ interface Reading {
 }
 
 /**
- * A reply that took longer (ms) tells too little of the time at which it was given. No less than the limit of a probe: a
+ * The uptime in a reply that took longer (ms) is too imprecise to use. This must not be below the probe timeout, or a
  * slow host would answer every probe, and get no renewal.
  */
 const longestTripMs = usualLookMs;
 /** An older reading (ms) is not relied on: a machine that was suspended meanwhile has counted less. */
 const longestAgeMs = 5_000;
 
-/** Reckons in the uptime of a node, so that what is said of its future holds whenever it arrives there. */
+/** Converts deadlines to a node's uptime, so that a delay in transit cannot extend them. */
 class NodeTime {
   #reading: Reading | undefined;
 
@@ -228,7 +228,7 @@ class NodeTime {
 
   /**
    * The node's uptime that comes `seconds` after `from` (performance.now), with two decimals, never a later one:
-   * counted from when the reading was heard, which was after it was taken. undefined without a fresh reading.
+   * counted from when the reading was received, which was after it was taken. undefined without a fresh reading.
    */
   after(from: number, seconds: number): { readonly until: string; readonly bootId: string } | undefined {
     const reading = this.#reading;
@@ -238,10 +238,10 @@ class NodeTime {
   }
 }
 
-/** After this long (ms) they are asked for again: `node install` may have been run. */
+/** After this long (ms) refused units are probed again: `node install` may have been run. */
 const rememberedMs = 10_000;
 
-/** Units for which an installed script of an older version refuses a whole look: looks go on without them. */
+/** Units for which an older installed script refuses the whole probe. Later probes leave them out. */
 class RefusedUnits {
   readonly #names = new Set<string>();
   #since = 0;
@@ -270,7 +270,7 @@ function refusedAmong(asked: readonly string[], reply: ScriptReply): readonly st
   return reply.reason === 'NotAllowed' ? asked.filter((unit) => unit === name) : [];
 }
 
-/** A unit that could not be looked at. A timer may be running there, so it must not start anywhere else. */
+/** A unit that could not be probed. A timer may be running there, so it must not start anywhere else. */
 const refusedView = (name: string): UnitView => ({
   name,
   ...(isTimer(name) ? { state: 'running', needsNewerScript: true } : { state: 'unknownUnit' }),

@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 
 const longest = 300;
 
-/** A text that another machine wrote, as one line for a message: no colours or control characters, not endless. */
+/** Another machine's output as one line for a message: truncated, and without colours or control characters. */
 export function remoteText(text: string): string {
   const plain = stripVTControlCharacters(text)
     .replace(/\p{Cc}+/gu, ' ')
@@ -10,7 +10,7 @@ export function remoteText(text: string): string {
   return plain.length > longest ? `${plain.slice(0, longest)}…` : plain;
 }
 
-/** The last line that says something: programs put there why they gave up. */
+/** The last non-empty line, where programs usually print why they failed. */
 export function lastLine(text: string): string {
   const lines = text.split('\n').map(remoteText);
   return lines.findLast((line) => line !== '') ?? '';

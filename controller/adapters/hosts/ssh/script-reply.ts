@@ -7,10 +7,10 @@ import type { Ran } from './transport/ssh-session.ts';
 
 /** The first line of every reply of deploy/understudy-node, with the version of the protocol. */
 export const greeting = 'understudy-node 2';
-/** The version before. Its orders bear no time, so it carries out one that comes late. */
+/** The previous version. Its commands carry no deadline, so it also runs one that arrives late. */
 export const formerGreeting = 'understudy-node 1';
 
-/** The lines between the greeting and the verdict. */
+/** The lines between the greeting and the final status line. */
 export type ScriptReply = Reply<readonly string[]>;
 
 /**
@@ -21,7 +21,7 @@ export function scriptReply(ran: Ran): ScriptReply {
   if (ran.kind === 'lost') return unknown(ran.detail);
   if (ran.code !== 0) return unknown(failureOf(ran.code, ran.stderr));
   const lines = ran.stdout.split('\n');
-  // A verdict without its end of line may be half of one.
+  // A status line without its newline may be truncated.
   if (lines.pop() !== '') return unknown('its answer is cut off');
   const [first] = lines;
   const last = lines.length > 1 ? (lines.at(-1) ?? '') : '';

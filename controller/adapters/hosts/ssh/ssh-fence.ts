@@ -18,13 +18,13 @@ export interface SshFenceOptions {
   readonly powerOn?: readonly string[];
   /** Each call ends within this (ms). */
   readonly limitMs: number;
-  /** An order waits at most this long (ms) for the state before it. A later "on" still counts, and a later "off" tells nothing. */
+  /** A power-off waits at most this long (ms) for the prior state. A later "on" counts; a later "off" proves nothing. */
   readonly headStartMs?: number;
   /** Routine checks log in again after this long (ms), so that a revoked key is found. */
   readonly keepMs?: number;
 }
 
-/** What the confirming command reports. `unusable`: it failed. `silent`: it did not end, or was never sent. */
+/** What the confirming command reports. `unusable`: it failed. `silent`: it did not finish, or was never sent. */
 interface Answer {
   readonly state: 'off' | 'on' | 'unusable' | 'silent';
   readonly text: string;
@@ -41,7 +41,7 @@ interface Call {
 
 /** The connection of the routine checks. */
 interface Kept {
-  /** Absent: the host is not known to have room for another beside it. */
+  /** Absent: the host is not known to allow a second connection, so none is kept open. */
   session?: SshSession;
   readonly until: Deadline;
 }
@@ -56,7 +56,7 @@ const late: Ran = { kind: 'lost', detail: 'there was no answer in time' };
 
 /**
  * Powers a node off from another machine; it counts as off only when the confirming command says so. Only routine checks
- * share a connection. Every other call logs in anew, since a kept connection could be dead when the order is due.
+ * share a connection. Every other call logs in anew, since a kept connection could be dead when the command is due.
  */
 export class SshFence implements FencePort {
   readonly #options: SshFenceOptions;
@@ -88,7 +88,7 @@ export class SshFence implements FencePort {
       return unsent({ state: 'silent', detail: `${this.#name}: the order could not be sent in time.` });
     }
     const wasOff = before === 'off';
-    // The order goes to a machine that is off too, since the command may also keep a cluster manager from restarting it.
+    // The command is sent even if the machine is off, since it may also keep a cluster manager from restarting it.
     const started = Promise.withResolvers<boolean>();
     // A host that is slow to open the channel would otherwise get the command late.
     void sending.race(started.promise, false).then((isInTime) => isInTime || session.close());
@@ -163,7 +163,7 @@ export class SshFence implements FencePort {
     return outcome;
   }
 
-  /** A kept connection must leave room for the login of an order. `hasRoom`: two have just been open at once. */
+  /** A kept connection must leave room for the login of a power-off. `hasRoom`: two have just been open at once. */
   async #keep(session: SshSession, hasRoom: boolean): Promise<void> {
     const { limitMs, keepMs = defaultKeepMs } = this.#options;
     const kept: Kept = { until: new Deadline(keepMs) };
@@ -175,7 +175,7 @@ export class SshFence implements FencePort {
     else second.close();
   }
 
-  /** A command that fails is not the end: the node may be off already, and the confirmation tells. */
+  /** The confirmation decides even if the power-off command failed, since the node may be off already. */
   async #conclude(call: Call, ordered: Ran): Promise<Outcome> {
     const { command, limitMs } = this.#options;
     const hasFailed = isFailure(ordered);
@@ -190,7 +190,7 @@ export class SshFence implements FencePort {
     return refused(answer.state === 'on' ? 'FenceNotConfirmed' : 'FenceUnusable', message);
   }
 
-  /** Asks until the node is off. Resolves with the last answer, which weighs more than a silence after it. */
+  /** Polls until the node is off. Resolves with the last answer, which a later timeout does not replace. */
   async #poll(call: Call, goesOn: (last: Answer | undefined) => boolean): Promise<Answer | undefined> {
     let last: Answer | undefined;
     while (call.deadline.left > 1 && !call.isOver && !this.#isClosed && goesOn(last)) {

@@ -51,7 +51,7 @@ interface SavedPassword {
   readonly password?: Secret | undefined;
 }
 
-/** How long (s) the host may take; units have their own time to stop, and another order may have to end before. */
+/** Time limits (s) on the host. Units have their own stop timeout, and another command may have to finish first. */
 const limits = {
   order: 15,
   copy: 600,
@@ -64,12 +64,12 @@ const limits = {
   rehearsal: 20,
 } as const;
 /**
- * An order that has not begun there after so long (s) is refused by the node: its controller may have been stopped
- * and been followed by another. Less than what a leader's lease has left when it sends one, so it does not grow with
+ * The node refuses a command that has not begun within this time (s), since another controller may have replaced its
+ * sender. It must be less than what a leader's lease has left when the command is sent, so it does not grow with
  * the round trip.
  */
 const orderSeconds = 3;
-/** What the way there and back may take (ms) beyond that. */
+/** Network allowance (ms), added to each of `limits`. */
 const wayMs = 2_500;
 
 /** A machine with systemd, reached by SSH; everything there is done by deploy/understudy-node. */
@@ -108,7 +108,7 @@ export class SshHost implements Required<HostPort> {
 
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
     const begun = await this.#overUnits('begin-stop', this.#witness.setUp([...new Set(units)]), epoch);
-    // An older script there does not know the order.
+    // An older script does not know this command.
     const isOlder = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
     return isOlder ? this.stopUnits(units, epoch) : begun;
   }
@@ -125,7 +125,7 @@ export class SshHost implements Required<HostPort> {
       return refused('PreserveImpossible', `${path}: letters, digits and . _ / @ + - only can be copied.`);
     const words = [String(Math.max(keep, 1)), path];
     const begun = await this.#order('copy', epoch, [...words, replicationId, String(offset)], limits.order);
-    // An older script on the node knows three words, and answers when the copy is made.
+    // An older script accepts no replication ID or offset, and answers only when the copy is complete.
     const isOlder = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
     const reply = isOlder ? await this.#order('copy', epoch, words, limits.copy) : begun;
     if (reply.kind !== 'done') return reply;
@@ -190,7 +190,7 @@ export class SshHost implements Required<HostPort> {
     return asked.reason === 'InvalidArgument' ? refused('NotSupported', asked.message) : asked;
   }
 
-  /** An installed script of an older version refuses the verb: then it is not known. */
+  /** undefined also with an older installed script, which refuses the verb. */
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
     if (!isPlainPath(configFile)) return undefined;
     const words = [this.#options.group, configFile];
@@ -243,7 +243,7 @@ export class SshHost implements Required<HostPort> {
     return this.#ask('save-password', [name, String(port)], limits.order, input);
   }
 
-  /** Called when the held connection ends: what the host does by itself it tells only when it is asked. */
+  /** Calls the listener only when the connection is lost. The host pushes no events; probes show other changes. */
   onChange(listener: () => void): void {
     this.#connection.onLost(listener);
   }
@@ -292,7 +292,7 @@ export class SshHost implements Required<HostPort> {
     if ('state' in asked)
       return asked.state === 'unusable' ? refused('HostUnusable', asked.detail) : unknown(asked.detail);
     const { reply } = asked;
-    // Not done, and no refusal of what was asked either: whoever still wants it looks again.
+    // The command only arrived too late, which is no refusal of the action itself. The caller can probe again and retry.
     if (reply.kind === 'refused' && reply.reason === 'TooLate') return unknown(`${name}: ${reply.message}`);
     return reply.kind === 'done' ? reply : { ...reply, message: `${name}: ${reply.message}` };
   }

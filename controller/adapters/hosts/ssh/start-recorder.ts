@@ -55,7 +55,7 @@ export class StartRecorder implements StartHook {
   async save(record: StartRecord, epoch: number): Promise<Outcome | 'no hook'> {
     if (this.#isAnswering === undefined) await this.#host.probe();
     if (!this.#mayHaveHook) return 'no hook';
-    // A change of primary does not wait for a host that is known to be away.
+    // A change of primary does not wait for a host that is known to be unreachable.
     if (!this.#isAnswering) return unknown('its host does not answer over SSH.');
     while (this.#sending !== undefined) await this.#sending;
     this.#sending = this.#store(record, epoch).finally(() => {
@@ -64,7 +64,7 @@ export class StartRecorder implements StartHook {
     return this.#sending;
   }
 
-  /** For what has changed without an action. A Redis that the controller has never changed gets no record. */
+  /** Saves changes that no action has recorded. A Redis that the controller has never changed gets no record. */
   async keepCurrent(record: StartRecord, epoch: number): Promise<void> {
     if (this.#reported === undefined || (this.#reported === none && record.user === undefined)) return;
     if (this.#sending !== undefined || performance.now() - this.#failedAt < retryMs) return;

@@ -7,7 +7,7 @@ export function assignmentIn(text = ''): Extract<HostView, { state: 'answers' }>
   return role === 'primary' || role === 'standby' ? { role, epoch: Number(epoch) } : undefined;
 }
 
-/** An entry refers to the one before it, so a damaged entry takes all earlier ones with it. */
+/** An entry refers to the one before it, so a damaged entry is dropped together with all earlier ones. */
 export function journalIn(text: string | undefined): Journal | undefined {
   const entries = text?.split(',').map(entryOf);
   return entries?.slice(entries.lastIndexOf(undefined) + 1).filter((entry) => entry !== undefined);

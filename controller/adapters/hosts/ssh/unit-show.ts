@@ -3,7 +3,7 @@ import { mayRun } from '../../../../reconcilers/fencing/units-set-up.ts';
 import { splitAt } from '../../../ports/files/split-at.ts';
 import { parseTimeSpan } from '../../time/time-span.ts';
 
-/** ActiveState of systemd (org.freedesktop.systemd1.Unit); what it may be in later versions counts as unsettled. */
+/** systemd's ActiveState (org.freedesktop.systemd1.Unit). An unknown value from a later version counts as `stopping`. */
 const states: Readonly<Record<string, UnitState>> = {
   active: 'running',
   reloading: 'running',
@@ -24,8 +24,8 @@ const defaultStopSeconds = 90;
 const absent = new Set(['not-found', 'masked', 'bad-setting', 'error', 'stub']);
 
 /**
- * The view of a unit from the `Key=Value` lines of `systemctl show`. `name` is what we call it: Id is another
- * for an alias. `uptime`: seconds since boot at that moment. undefined when the lines are no such thing.
+ * The view of a unit from the `Key=Value` lines of `systemctl show`. `name` is passed in because Id differs from it
+ * for an alias. `uptime`: seconds since boot at that moment. undefined if parsing fails.
  */
 export function unitView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
   const values = new Map(lines.map((line) => splitAt(line, '=')));
@@ -49,26 +49,26 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
   if (isDown && !left && absent.has(load))
     return { ...common, state: 'unknownUnit', result: load === 'not-found' ? 'success' : load };
   const view = { ...common, state: left ? 'stopping' : running, result: values.get('Result') ?? 'success' };
-  // An older script lacks this line, and would start the program beside them.
+  // An older script lacks this line, and would start the program beside the leftover processes.
   if (left && values.has('Leftovers')) return { ...view, endedAs: running };
   if (active !== 'deactivating') return view;
   return { ...view, stopSeconds: parseTimeSpan(values.get('TimeoutStopUSec') ?? '') ?? defaultStopSeconds };
 }
 
-/** The `Last…` lines are the record of deploy/node/units/exits.sh. Without it, systemd knows a run only until the next begins. */
+/** The `Last…` lines come from deploy/node/units/exits.sh. systemd itself remembers a run only until the next begins. */
 function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastExit'> {
   const recorded = values.get('LastResult');
   const prefix = recorded === undefined ? '' : 'Last';
   const start = count(values.get(`${prefix}ExecMainStartTimestampMonotonic`)) ?? 0;
   const exit = count(values.get(`${prefix}ExecMainExitTimestampMonotonic`)) ?? 0;
   const ran = start > 0 && exit >= start ? { ranSeconds: (exit - start) / 1e6 } : undefined;
-  // A stop by a person is a job.
+  // A manual stop has a systemd job, and the program's own exit has none.
   if (recorded !== undefined)
     return { lastExit: { result: recorded, ...ran, isOwn: (count(values.get('LastJob')) ?? 0) === 0 } };
   return ran === undefined ? {} : { lastExit: { result: values.get('Result') ?? 'success', ...ran } };
 }
 
-/** An older script on the node does not tell the type. With RemainAfterExit= a oneshot counts as running until it is stopped. */
+/** An older script does not report the type. With RemainAfterExit= a oneshot counts as running until it is stopped. */
 function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'tellsReady' | 'runsOnce'> {
   const type = values.get('Type');
   if (type === 'notify' || type === 'notify-reload') return { tellsReady: true };
@@ -90,8 +90,8 @@ function count(value: string | undefined): number | undefined {
 }
 
 /**
- * Microseconds since boot, 0 if it never ran. In a container whose uptime is its own (lxcfs) the two
- * do not compare, and the end seems to lie ahead: then nothing is told rather than something wrong.
+ * systemd's timestamps are microseconds since boot, 0 if the unit never ran. In a container with its own uptime (lxcfs)
+ * they can seem to lie in the future. Then no age is reported, rather than a wrong one.
  */
 function ageOf(
   values: ReadonlyMap<string, string>,

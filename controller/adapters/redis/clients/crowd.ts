@@ -32,7 +32,7 @@ function isOccasional(line: ClientLine): boolean {
 }
 
 /**
- * Tells the active clients of a primary from the idle ones, so that closing those need not delay the promotion
+ * Separates a primary's active clients from the idle ones, so that closing the idle ones need not delay the promotion
  * (docs/design/switchover.md#many-clients). It serves one handover.
  */
 export class Crowd {

@@ -26,7 +26,7 @@ interface Server {
  * REPLICAOF answers every blocked client with UNBLOCKED, on which a Celery worker exits for good. So the clients that may be
  * blocked are disconnected first, in the same write. Subscribers follow after the promotion, when no write waits for them.
  *
- * While a child process holds their sockets, killed clients would wait in silence until it exits. So they stay connected,
+ * While a child process holds their sockets, killed clients would hang until it exits. So they stay connected,
  * get UNBLOCKED or READONLY at once, and are disconnected afterwards.
  */
 export class Demotion {
@@ -121,7 +121,7 @@ export class Demotion {
     return { kind: 'done', ...(this.#isReplica && subscribers > 0 && { detail: { subscribers } }) };
   }
 
-  /** After another controller's demotion it has no claim: at worst, clients reconnect to a node that has just been promoted. */
+  /** After another controller's demotion it runs unclaimed: at worst, clients reconnect to a node that was just promoted. */
   async dropLateClients(seconds?: number): Promise<Outcome> {
     if (this.#isChecking || this.#areSocketsHeld || !this.#isReplica)
       return unknown('The clients cannot be checked yet.');
@@ -136,7 +136,7 @@ export class Demotion {
     return { kind: 'done' };
   }
 
-  /** 0.4.0 left them there. They connected before that change ended, and a client that chose the replica did so afterwards. */
+  /** 0.4.0 left subscribers on a demoted node. They connected before that change ended, unlike deliberate ones. */
   async #dropOldSubscribers(seconds: number): Promise<void> {
     const late = this.#late;
     const answers = await this.#server.list([listSubscribers], longListMs);

@@ -12,7 +12,7 @@ const sweepsMs = [2_000, 10_000];
 const restPerClientMs = 10;
 /** The pauses (ms) between the disconnects for refused writes. A writer that outlasts them has chosen this node. */
 const pausesMs = [1_000, 2_000, 4_000, 8_000, 16_000, 32_000];
-/** So has one that first writes this long (ms) after the demotion. */
+/** A client that first writes this long (ms) after the demotion has also chosen this node. */
 const longestMs = 900_000;
 
 /** A node that cannot save reports that first. */
@@ -26,7 +26,7 @@ const isPublisher = (line: ClientLine): boolean =>
   /^s?publish$/.test(fieldOf(line, 'cmd')) && !hasFlag(line, /[MS]/);
 
 /**
- * Clients that lack the news come back to a demoted primary. Many writers stay there despite READONLY, and publishers and
+ * Clients with a stale address come back to a demoted primary. Many writers stay there despite READONLY, and publishers and
  * subscribers get no error at all. Times are in ms.
  */
 export class LateClients {

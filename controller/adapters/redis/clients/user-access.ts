@@ -7,7 +7,7 @@ import { UserList, usersIn } from '../probe/user-list.ts';
 
 /** A pass waits at most this long (ms) for a list of the clients. */
 const listMs = 2_000;
-/** A long list that refuses a move counts this long (ms) for each client. That caps the traffic while the request stands. */
+/** A long list that blocks a switchover is reused this long (ms) per client. That caps the traffic of a pending request. */
 const restPerClientMs = 3;
 /** The same (ms) for a list that did not arrive in time. */
 const restAfterTimeoutMs = 30_000;

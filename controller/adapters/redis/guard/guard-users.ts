@@ -69,7 +69,7 @@ export const switchUser = (node: string, state: 'on' | 'off'): Command => [
 export const permissionTrial: Command = ['acl', 'SETUSER', 'understudy trial'];
 
 /**
- * The login that replicas use at their primary (redis.conf: masterauth, masteruser): the group's password, with its user or a guard user.
+ * The credentials that replicas use (masterauth, masteruser): the group's password, with its user or a guard user.
  * The values never leave this object. Callers learn only whether a node has the right ones.
  */
 export class ReplicationLogin {

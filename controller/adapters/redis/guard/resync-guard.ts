@@ -34,7 +34,7 @@ const outcomeOf = (reply: Reply<readonly Answer[]>): Outcome =>
 
 type Step = (state: GuardState, run: Pipeline, hasAclFile: boolean, link?: Answer) => Promise<Outcome>;
 
-/** Changes the resync guard of one server. Every save of its ACL users goes through here, so that no admission reaches the disk. */
+/** Changes a server's resync guard. Every save of its ACL users goes through here, so no admission reaches the disk. */
 export class ResyncGuard {
   readonly #probe: GuardProbe;
   readonly #open: () => Promise<Reply<Pipeline>>;

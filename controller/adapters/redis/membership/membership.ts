@@ -77,7 +77,7 @@ export class Membership {
   }
 
   /**
-   * Without a record, nothing tells whose an earlier address was. A marked replica can only have followed a node. A node with
+   * Without a record, an earlier address has no known owner. A marked replica's primary must have been a node. A node with
    * an IP address in the spec has had no other, unless the group has taken a mark that was made for other addresses.
    */
   namedWithoutRecord(replica: string, source: Endpoint): Endpoint | undefined {

@@ -10,7 +10,7 @@ import {
   viewOfInfo,
 } from './info.ts';
 
-/** The fields outside the sections that are asked for. They hardly change while a server runs, or matter little for seconds. */
+/** Fields reused from the last full probe. They hardly change while a server runs, or may safely be a few seconds old. */
 const recalled: readonly InfoField[] = [
   'redis_version',
   'valkey_version',
@@ -28,7 +28,7 @@ const recalled: readonly InfoField[] = [
 /** Long texts that a view keeps, and that rarely change. */
 const lasting: readonly InfoField[] = ['master_replid', 'master_replid2', 'master_host'];
 
-/** What a complete look has found. */
+/** The result of a full probe. */
 interface Known {
   /** The connection, which ends with the server's process. */
   readonly over: object;
@@ -37,7 +37,7 @@ interface Known {
 }
 
 /**
- * A look at a server that was asked everything a moment ago: the settings and the like are recalled.
+ * A cheap probe that asks only for a few INFO sections, and reuses settings and the like from a recent full probe.
  */
 export class BriefLook {
   /** Only `stats` shows that a replica has dropped writes, which any probe may be the last to see. */
@@ -57,7 +57,7 @@ export class BriefLook {
     return this.#known?.over === connection;
   }
 
-  /** undefined: something is not as it was, so the server must be asked everything. */
+  /** undefined: something has changed, so a full probe is needed. */
   view(answer: Answer | undefined): RedisView | undefined {
     const known = this.#known;
     if (known === undefined || answer === undefined) return undefined;
@@ -81,8 +81,8 @@ export class BriefLook {
 const onlyIfRefusing = 'min_slaves_good_slaves';
 
 /**
- * Whether the role is the same, the replica's link is up, and the server still refuses writes without a replica, or still does
- * not: a failover relies on that.
+ * Whether the role is the same, the replica's link is up, and the write fence is still on, or still
+ * off: a failover relies on that.
  */
 function isAsKnown(now: InfoFields, before: InfoFields): boolean {
   const role = now.get('role');

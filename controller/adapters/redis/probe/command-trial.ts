@@ -14,9 +14,9 @@ const trials: readonly (readonly [command: string, trial: Command])[] = [
   ['replconf', ['replconf', 'no-value']],
 ];
 
-/** While a right is missing, only one look in this many asks again: each refusal adds an entry to the server's ACL LOG. */
+/** While a right is missing, only one probe in this many asks again: each refusal adds an entry to the server's ACL LOG. */
 const looksBetween = 30;
-/** The same for a user who may not list the users, and so cannot see its rules change. Each trial counts in INFO errorstats. */
+/** The same for a user who may not list users, and so cannot see its rules change. Each trial counts in INFO errorstats. */
 const looksBetweenBlind = 600;
 
 /** Whether the server would accept the commands of a failover. Asked for each connection, and when its ACL has changed. */
@@ -38,7 +38,7 @@ export class CommandTrial {
     };
   }
 
-  /** Call this exactly once for each look, since it counts the looks. `acl` is `UserList.known`, compared by identity. */
+  /** Call this exactly once for each probe, since it counts them. `acl` is `UserList.known`, compared by identity. */
   isDue(connection: object, acl: object | undefined): boolean {
     if (this.#settledOver !== connection || this.#acl !== acl) return true;
     if (this.#denied.length === 0 && acl !== undefined) return false;
@@ -49,7 +49,7 @@ export class CommandTrial {
   /** The answers to `questions`, in their order. */
   take(connection: object, acl: object | undefined, answers: readonly (Answer | undefined)[]): void {
     const errors = answers.map(errorOf);
-    // LOADING, BUSY: the server has not looked at the command yet.
+    // LOADING, BUSY: the server has not checked the command yet.
     if (!errors.every((error) => /^(ERR|NOPERM)\b/.test(error))) return;
     const commandsWith = (words: RegExp) =>
       trials.flatMap(([command], at) => (words.test(errors[at] ?? '') ? [command] : []));

@@ -200,7 +200,7 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   return Object.assign(data, version(info), history(info), appendOnlyFile(info));
 }
 
-/** The time is in whole seconds, and begins with the start. The count rises when a save begins, and Redis 6.2 has none. */
+/** Changes with each save. The time has whole seconds and is set at start; the count (not in 6.2) rises as one begins. */
 function lastSaveIn(info: InfoFields): number | undefined {
   const saves = natural(info, 'rdb_saves') ?? 0;
   if (saves === 0 && natural(info, 'rdb_last_bgsave_time_sec') === undefined) return undefined;
@@ -318,7 +318,7 @@ export function historyOfInfo(info: InfoFields): History | undefined {
   return position && historyOf({ ...position, ...history(info) });
 }
 
-/** `master_replid2` is all zeros, and `second_repl_offset` -1, when there is no earlier history. */
+/** `master_replid2` is all zeros, and `second_repl_offset` -1, when there is no previous replication ID. */
 function history(info: InfoFields): { previousReplicationId?: string; previousEndOffset?: number } {
   const previousReplicationId = info.get('master_replid2');
   const previousEndOffset = natural(info, 'second_repl_offset');

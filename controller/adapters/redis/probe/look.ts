@@ -15,7 +15,7 @@ import { StopSign } from './stop-sign.ts';
 import { UnappendedWrites } from './unappended-writes.ts';
 import { UserList } from './user-list.ts';
 
-/** Sentinels that watch a Redis subscribe to this channel on it (sentinel.c, SENTINEL_HELLO_CHANNEL). */
+/** Sentinels that monitor a Redis subscribe to this channel on it (sentinel.c, SENTINEL_HELLO_CHANNEL). */
 const sentinelChannel = '__sentinel__:hello';
 /** A hook subscribes to this one before it lets Redis stop (docs/statefulset.md). */
 const stoppingChannel = '__understudy__:stopping';
@@ -35,7 +35,7 @@ const sections = [
   'keyspace',
 ];
 
-/** Settings that every look reads besides the managed ones. */
+/** Settings that every full probe reads besides the managed ones. */
 const ownSettings = [
   'replica-priority',
   'replica-announced',
@@ -47,7 +47,7 @@ const ownSettings = [
   'aclfile',
 ];
 
-/** Optional questions: not every look asks them, or the user may lack the right. A refusal does not mean that the node is ill. */
+/** Optional commands: not every probe sends them, or the user may lack the right. A refusal is no fault of the node. */
 const asides: ReadonlySet<Command> = new Set([
   UserList.question,
   CommandCount.question,
@@ -58,7 +58,7 @@ const asides: ReadonlySet<Command> = new Set([
 
 const briefOnly: readonly Command[] = [BriefLook.question];
 
-/** What else is known of a look when its answers are read. */
+/** What `view` needs besides the answers of the probe. */
 interface LookTerms {
   readonly passwordAsked: boolean;
   readonly certificate?: RedisData['certificate'];
@@ -74,7 +74,7 @@ interface ShownSettings {
   readonly config: Readonly<Record<string, string>>;
 }
 
-/** The questions of one look, sent in one round trip, and the view that the answers give. */
+/** The commands of one probe, sent in one round trip, and the view that the answers give. */
 export class Look {
   readonly #settings: readonly string[];
   readonly #managed: ReadonlySet<string>;
@@ -88,7 +88,7 @@ export class Look {
   readonly #unappended = new UnappendedWrites();
   readonly #guard: GuardProbe | undefined;
   readonly #isRotating: boolean;
-  /** How often we have changed something there. */
+  /** How often we have changed something on the server. */
   #changes = 0;
   /** The connection whose server is known to accept several names in one command. */
   #terseOver: object | undefined;
@@ -110,8 +110,8 @@ export class Look {
   }
 
   /**
-   * Servers before 7.0 accept only one name in INFO and CONFIG GET. The first look over a connection finds that out.
-   * `mayRecall`: what rarely changes may be from one of the last looks.
+   * Servers before 7.0 accept only one name in INFO and CONFIG GET. The first probe over a connection finds that out.
+   * `mayRecall`: values that rarely change may be reused from a recent probe.
    */
   commands(connection: object, mayRecall = false): readonly Command[] {
     const optional = [
@@ -126,24 +126,24 @@ export class Look {
     return [...optional, ...guard, ...(this.#terseOver === connection ? this.#terse : this.#plain)];
   }
 
-  /** The view that the answer to a brief look gives, once settled. undefined: the server must be asked everything. */
+  /** The view from a brief probe's answer, as returned by `settle`. undefined: a full probe is needed. */
   recalled([answer]: readonly Answer[]): RedisView | undefined {
     const view = this.#brief.view(answer);
     if (view?.state !== 'answers') this.#brief.forget();
     return view;
   }
 
-  /** How often we have changed something there. An answer that was asked for before such a change is not remembered. */
+  /** How often we have changed something on the server. An answer that was requested before a change is not cached. */
   get changes(): number {
     return this.#changes;
   }
 
-  /** As of the last complete look. */
+  /** As of the last full probe. */
   get masterauth(): string | undefined {
     return this.#shown?.shown.get('masterauth');
   }
 
-  /** We are about to change something there. */
+  /** Drops the cached answers, since we are about to change something on the server. */
   changing(): void {
     this.#changes += 1;
     this.#guard?.forget();
@@ -166,13 +166,13 @@ export class Look {
     return own;
   }
 
-  /** The view that the answers to the `commands` give, once settled. */
+  /** The view from a full probe's answers, as returned by `settle`. */
   view(
     answers: readonly Answer[],
     login: ReplicationLogin | undefined,
     { passwordAsked, password, certificate, changes = this.#changes }: LookTerms,
   ): RedisView {
-    // The last answer is about the password. A refusal there does not mean that the node is ill.
+    // The last answer is about the password. A refusal there does not mean that the node is unhealthy.
     const own = passwordAsked ? answers.slice(0, -1) : answers;
     const fault = own.find((answer) => 'error' in answer);
     this.#brief.forget();

@@ -4,12 +4,12 @@ import type { AclUser, AclUsers, Rights } from '../../../../reconcilers/facts/cl
 import { type Answer, type Command, list } from '../answers.ts';
 import { impliedRules, isGuardUser } from '../guard/guard-users.ts';
 
-/** Users change rarely, so only one look in this many asks for them, unless the resync guard has read them meanwhile. */
+/** Users change rarely, so only one probe in this many asks for them, unless the resync guard has read them meanwhile. */
 const looksBetween = 30;
-/** After a refusal the list is not asked for during an hour of looks: each refusal adds an entry to the server's ACL LOG. */
+/** After a refusal the list is skipped for an hour of probes: each refusal adds an entry to the server's ACL LOG. */
 const looksAfterRefusal = 3600;
 
-/** The ACL users of a server. Some of the looks update the list. */
+/** The ACL users of a server. Some of the probes update the list. */
 export class UserList {
   static readonly question: Command = ['acl', 'LIST'];
 
@@ -22,7 +22,7 @@ export class UserList {
     return this.#known;
   }
 
-  /** Call this exactly once for each look, since it counts the looks. */
+  /** Call this exactly once for each probe, since it counts them. */
   isDue(): boolean {
     this.#looksLeft -= 1;
     return this.#looksLeft < 0;

@@ -85,7 +85,7 @@ export class WriteTrial {
     if (generation !== this.#generation) return;
     this.#fence = fence;
     this.#unanswered = result === 'late' ? this.#unanswered + 1 : 0;
-    // A timeout closes the connection. So before the second one the server has answered a login: the network is not at fault.
+    // A timeout closes the connection, so the server answered a login before the second one: the network is not at fault.
     if (result === 'late') this.#block = this.#unanswered > 1 ? 'pause' : undefined;
     else this.#block = result;
   }

@@ -9,7 +9,7 @@ const silenceMs = 60_000;
 const longestLine = 65_536;
 const [dollar, star, carriageReturn, lineFeed] = [36, 42, 13, 10];
 
-/** A pipeline for millions of keys. ioredis spends more CPU on each command's object, promise and timer than all else here. */
+/** A pipeline for millions of keys. ioredis's object, promise and timer per command cost more CPU than all else here. */
 export class BulkConnection implements BulkClient {
   readonly #socket: Socket;
   readonly #chunks: AsyncIterator<Buffer>;

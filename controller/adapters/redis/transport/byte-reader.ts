@@ -1,7 +1,7 @@
-/** No line that we wait for is nearly as long: somebody sends without end. */
+/** Far above any expected line. It bounds the memory for a peer that never sends a newline. */
 const longestLine = 1_048_576;
 
-/** Reads a stream line by line, and then as it comes. */
+/** Reads a stream as lines or as raw chunks. */
 export class ByteReader {
   readonly #source: AsyncIterator<Buffer>;
   #left: Buffer = Buffer.alloc(0);

@@ -21,7 +21,7 @@ export function viewOfConnectError(error: unknown, chain: () => readonly Validit
   const code = codeOf(error);
   if (code === 'ECONNREFUSED') return { state: 'refused' };
   if (code !== undefined && unanswered.has(code)) return { state: 'silent' };
-  // With Docker's DNS and mDNS, a machine's name disappears when the machine stops. So this counts as silence.
+  // With Docker's DNS and mDNS, a machine's name disappears when the machine stops. So it counts as unreachable.
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
     return { state: 'silent', detail: `its host name does not resolve (${code})`, isUnresolved: true };
   const remedy = (code === 'CERT_HAS_EXPIRED' ? expiryIn(chain()) : undefined) ?? tlsFault(code, error);

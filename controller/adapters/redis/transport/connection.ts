@@ -22,7 +22,7 @@ export interface ClientIdentity {
 export interface ConnectionTerms extends RedisNodeOptions {
   /** Made from `tls` by tlsTerms. Absent: without TLS. */
   readonly secure?: ConnectionOptions;
-  /** Is told how long each handshake and reply took. */
+  /** Records how long each handshake and reply took. */
   readonly roundTrip: RoundTrip;
 }
 
@@ -158,7 +158,7 @@ export class Connection implements Wire {
     return promise;
   }
 
-  /** Like ioredis's pipeline, but without its support for clusters, transactions and scripts, which would slow every look. */
+  /** Like ioredis's pipeline, but without support for clusters, transactions and scripts, which would slow every probe. */
   #send(commands: readonly Command[]): Promise<readonly Result[]> {
     let request = '';
     const gathered = {
@@ -180,7 +180,7 @@ export class Connection implements Wire {
     return Promise.all(results);
   }
 
-  /** Ends it now. ioredis's own disconnect() says goodbye first and waits 2 s for a peer that may be hung. */
+  /** Closes it now. ioredis's own disconnect() closes gracefully, and waits 2 s for a peer that may be hung. */
   close(): void {
     this.#onLost = undefined;
     this.#tcp.reset();
@@ -266,7 +266,7 @@ export class Connection implements Wire {
       if (error === null) answers.push({ value });
       // The error object contains the command, which may include a password, so only its text is passed on.
       else if (error.name === 'ReplyError') answers.push({ error: this.#redacted(error.message) });
-      // ioredis's decoder gives its error no name, so the message has to tell.
+      // ioredis's decoder gives its error no name, so only the message identifies it.
       else return { kind: error.message.startsWith('Unknown RESP type') ? 'garbled' : 'lost' };
     }
     return { kind: 'answered', answers };
@@ -297,7 +297,7 @@ export const garbledView: NoAnswer = {
   connection: 'failed',
 };
 
-/** The node itself may be anywhere, and in any state. */
+/** Another server has the node's address. The node counts as unreachable, since it may be anywhere, and in any state. */
 export function foreignView({ masterauth }: Credentials): NoAnswer {
   const mark = markIn(masterauth);
   const view = { state: 'silent', detail: 'another server has its address', isForeign: true } as const;

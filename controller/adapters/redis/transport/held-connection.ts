@@ -83,7 +83,7 @@ export class HeldConnection {
     return mostUrgent(known.chain, Date.now());
   }
 
-  /** Without a connection, they are dropped. */
+  /** Appends the commands to the next request. Without a connection, they are dropped. */
   sendBehindNext(commands: readonly Command[]): void {
     if (this.#current !== undefined) this.#current.trailing = commands;
   }
@@ -102,7 +102,7 @@ export class HeldConnection {
       this.#certificates = { presented };
   }
 
-  /** Silence, or a name that has vanished, does not give the node its address back. */
+  /** An address at which a foreign server answered stays foreign while it is unreachable or its name does not resolve. */
   #stillForeign(opened: Exclude<Opened, { kind: 'closed' }>): Exclude<Opened, { kind: 'closed' }> {
     if (opened.kind !== 'none' || opened.view.state !== 'silent') this.#foreign = undefined;
     else if (opened.view.isForeign === true) this.#foreign = opened;
@@ -129,7 +129,7 @@ export class HeldConnection {
     return opened;
   }
 
-  /** Gives up a server that only its name vouched for, if that name leads elsewhere after all. */
+  /** Disconnects from a server that only its host name identified, if that name later resolves to another address. */
   async #leaveIfMoved(connection: Connection): Promise<void> {
     const [{ host, membership }, ip] = [this.#terms, connection.resolvedIp];
     for (const seconds of ip === undefined ? [] : recheckSeconds) {
@@ -142,7 +142,7 @@ export class HeldConnection {
     }
   }
 
-  /** With this group's mark, the server would be foreign to its own. */
+  /** With this group's mark, the server would be rejected as foreign by the group that it belongs to. */
   async #removeOwnMark(connection: Connection): Promise<void> {
     const { membership, triesWrites: isController } = this.#terms;
     const reply = await connection.run([['config', 'GET', 'masterauth']], defaultTimeoutMs);

@@ -39,7 +39,7 @@ export class HostNames {
 
   readonly lookup: LookupFunction = lookupWith((host) => this.addressesOf(host));
 
-  /** An address from the record, for a process that starts while the name server is silent. */
+  /** Seeds the cache with an address from status, for a process that starts while the name server is unreachable. */
   assume(host: string, address: string | undefined): void {
     if (address !== undefined) this.#nameOf(host).last ??= [{ address, family: isIP(address) }];
   }

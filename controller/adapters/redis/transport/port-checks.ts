@@ -31,7 +31,7 @@ export function fastestPingMs({ host, port }: Endpoint): Promise<number | undefi
 }
 
 /**
- * Whether a server speaks Redis's protocol without TLS. Such a server stays silent when a client starts TLS, just like a
+ * Whether a server speaks Redis's protocol without TLS. Such a server does not respond when a client starts TLS, just like a
  * server that hangs. Only this check tells the two apart. It ends with the signal at the latest.
  */
 export function answersPlainly({ host, port }: Endpoint, signal: AbortSignal): Promise<boolean> {

@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { ByteReader } from './byte-reader.ts';
 
-/** More than any question to a Sentinel has: somebody speaks another protocol. */
+/** More arguments than any Sentinel command has. A client that exceeds this speaks another protocol. */
 const mostWords = 64;
 const longestWord = 4_096;
 /** Bounds the memory that a connection can hold with an unfinished request. */
@@ -13,7 +13,7 @@ const sizeIn = (line: string, sign: string, most: number): number => {
   throw new Error(`Protocol error: ${JSON.stringify(line.slice(0, 32))}`);
 };
 
-/** The commands that arrive, each as its words: lists of texts, or a line as a person types it. Throws at anything else. */
+/** Yields each incoming command as a list of strings. Accepts RESP arrays and inline commands; throws on anything else. */
 export async function* requests(stream: AsyncIterable<Buffer>): AsyncGenerator<readonly string[]> {
   const reader = new ByteReader(stream);
   for (;;) {

@@ -27,7 +27,7 @@ export class RoundTrip {
     return this.#replies.length === 0 ? 0 : trips * Math.min(supportedRoundTripMs, ...this.#replies);
   }
 
-  /** A deadline that also follows what is measured while it runs, as by the first connection. */
+  /** A deadline that adapts to round trips measured while it runs, such as those of the first connection. */
   deadline(floorMs: number, trips: number): Deadline {
     return new Deadline(floorMs, () => this.allowanceMs(trips));
   }

@@ -16,7 +16,7 @@ export class TcpSocket extends Socket {
 
   /**
    * Ends the connection now. A reset makes the kernel drop unsent data. After an ordinary close the kernel would go on
-   * sending for minutes: an order from before a network failure would still arrive after it.
+   * sending for minutes: a command from before a network failure would still arrive after it.
    */
   reset(): void {
     // libuv refuses to reset a connection that is already closing, and leaks it.

@@ -21,7 +21,7 @@ export interface HookedUnit extends RedisUnit {
   readonly recordFile: string;
 }
 
-/** A wrapper might not pass options on. */
+/** Whether the command runs Redis directly. A wrapper might not pass options on. */
 export const takesRedisOptions = ([program = '']: readonly string[]): boolean =>
   /(redis|valkey)-server$/.test(program);
 

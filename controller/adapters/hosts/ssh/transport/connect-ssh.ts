@@ -21,7 +21,7 @@ import { publicKeyOf } from './private-key.ts';
 import { SshConnection } from './ssh-connection.ts';
 import type { SshLogin, SshTarget, Unreached } from './ssh-login.ts';
 
-/** How the controller itself logs in to Redis: the watch on a node does it in the same way. */
+/** The controller's Redis credentials, which a node's watchdog uses too. */
 type RedisLogin = Omit<RedisAccess, 'redisPort'>;
 
 type SshSecrets = Pick<SecretsPort, 'read' | 'pathOf' | 'loginBackoffs'>;
@@ -69,7 +69,7 @@ export async function endLoginBackoff({ spec }: FailoverGroup, secrets: SshSecre
   if (file !== undefined) await succeeds(utimes(file, new Date(), new Date()));
 }
 
-/** Reads key, known hosts and the node's script once, to tell at once what is wrong with them. Throws UnderstudyError. */
+/** Reads the key, known hosts and node script once, to report problems with them at once. Throws UnderstudyError. */
 export async function reachBySsh(
   group: FailoverGroup,
   redisLogin: RedisLogin,

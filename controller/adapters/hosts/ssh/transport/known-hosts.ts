@@ -67,7 +67,7 @@ export class KnownHosts {
   }
 }
 
-/** How known_hosts calls the server: the name in lower case, or `[name]:port` beside port 22. */
+/** The server's name in known_hosts: in lower case, and as `[name]:port` unless the port is 22. */
 export function knownHostsName(host: string, port: number): string {
   const name = host.toLowerCase();
   return port === 22 ? name : `[${name}]:${port}`;
@@ -100,7 +100,7 @@ function parseLine(line: string): KnownLine | undefined {
   const key: KnownKey = { type: parsed.type, bytes: parsed.getPublicSSH() };
   if (marked === undefined) return { ...key, patterns, marker: undefined };
   if (marked === '@revoked') return { ...key, patterns, marker: 'revoked' };
-  // A marker that nobody knows makes the line mean something else: it must not be read as a plain one.
+  // An unknown marker changes the line's meaning, so it must not be read as a plain key.
   return marked === '@cert-authority' ? { ...key, patterns, marker: 'certAuthority' } : undefined;
 }
 
@@ -121,7 +121,7 @@ function wildcard(pattern: string, name: string): boolean {
   if (!/[*?]/.test(plain)) return plain === name;
   const source = plain
     .replace(/[.+^${}()|[\]\\]/g, '\\$&')
-    // In a row, they would take exponential time.
+    // Consecutive wildcards are merged, since they would take exponential time.
     .replace(/[*?]*\*[*?]*/g, (run) => `${run.replaceAll('*', '')}.*`)
     .replaceAll('?', '.');
   return new RegExp(`^${source}$`).test(name);
@@ -143,7 +143,7 @@ const same = (one: Buffer, other: Buffer): boolean =>
 
 const limitMs = 5_000;
 
-/** The key that the server shows, as it is in known_hosts after the name. Logs in nowhere. */
+/** Fetches the server's host key, without logging in. */
 export async function shownHostKey(host: string, port: number): Promise<Buffer | Unreached> {
   const client = new ssh2.Client();
   return new Promise((resolve) => {

@@ -2,14 +2,14 @@ import { Deadline } from '../../../time/deadline.ts';
 
 /**
  * By default, fail2ban bans an address for five refusals in ten minutes, which also cuts its open connections. It estimates
- * that count from a rate, and rounds. One refusal in this time (ms) keeps it at three, which leaves room for an urgent login.
+ * that count from a rate, and rounds. One refusal in this time (ms) keeps it at three, leaving room for an urgent login.
  */
 const refusalCostMs = 375_000;
 /** The first retry comes soon (ms), since the fault may be a passing one. OpenSSH's own penalty has run out by then. */
 const firstRetryMs = 15_000;
 /** The pause (ms) between urgent retries. fail2ban's count must have fallen from four again. */
 const urgentRetryMs = 120_000;
-/** How long (ms) one handshake answers for a refused login. OpenSSH 9.8 and later add 1 s of penalty for each. */
+/** How long (ms) a refused login reuses the result of a handshake. OpenSSH 9.8 and later add 1 s of penalty for each. */
 const handshakeMs = 5_000;
 /** How long (ms) a login waits to learn whether the same key is being refused on another connection. */
 const sharingMs = { routine: 3_000, urgent: 500 };
@@ -27,7 +27,7 @@ interface Refusal<Failure> {
 
 /**
  * Paces the refused logins to one host, over all connections of the process. Only the authentication is held back, and
- * handshakes go on: a refusal counts as a sign of life, so it must not outlast its host. `id` stands for the user and keys.
+ * handshakes go on: a refusal shows that the host is alive, so it must not outlast the host. `id` identifies user and keys.
  */
 export class LoginBackoff<Failure> {
   readonly #now: () => number;

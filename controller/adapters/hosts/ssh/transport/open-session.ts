@@ -104,7 +104,7 @@ async function logIn(
     // sshd answers none while PAM opens the session. After that, SshSession notices a dead host much sooner.
     keepaliveCountMax: Math.ceil(limits.loginMs / keepaliveMs),
     algorithms: { serverHostKey },
-    // Synchronous: ssh2 takes a promise for a yes.
+    // Must be synchronous: ssh2 treats a returned promise as acceptance.
     hostVerifier: (key: Buffer): boolean => {
       const verdict = known.judge(host, port, key);
       if (verdict !== 'accepted') refusal = differentKey(login, key, verdict);
@@ -130,7 +130,7 @@ async function logIn(
   }
 }
 
-/** ssh2 sends keepalives even while data arrives. It has no option for that; without this method it just goes on sending them. */
+/** ssh2 sends keepalives even while data arrives, with no option to stop it. Without its private method they just go on. */
 function postponeKeepalives(ssh: NodeSSH, socket: Socket): void {
   const client = ssh.connection as { _resetKA?: () => void } | null;
   socket.on('data', () => client?._resetKA?.());
@@ -176,7 +176,7 @@ function untilServed({ connection }: NodeSSH): Promise<boolean> {
   });
 }
 
-/** One with a passphrase is left to the agent. Throws UnderstudyError when there is neither. */
+/** A key with a passphrase is left to ssh-agent. Throws UnderstudyError if there is neither a usable key nor an agent. */
 function usableKey({ agent, places }: SshLogin, { privateKey }: SshCredentials): string | undefined {
   try {
     publicKeyOf(privateKey, places.privateKey);

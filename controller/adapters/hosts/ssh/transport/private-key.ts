@@ -2,12 +2,12 @@ import ssh2 from 'ssh2';
 import type { Secret } from '../../../../ports/secret.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 
-/** `ssh-ed25519 AAAA…`, as it stands in authorized_keys. Throws UnderstudyError when it is no private key for us. */
+/** The public key as in authorized_keys, `ssh-ed25519 AAAA…`. Throws UnderstudyError if the private key is unusable. */
 export function publicKeyOf(privateKey: Secret, place: string): string {
   const parsed = ssh2.utils.parseKey(privateKey.reveal());
   if (parsed instanceof Error) {
     const advice = whyUnreadable(privateKey.reveal(), parsed);
-    // What the library says of it may quote the key.
+    // The library's error is left out, since it may quote the key.
     throw new UnderstudyError('SecretUnavailable', `${place} ${advice}`);
   }
   if (parsed.isPrivateKey()) return `${parsed.type} ${parsed.getPublicSSH().toString('base64')}`;

@@ -33,7 +33,7 @@ export class SshConnection {
     return this.#roundTrip.deadline(floorMs, this.#session === undefined ? loginTrips : 0);
   }
 
-  /** The connection, or why there is none by the deadline. All who ask while it is made wait for the same. */
+  /** The connection, or why there is none by the deadline. Concurrent callers share one connection attempt. */
   async session(deadline: Deadline): Promise<SshSession | Unreached> {
     if (this.#session?.isOpen === true) return this.#session;
     this.#attempt ??= this.#open().finally(() => {
@@ -45,7 +45,7 @@ export class SshConnection {
     } as const);
   }
 
-  /** Called when a connection that was there ends by itself. */
+  /** Calls the listener when an established connection is lost, but not after `close`. */
   onLost(listener: () => void): void {
     this.#listeners.push(listener);
   }

@@ -38,7 +38,7 @@ export interface SshLogin extends SshTarget {
 /** Why there is no connection. Nothing was sent to the host then. */
 export interface Unreached {
   readonly state: 'silent' | 'unusable';
-  /** For a person: what is so and what to do. */
+  /** For a person: the problem and what to do about it. */
   readonly detail: string;
   /** The host refuses the key: that is fixed on the host. */
   readonly refusesKey?: true;

@@ -26,13 +26,13 @@ export type Ran =
       readonly code: number;
       readonly stdout: string;
       readonly stderr: string;
-      /** On the monotonic clock (performance.now), when it was sent and when its end was heard. */
+      /** When it was sent and when its result arrived, on the monotonic clock (performance.now). */
       readonly sentAt: number;
       readonly heardAt: number;
       /** How long (ms) it ran after the host had opened its session. Absent: the held program answered. */
       readonly ranMs?: number;
     }
-  /** Lost, or not ended in time: it may have run, or run still. */
+  /** The connection was lost, or the command timed out. It may have run, or still be running. */
   | { readonly kind: 'lost'; readonly detail: string };
 
 /** Beside the held program. OpenSSH takes 10 sessions a connection (MaxSessions) and hosts are often set to fewer. */
@@ -42,14 +42,14 @@ const openFailed = 2;
 const retryMs = 20;
 const mostOutputBytes = 1_048_576;
 export const keepaliveMs = 1_000;
-/** A connection is dead after this many half keepalive periods without a byte. They are counted, so our own pause is one. */
+/** A connection is dead after this many half keepalive periods without a byte. A stall of this process counts as one. */
 const mostQuietChecks = 6;
 /** The round trips until the host has accepted a command: one for the channel, one for the request. */
 const openTrips = 2;
 /** The round trips after that. A piped node script takes four under TCP slow start. */
 const runTrips = 6;
 
-/** One connection that is logged in. It ends once and does not come back. */
+/** One authenticated SSH connection. It never reconnects. */
 export class SshSession {
   readonly #ssh: NodeSSH;
   readonly #socket: Socket;
@@ -60,7 +60,7 @@ export class SshSession {
   /** Resolves when the connection has ended, whoever ended it. */
   readonly ended: Promise<'ended'>;
   isOpen = true;
-  /** The held program is at work. */
+  /** The held program is busy with a query or command. */
   isAsked = false;
   /** How long (ms) the host needs to start a command, if that is slow. Each command that it accepts gets this on top. */
   startMs = 0;
@@ -104,13 +104,13 @@ export class SshSession {
 
   /**
    * Asks the held program, which `command` starts when it is not running. One question at a time: see `isAsked`. Never
-   * rejects. undefined: the program gives no answers here.
+   * rejects. undefined: the program is unavailable on this connection.
    */
   ask(question: string, command: string, limitMs: number): Promise<Ran | undefined> {
     return this.#hold(limitMs, (deadline) => this.#held.ask(question, command, deadline));
   }
 
-  /** Gives an order to the held program, in the same way. undefined: it does not run, and the order was not sent. */
+  /** As `ask`, for a command. undefined: the held program is not running, and the command was not sent. */
   order(order: string, limitMs: number): Promise<Ran | undefined> {
     return this.#hold(limitMs, (deadline) => this.#held.order(order, deadline));
   }
@@ -149,7 +149,7 @@ export class SshSession {
     });
   }
 
-  /** The files of the login, for as long as the connection lasts. */
+  /** An SFTP session, which lasts as long as the connection. */
   files(): Promise<SFTPWrapper> {
     return this.#ssh.requestSFTP();
   }
@@ -248,7 +248,7 @@ export class SshSession {
           onOpen();
         },
       });
-      // Its end may have been on the way already when the channel was given up.
+      // The exit status may already have been in transit when the channel was destroyed.
       return bytes > mostOutputBytes ? lost(`it said more than ${mostOutputBytes} bytes`) : result;
     } catch (cause) {
       if ((cause as { reason?: number }).reason === openFailed) return 'busy';
@@ -256,7 +256,7 @@ export class SshSession {
     }
   }
 
-  /** A live host at least accepts a command. */
+  /** Gives up on a command. A live host would at least have accepted it, so the connection is closed if nothing arrived. */
   #abandon(channels: readonly ClientChannel[], heardBefore: number): void {
     if (this.#socket.bytesRead === heardBefore) this.close();
     else this.#noteTimeout(heardBefore);
