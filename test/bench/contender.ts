@@ -3,7 +3,7 @@ import type { RedisPair } from '../support/redis/redis-pair.ts';
 
 /** A failover manager in a bench. Each run has its own object, which begins with setUp and ends with tearDown. */
 export interface Contender {
-  /** For clients that are told by the contender where the primary is; absent: they know the two addresses. */
+  /** For clients that ask the contender where the primary is. If absent, they know the two addresses. */
   readonly discovery?: SentinelDiscovery | undefined;
   /** Resolves when it is ready to act on this pair. */
   setUp(pair: RedisPair): Promise<void>;

@@ -7,7 +7,7 @@ import {
 } from '../../controller/commands/demo/admin-connection.ts';
 import { monotonicMs } from '../../controller/commands/demo/traffic/monotonic.ts';
 
-/** Asks one server for its role every millisecond and tells the parent when it is first a primary. */
+/** Asks one server for its role every millisecond and notifies the parent when it is first a primary. */
 async function watch(address: RedisAddress): Promise<void> {
   let connection = await connectAdmin(address);
   process.send?.({ kind: 'watching' });

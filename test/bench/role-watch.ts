@@ -16,7 +16,7 @@ export class RoleWatch {
     this.promotedAt = promotedAt;
   }
 
-  /** Resolves when it watches. */
+  /** Resolves once polling has started. */
   static async start(server: RedisServer): Promise<RoleWatch> {
     const child = fork(join(import.meta.dirname, 'role-watch-process.ts'));
     reapOnExit(child);
@@ -28,7 +28,7 @@ export class RoleWatch {
     const promotedAt = seen('promoted').then((sighting) =>
       sighting.kind === 'promoted' ? sighting.at : Number.NaN,
     );
-    // Nobody may be waiting when the watch is closed before any promotion.
+    // There may be no waiter if the poller is closed before any promotion.
     promotedAt.catch(() => {});
     const watching = seen('watching');
     child.send(server.address);

@@ -11,7 +11,7 @@ import { startPair } from '../support/redis/redis-pair.ts';
 import { Understudy } from './contenders/understudy.ts';
 import { cpuSeconds, residentMb } from './process-cost.ts';
 
-/** What one converged group costs while nothing happens, with a page, figures that are read, and somebody to tell. */
+/** The idle cost of one converged group, with the web UI, scraped metrics and a notification sink. */
 export interface SteadyResult {
   bench: 'steady';
   seconds: number;
@@ -19,7 +19,7 @@ export interface SteadyResult {
   writes: number;
   cpuPercent: number;
   rssMb: number;
-  /** Commands per second to both servers together, for looking. */
+  /** Probe commands per second, to both servers together. */
   looksPerSecond: number;
 }
 
@@ -29,7 +29,7 @@ const sampleMs = 1_000;
 /** How often Prometheus reads the figures. */
 const scrapeMs = 15_000;
 
-/** Commands that only look (SETRANGE is the empty trial write), as INFO commandstats names them; ours in this bench, and the replica's own. */
+/** INFO commandstats names of probe commands (SETRANGE is the write trial), this bench's commands and the replica's own. */
 const looking =
   /^(?:info|config\|get|acl\|list|pubsub\|numsub|client\|(?:list|setname|setinfo|info|id|getname)|hello|auth|ping|setrange|replconf|psync|command.*|select)$/;
 

@@ -56,7 +56,7 @@ export async function measureSwitch(
     const triggeredAt = monotonicMs();
     await within(TRIGGER_TIMEOUT_MS, trigger());
     const doneAt = monotonicMs();
-    // No report before the end: it would hold the writers up just where the gap is looked for.
+    // No report before the end: it would hold the writers up just where the gap is measured.
     await within(TRIGGER_TIMEOUT_MS, Promise.all([delay(STEADY_MS), traffic.acked(2 * STEADY_WRITES)]));
     await traffic.stop();
     const whole = await traffic.report();

@@ -1,4 +1,4 @@
-/** One way to spoil the good group below: the text to change, and every problem that must then be told. */
+/** One way to spoil the good group below: the text to change, and every problem that must then be reported. */
 export interface BadGroup {
   readonly what: string;
   readonly change: readonly (readonly [from: string, to: string])[];
@@ -869,7 +869,7 @@ const secondNode = goodGroup.slice(
   goodGroup.indexOf('  redis:\n    auth'),
 );
 
-/** Groups that must be refused, each with everything that must be told of it. */
+/** Groups that must be refused, each with every problem that must be reported. */
 export const badGroups: readonly BadGroup[] = [
   // Beside these a second thing is wrong by necessity.
   ...single.filter(({ what }) => what !== 'a password instead of its source'),

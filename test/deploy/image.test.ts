@@ -15,7 +15,7 @@ const context = join(import.meta.dirname, '../..');
 const needs =
   process.getuid?.() === 0 ? {} : { skip: 'needs root, for a file system and a network of its own' };
 
-/** Nobody answers there: what is looked after is never reached. */
+/** Nothing answers at these addresses, so the group's nodes are never reached. */
 const group = `apiVersion: understudy.dev/v1alpha1
 kind: FailoverGroup
 metadata: { name: nobody }
@@ -61,7 +61,7 @@ describe('the image', needs, () => {
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  /** Starts it, tells it to end when it says so, and gives its exit code and what it said. */
+  /** Starts it, and stops it once it prints the expected text. Returns its exit code and output. */
   async function startedAndTold(
     args: readonly string[],
     user = image.config.User,

@@ -67,7 +67,7 @@ export function manifestsIn(path: string): Manifest[] {
 /** What an overlay gives, built by that kubectl's kustomize. */
 export function built(kubectl: string, overlay: string): Manifest[] {
   const folder = join(root, 'deploy/kubernetes', overlay);
-  // Old names of fields are told of on stderr: the new ones would not be understood by an old kubectl.
+  // kubectl warns of old field names on stderr, but an old kubectl would not understand the new ones.
   const text = execFileSync(kubectl, ['kustomize', folder], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],

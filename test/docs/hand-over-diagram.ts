@@ -56,7 +56,7 @@ export function handOverDiagram(): string {
   return ['```mermaid', 'stateDiagram-v2', '  [*] --> pause', ...lines, '```'].join('\n');
 }
 
-/** Where every kind of `done` leads to one state, its kinds are not told. */
+/** Where every kind of `done` leads to one state, its kinds are not listed. */
 function told(labels: ReadonlySet<string>): string {
   const isAny = ['done', 'done, primary', 'done, replica'].every((one) => labels.has(one));
   const named = isAny ? ['done', ...[...labels].filter((one) => !one.startsWith('done'))] : [...labels];

@@ -36,7 +36,7 @@ const hostsWithAddress = ({ world }: SimGroup): string[] =>
     .filter(({ units }) => [...units.values()].some(answersClients))
     .map(({ name }) => name);
 
-/** Messes that a former version did not get out of, as fast-check shrank them. */
+/** Messes that a previous version did not get out of, as fast-check shrank them. */
 const once: readonly (readonly WorldEvent[])[] = [
   // A switchover that a unit held up was still on record when an operator swapped the roles to a third node.
   [
@@ -47,7 +47,7 @@ const once: readonly (readonly WorldEvent[])[] = [
   ],
   // A replica that held the most was left in mid-sync from a primary that had come back with less.
   [{ kind: 'hang', node: 1 }, { kind: 'write' }, { kind: 'pass' }, { kind: 'crash', node: 0 }],
-  // An operator demotes the new primary between the rewrite of its config file and the next look.
+  // An operator demotes the new primary between the rewrite of its config file and the next probe.
   [
     { kind: 'request', node: 2 },
     { kind: 'promoteByHand', node: 1 },

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { endProcess, startProcess } from '../support/node/server.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
 
-/** `from` takes writes that its replica never gets, and dies; the other one takes over; `from` comes back. */
+/** `from` accepts writes that its replica never gets, and dies; the other one takes over; `from` comes back. */
 async function diverge(group: SimGroup, from: string, to: string, killAfter?: number): Promise<boolean> {
   const { world } = group;
   await group.pass();
@@ -25,7 +25,7 @@ async function diverge(group: SimGroup, from: string, to: string, killAfter?: nu
   let killed = false;
   for (let pass = 0; pass < 20; pass += 1) {
     killed = (await group.pass()) === 'killed' || killed;
-    // A small data set is copied before the next look.
+    // A small data set is copied before the next probe.
     world.advance(1_000);
   }
   group.meddling.killAfter = undefined;

@@ -96,7 +96,7 @@ test('whatever happens, each sink gets every message in order, and hears of the 
           );
       const before = group.statusWrites;
       await rest(group, 90);
-      // What is wrong for good may be told once more, to those who want to know after a minute.
+      // A lasting problem may be reported once more, to the sinks that are notified after a minute.
       assert.ok(group.statusWrites - before <= 3, 'status is written at rest');
     }),
     fewRuns(),
@@ -120,7 +120,7 @@ test('what heals within seconds is told to nobody', async () => {
   );
 });
 
-/** Faults that stay for a while, so that troubles fire, replace each other and end. */
+/** Faults that stay for a while, so that alerts fire, replace each other and end. */
 const episodes = fc.array(
   fc.record({
     faults: fc.array(anything, { minLength: 1, maxLength: 4 }),

@@ -38,7 +38,7 @@ test('a heartbeat does not age while the controller is absent, and a real hang i
   const bot = story.bots[first];
   assert.ok(bot);
   await story.minutes(6);
-  // 120 s of silence with a limit of 60 s. Each absence is too short to make the source count as unreadable.
+  // 120 s without a heartbeat with a limit of 60 s. Each absence is too short to make the source count as unreadable.
   bot.hangs = () => true;
   for (let round = 0; round < 6; round += 1) {
     story.group.suspend(15_000);

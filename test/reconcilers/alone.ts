@@ -2,7 +2,7 @@ import { endProcess } from '../support/node/server.ts';
 import type { SimGroup } from '../support/world/sim-group.ts';
 import { settledGroup } from '../support/world/sim-steps.ts';
 
-/** Lets so many seconds pass, with one look and `writes` writes in each; gives how often status was written. */
+/** Lets so many seconds pass, with one probe and `writes` writes in each; gives how often status was written. */
 export async function seconds(group: SimGroup, count: number, writes = 0): Promise<number> {
   const before = group.statusWrites;
   for (let second = 0; second < count; second += 1) {

@@ -21,10 +21,10 @@ import { plainUnit } from '../support/node/plain-unit.ts';
 import { serverView } from '../support/world/server-view.ts';
 import { simSpec, units } from '../support/world/sim-group.ts';
 
-/** When every look of these groups is taken. */
+/** The time of every probe of these groups. */
 export const now = Date.parse('2026-11-22T12:00:00.000Z');
 
-/** The time so many seconds before that look (after it: less than 0), as status has it. */
+/** The time so many seconds before that probe (after it: less than 0), as status has it. */
 export const ago = (seconds: number): string => isoTime(now - seconds * 1000);
 
 /** A healthy primary, but for `change`. */
@@ -200,7 +200,7 @@ export const openSwitchover = (change: Partial<Transition> = {}): Status => ({
   },
 });
 
-/** A machine that has been silent for so long, and that no replica has acknowledged to since. */
+/** A machine that has been unreachable for so long, and that no replica has acknowledged to since. */
 export const cutOff = (seconds: number): NodeTerms => {
   const { memory, ...rest } = silentFor(seconds);
   return { ...rest, memory: { ...memory, aloneSince: now - seconds * 1000 } };

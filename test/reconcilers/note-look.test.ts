@@ -11,7 +11,7 @@ const silent = { redis: { state: 'silent' }, host: { state: 'silent' } } as cons
 const known = (memory: NodeMemory) => ({ memory });
 const begunAt = before(1);
 
-/** How long ago (s) something began, by what is remembered after this look. The look itself began a second ago. */
+/** How long ago (s) something began, by what is remembered after this probe. The probe itself began a second ago. */
 const cases: readonly (readonly [
   string,
   GroupTerms['nodes'],

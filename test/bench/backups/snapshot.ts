@@ -86,7 +86,7 @@ async function measure(
   return { megabytes, peakMb: { before, after: peakMb(pid) }, comparisonSeconds, failoverMs };
 }
 
-/** Gives b a write of its own. Returns a watch on its role once its snapshot is being compared. */
+/** Gives b a write of its own. Returns a poller of its role once its snapshot is being compared. */
 async function diverge(stage: RedisStage, run: number): Promise<RoleWatch> {
   const { a, b } = stage;
   await b.withClient((client) => client.pipeline().replicaof('NO', 'ONE').set(`own:${run}`, '1').exec());

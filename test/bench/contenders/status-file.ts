@@ -2,7 +2,7 @@ import { watch } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 
-/** The fields of a group's status that a bench looks at. */
+/** The fields of a group's status that a bench reads. */
 export interface SeenStatus {
   currentPrimary?: string;
   transition?: { to?: string };
@@ -10,7 +10,7 @@ export interface SeenStatus {
   conditions?: { type: string; status: string; reason?: string; message?: string }[];
 }
 
-/** How long at most until the file is read again when the watch of its folder tells nothing. */
+/** The longest wait before the file is read again, if the watch on its folder reports no change. */
 const REREAD_MS = 250;
 
 /** Resolves with the first status that passes. Rejects when the signal is aborted, with its reason. */

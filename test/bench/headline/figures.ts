@@ -23,7 +23,7 @@ export interface Figure {
 const beside = (path: string): Figure => ({ bench: 'pacemaker', path: `events.${path}` });
 const writeGap = (bench: Bench, name: string): Figure => ({ bench, path: `contenders.${name}.writeGapMs` });
 
-/** The README's words, with a `#` for each figure. The words count, since they say what was measured. */
+/** The README's passages, with a `#` for each figure. The wording matters, since it says what was measured. */
 export const passages: readonly (readonly [string, ...Figure[]])[] = [
   [
     '| Switchover, which loses no write | # | # | Programs with a tuned Pacemaker: # |',

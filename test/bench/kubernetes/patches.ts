@@ -13,7 +13,7 @@ import { RoleWatch } from '../role-watch.ts';
 interface Patched {
   /** To the new primary's first answer as one, seen from outside: REPLICAOF arrived a moment before. */
   readonly promotedMs: number;
-  /** To the controller's decision: the API server, the watch, a look at every node. */
+  /** Time until the controller decides. It covers the API server, the Kubernetes watch and a probe of every node. */
   readonly decidedMs: number;
   /** The record of it, through the status subresource. */
   readonly recordedMs: number;
@@ -37,7 +37,7 @@ const mostMs = 60;
 /** Spread over the second between two probes, so that none is met at the same moment again. */
 const restMs = (run: number): number => 700 + ((run * 137) % 1_000);
 
-/** Patches spec.primary repeatedly on a real API server, under writers, and measures how soon the nodes get the order. */
+/** Patches spec.primary repeatedly on a real API server, under writers, and measures how soon the nodes get the command. */
 export async function benchPatches(runs: number, progress: (line: string) => void): Promise<PatchesResult> {
   const server = await ApiServer.start();
   try {

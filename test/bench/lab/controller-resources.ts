@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
-/** What a process holds, as /proc tells it. */
+/** What a process holds, as /proc reports it. */
 export interface Resources {
   readonly fileDescriptors: number;
   readonly sockets: number;

@@ -21,7 +21,7 @@ export interface DeathFigures {
 
 export interface PowerLossFigures extends DeathFigures {
   readonly unreachableAfterSeconds: number;
-  /** What the fence took, as the controller tells it; with a lease: until its end is proof. */
+  /** How long fencing took, as the controller reports it. With a lease: the time until its expiry counts as proof. */
   readonly fenceSeconds: number;
 }
 

@@ -29,6 +29,6 @@ export async function ready(stage: Stage, primary: NodeName, standby: 'Warm' | '
   const isSo = ({ nodes }: Status): boolean =>
     nodes?.find(({ name }) => name !== primary)?.units?.every(({ state }) => state === wanted) === true;
   await stage.until(`the programs are ${wanted} on the standby`, isSo, 60_000);
-  // Those here have loaded: they give signs of life.
+  // The programs on this node have loaded once they log ticks.
   await runningAfter(stage.lab, primary, monotonicMs());
 }

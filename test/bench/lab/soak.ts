@@ -74,7 +74,7 @@ async function held(stage: Stage, lab: Lab): Promise<Held> {
   return { controller: resourcesOf(stage.controllerPid), hosts };
 }
 
-/** Every look of the controller starts a few short processes on the hosts. Only a process that is always there has leaked. */
+/** Every probe starts a few short processes on the hosts. Only a process that is always there has leaked. */
 const looks = 5;
 
 async function leastOn(stage: Stage, lab: Lab, node: NodeName): Promise<Held['hosts'][string]> {
@@ -90,7 +90,7 @@ async function leastOn(stage: Stage, lab: Lab, node: NodeName): Promise<Held['ho
   return least;
 }
 
-/** One more process during a look is no leak. Memory is only reported. */
+/** One more process during a sample is no leak. Memory is only reported. */
 const slack = 3;
 
 function hasGrown(before: Held, after: Held): boolean {

@@ -11,7 +11,7 @@ import { ready, startSlowPrograms, type Terms } from './slow-programs.ts';
 
 interface WarmFigures extends Seen {
   readonly runs: number;
-  /** From a program's last sign of life on the old node to its first on the new one, in a switchover; of the slower one. */
+  /** From a program's last tick on the old node to its first on the new one, in a switchover; of the slower one. */
   readonly unitsGapMs: Percentiles;
   /** The same after a SIGKILL of the primary's Redis. */
   readonly unitsGapAfterKillMs: Percentiles;

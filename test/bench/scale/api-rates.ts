@@ -1,7 +1,7 @@
 import type { ApiServer } from '../../e2e/kubernetes/api-server.ts';
 import { controllerFigures, type Sample, samplesOf, serverFigures } from './figures.ts';
 
-/** What both sides tell at one moment; counts are since the start of each. */
+/** What both sides report at one moment; counts are since the start of each. */
 export interface Figures {
   /** ms, of this process. */
   readonly at: number;

@@ -3,7 +3,7 @@ import { type Contest, ratioOf } from '../contest.ts';
 import { percentile } from '../percentile.ts';
 import { cpuSeconds, residentMb } from '../process-cost.ts';
 
-/** What the controller costs while nothing happens, beside a Sentinel that watches the same nodes. */
+/** What the controller costs while nothing happens, beside a Sentinel that monitors the same nodes. */
 export interface CostAtRest {
   /** Of one core. */
   readonly cpuPercent: number;

@@ -26,7 +26,7 @@ const refused = (reason: string, message: string): Exclude<Outcome, { kind: 'don
   message,
 });
 
-/** A machine in memory: units, an epoch, files. What happens to it by itself is told to every adapter. */
+/** An in-memory machine with units, an epoch and files. Every adapter is notified of spontaneous changes. */
 export class FakeMachine {
   readonly units = new Map<string, FakeUnit>();
   /** Path and content. */
@@ -37,7 +37,7 @@ export class FakeMachine {
   /** How many were ever made. */
   copied = 0;
   epoch = 0;
-  /** Whether a watch was ever armed; its time does not run here. */
+  /** Whether a watchdog was ever armed. The lease never expires here. */
   leased = false;
   reachable = true;
   now = 0;

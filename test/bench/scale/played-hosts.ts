@@ -3,7 +3,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { FakeHost, FakeMachine } from './fake-host.ts';
 import { botUnits, pairOf, redisUnit } from './scale-group.ts';
 
-/** The machines of all nodes, in memory; their Redis is played elsewhere and its death is told of here. */
+/** The in-memory machines of all nodes. Their Redis is simulated elsewhere, and its death is reported here. */
 export class PlayedHosts {
   readonly #machines = new Map<string, FakeMachine>();
 

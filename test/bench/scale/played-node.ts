@@ -63,7 +63,7 @@ export class PlayedNode {
   readonly #runId = newId();
   #history: History = { id: newId(), since: monotonicMs(), base: 1_000_000 };
   #before: { readonly id: string; readonly end: number } | undefined;
-  /** The port of whom it follows; undefined: it leads. */
+  /** The port of its primary, or undefined if it is a primary. */
   of: number | undefined;
   #nextId = 3;
 

@@ -19,7 +19,7 @@ export class WorldProcess {
     this.#child.send(message);
   }
 
-  /** Tells, and waits for the first message of that kind. */
+  /** Sends a message, and waits for the first reply of that kind. */
   async ask<K extends FromWorld['kind']>(
     message: ToWorld,
     kind: K,

@@ -2,7 +2,7 @@ import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 import { groupName } from './scale-group.ts';
 
-/** A real Sentinel that watches the played nodes: what the controller costs is judged by what this costs. */
+/** A real Sentinel that monitors the simulated nodes. Its cost is the baseline for the controller's. */
 export class ReferenceSentinel {
   readonly #process: RedisServer;
 

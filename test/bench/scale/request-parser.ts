@@ -1,4 +1,4 @@
-/** Reads RESP2 requests, arrays of bulk strings, out of what arrives. Words are latin1. */
+/** Parses RESP2 requests (arrays of bulk strings) from incoming data. Arguments are decoded as latin1. */
 export class RequestParser {
   #rest = '';
 

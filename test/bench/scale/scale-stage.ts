@@ -247,7 +247,7 @@ export class ScaleStage {
     try {
       const before = await this.#figures();
       const { changes } = await this.#world.ask({ kind: 'count' }, 'counted');
-      // What telling the figures costs is over before it is counted.
+      // Keep the cost of reporting the figures out of the measurement.
       await delay(200);
       const processes = {
         controllers: this.#controllers.map(({ pid }) => pid),

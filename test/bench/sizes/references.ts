@@ -15,7 +15,7 @@ export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   return hundredths((performance.now() - began) / 1000);
 }
 
-/** The standby replaces its own copy of the data, as a former primary does. No controller may run. */
+/** The standby replaces its own copy of the data, as a previous primary does. No controller may run. */
 export async function plainResync({ a, b }: RedisStage): Promise<number> {
   await b.call('REPLICAOF', 'NO', 'ONE');
   return secondsOf(async () => {

@@ -27,7 +27,7 @@ export function placeOf(write: WriteRecord, history: History, timeline: Timeline
   return suspects.length === 0 ? 'unexplained' : { by: suspects };
 }
 
-/** Whether the new primary lacked it; undefined when nothing tells. */
+/** Whether the new primary lacked it; undefined when there is no evidence. */
 function lackedAfter(record: TransitionRecord, write: WriteRecord, history: History): boolean | undefined {
   const probe = history.probes.find(({ epoch }) => epoch === record.epoch);
   const probed = probe === undefined ? undefined : lacksAt(probe, write, record.to, history.probes);

@@ -10,12 +10,12 @@ import type { WriteRecord } from './write-log.ts';
 
 /**
  * How long (ms) a node may accept writes beside the primary while a working controller can see and reach it. That is the time
- * for a look and the demotion. If the node cannot be reached, its own min-replicas-to-write ends it as well
+ * for a probe and the demotion. If the node cannot be reached, its own min-replicas-to-write ends it as well
  * (min-replicas-max-lag of 3 s, and a second for Redis's cron). In runs of 10 minutes it took 0.2 to 1.6 s, and 4.1 s for a
  * node that was promoted by hand while the controller was down and then frozen for 3.5 s.
  */
 const unexcusedMs = 5_000;
-/** The controller looks, connects or starts again after such a fault (ms). */
+/** Time (ms) for the controller to probe, reconnect or restart after such a fault. */
 const recoveryMs = 2_000;
 
 /** While one of these lasts, the controller cannot see that node, or reach it, or do anything at all. */

@@ -14,7 +14,7 @@ export const redisUnit = 'redis-server.service';
 export const bots = ['equity-bot', 'crypto-bot'] as const;
 /** The one source of connections that is not a node. */
 export const controllerName = 'controller';
-/** How long (ms) an order of the chaos to a server may take: it may hang, too. */
+/** Timeout (ms) of a command that the chaos run sends to a server, since the server may hang. */
 const connectMs = 2_000;
 
 export interface Wanted {
@@ -97,7 +97,7 @@ export abstract class ChaosStage {
 
   abstract data(node: string): string;
   abstract configFile(node: string): string;
-  /** As long as this file is there, the node's bots do not end when they are told to. */
+  /** While this file exists, the node's bots ignore requests to stop. */
   abstract deafFile(node: string): string;
   /** The folder of the node's preserved snapshots, as status names it. */
   abstract preserved(node: string): string;

@@ -29,7 +29,7 @@ export interface Verdict {
   readonly lostBytesCountedRight: boolean;
   /** By how many bytes an estimate of the controller's was above what was lost, at the most. */
   readonly estimatedAboveBytes: number;
-  /** Lost writes of which nothing tells whether a planned change or a failover lost them: laid to the failover. */
+  /** Lost writes that either a planned change or a failover may have caused. They are attributed to the failover. */
   readonly unattributed: number;
   readonly overlapMs: number;
   /** How long two nodes took writes at the same time, in all and at the longest. */
@@ -41,7 +41,7 @@ export interface Verdict {
   readonly strays: readonly StrayLoss[];
   /** What was let through because of a documented limit. */
   readonly excuses: ExcuseCounts;
-  /** What must not be, each in words. */
+  /** One message for each violation. */
   readonly problems: readonly string[];
 }
 

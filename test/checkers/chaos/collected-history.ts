@@ -58,7 +58,7 @@ async function untoldCopies(
   return untold;
 }
 
-/** Beside the rest of what was recorded, for who looks into it later. */
+/** Saves the history beside the other recordings, for later investigation. */
 export async function keepHistory(
   { folder }: ChaosStage,
   { acked: _inItsFile, ...history }: History,

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { FaultProxy, onLoopback, type ProxyHosts } from '../../support/network/fault-proxy.ts';
 import { fair, type Weather } from '../../support/network/passage.ts';
 
-/** How often a server that is down is looked for. */
+/** How often a server that is down is polled. */
 const lookMs = 15;
 
 interface Ports {
@@ -84,7 +84,7 @@ export class Door {
     while (!this.#closed) {
       const line = await this.#reach();
       if (line === undefined) {
-        // Behind a cut nobody can be told that the port is closed.
+        // Behind a partition, a client cannot learn that the port is closed.
         if (![...this.#weathers.values()].some(({ cut }) => cut)) this.#proxy.stopListening();
         await delay(lookMs);
         continue;
@@ -95,7 +95,7 @@ export class Door {
     }
   }
 
-  /** A connection that tells when the server ends. */
+  /** Opens a connection whose closing signals that the server has exited. */
   async #reach(): Promise<Socket | undefined> {
     const line = connect(this.#target);
     line.on('error', () => undefined);

@@ -9,7 +9,7 @@ export interface EndView {
   /** Those whose processes live. */
   readonly botRuns: readonly BotRun[];
   readonly acked: readonly WriteRecord[];
-  /** When it was looked, and when the writers were told to stop (monotonic ms). */
+  /** When this view was taken, and when the writers were asked to stop (monotonic ms). */
   readonly now: number;
   readonly stopped: number;
 }
@@ -35,7 +35,7 @@ export function leaderOf(nodes: readonly Pick<NodeEnd, 'name' | 'info'>[]): stri
   return leaders.length === 1 ? leaders[0]?.name : undefined;
 }
 
-/** What is not as it must be, each in words. */
+/** Returns one message for each deviation from the expected end state. */
 export function astrayAtTheEnd(end: EndView): string[] {
   const leader = end.nodes.find(({ name }) => name === leaderOf(end.nodes));
   if (leader === undefined) {

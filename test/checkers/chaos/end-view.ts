@@ -8,7 +8,7 @@ import { keyOf, type WriteRecord } from './write-log.ts';
 /** How long (ms) the replicas may take for the last write of all. */
 const replicatedMs = 3_000;
 
-/** Looks at everything when all is over; `stopped`: when the writers were told to stop (monotonic ms). */
+/** Collects the state at the end of the run. `stopped` is when the writers were asked to stop (monotonic ms). */
 export async function viewTheEnd(
   stage: ChaosStage,
   acked: readonly WriteRecord[],

@@ -102,7 +102,7 @@ async function spoil(stage: ChaosStage, node: string, comeback: Comeback): Promi
     () => chown(file, uid, gid),
     () => undefined,
   );
-  // With an append-only file Redis does not look at the snapshot.
+  // With an append-only file Redis ignores the snapshot.
   await editConfig(stage, node, 'no');
 }
 

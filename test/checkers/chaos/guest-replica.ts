@@ -7,7 +7,7 @@ import { freePort } from '../../support/redis/free-port.ts';
 import { redisBinary } from '../../support/redis/redis-binary.ts';
 import type { ChaosStage } from './chaos-stage.ts';
 
-/** A replica that no spec names follows the node for a while. It reaches the server itself, whatever is cut. */
+/** A replica that no spec names attaches to the node for a while. It connects directly, bypassing partitions. */
 export async function attachReplica(stage: ChaosStage, node: string, forMs: number): Promise<void> {
   const folder = join(stage.folder, 'guest');
   const { port, password } = stage.address(node);

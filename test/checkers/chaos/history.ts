@@ -38,7 +38,7 @@ export interface History {
   readonly transitions: readonly TransitionRecord[];
   readonly probes: readonly Probe[];
   readonly copies: readonly KeptData[];
-  /** Those that lie on a node and that no status ever named: nobody would look for them. */
+  /** Snapshots on a node that status never listed, so an operator would not find them. */
   readonly untold: readonly KeptData[];
   readonly botRuns: readonly BotRun[];
   readonly faults: readonly PastFault[];

@@ -7,7 +7,7 @@ const least = { faults: 8, writes: 500 };
 /** One change of each kind in so many minutes; a shorter run must have had one of any. */
 const minutesAChange = 2;
 
-/** What is not so that must be, in words; nothing: the run is well. */
+/** Returns one message for each requirement that the run missed. Empty if the run is good. */
 export function lackingOf(result: ChaosResult, minutes: number): readonly string[] {
   const { verdict, deaths, convergence, astray, faults } = result;
   const { switchovers, failovers, ackedWrites } = verdict;

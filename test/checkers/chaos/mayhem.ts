@@ -43,7 +43,7 @@ export interface MayhemOptions {
 
 /** How long (ms) a fault that takes data away waits for a group that has all its data twice. */
 const calmMs = 15_000;
-/** How long (ms) it may take until the controller tells that it has seen one. */
+/** How long (ms) it may take until the controller reports that it has seen one. */
 const noticedMs = 2_000;
 
 /** Carries out the faults of a plan. The victim of each fault depends on the state of the group at that moment. */

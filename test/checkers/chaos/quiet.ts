@@ -14,7 +14,7 @@ export interface Convergence {
 const convergeMs = 120_000;
 /** For so long (ms) nothing may be done once all is well. */
 const quietMs = 5_000;
-/** What a controller sends to change a server; looks, and the lease of a local host, are none. */
+/** Commands by which a controller changes a server. Probes and the lease of a local host do not count. */
 const orders =
   /^cmdstat_(replicaof|slaveof|config\|set|config\|rewrite|bgsave|client\|pause|client\|kill|failover)$/;
 

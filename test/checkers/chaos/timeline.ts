@@ -1,7 +1,7 @@
 import type { TransitionRecord } from '../../../crd/status.ts';
 import type { WriteRecord } from './write-log.ts';
 
-/** How far (ms) the controller's clock and a writer's may be apart, and a record behind what it tells of. */
+/** Tolerance (ms) for skew between the controller's clock and a writer's, and for a record's delay after its event. */
 const slackMs = 100;
 
 /** Who led when, by the controller's records, in monotonic ms. */

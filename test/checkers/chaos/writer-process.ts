@@ -24,7 +24,7 @@ async function write(writer: number, { file, nodes, restMs }: WriterOrder): Prom
       const node = nodes.find((one) => one === endpoint)?.name ?? '';
       log.add({ writer, seq, sent, answered: monotonicMs(), node });
     }
-    // One that may yet be done is never written again: its key would tell nothing.
+    // A write that may still be applied is never retried: its key would prove nothing.
     if (outcome.kind === 'acked' || outcome.kind === 'unknown') seq += 1;
     if (outcome.kind === 'acked') await delay(restMs);
   }

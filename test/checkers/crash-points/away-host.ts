@@ -9,7 +9,7 @@ import type { Outcome } from '../../../reconcilers/action.ts';
 /** As long as this file is there, the machine of the node does not answer. */
 export const awayFile = (folder: string, node: string): string => join(folder, node, 'away');
 
-/** Wraps a host that is a folder, which always answers, so that it can fall silent like a real machine. */
+/** Wraps a host that is a folder, which always answers, so that it can become unreachable like a real machine. */
 export function withMachinesAway(folder: string, connect: ConnectGroup): ConnectGroup {
   return async (group, status) =>
     (await connect(group, status)).map((node) => {

@@ -50,7 +50,7 @@ test('a machine that falls silent is switched off by another one before its repl
 test('an edit that is taken back between two looks is never seen, however long it stood', async () => {
   const edited = await runSteady(async (stage) => {
     await stage.ask({ primary: 'b' });
-    // The controller looks every 50 ms: unless it is held off, it begins one now.
+    // The controller probes every 50 ms: unless it is held off, it begins one now.
     await delay(200);
     await stage.ask({ primary: 'a' });
   });

@@ -13,14 +13,14 @@ export interface CrashPointOptions {
   readonly scenarios: readonly Scenario[];
   /** Those of them that are tried; absent: all. */
   readonly disturbances?: readonly Disturbance['name'][];
-  /** Whether changes that are undone between two looks are tried, too. */
+  /** Whether changes that are undone between two probes are tried, too. */
   readonly undone: boolean;
   /** How many stages at once. */
   readonly jobs: number;
   readonly tell: (line: string) => void;
 }
 
-/** If the effect does not happen in a run, because a look came early or late, the run is repeated at most this often. */
+/** If an early or late probe keeps the effect from happening in a run, the run is repeated at most this often. */
 const mostTries = 4;
 
 /** What was had of them all. */
@@ -32,7 +32,7 @@ export interface CrashPoints {
 
 type Job = () => Promise<TableRow | NotAgain>;
 
-/** One of several records of a kind, of which there are more or fewer as the looks fall. */
+/** One of several records of a kind, whose number depends on the timing of the probes. */
 interface NotAgain {
   readonly notAgain: Place;
 }

@@ -35,7 +35,7 @@ const config = [
   'appendfsync no',
 ];
 
-/** Writes down when it starts and when it is told to end; lives no longer than the folder. */
+/** Logs when it starts and when it is asked to stop. It exits once the folder is gone. */
 const botScript = `#!/bin/sh
 # bot.sh UNIT NODE FOLDER
 note() { echo "$1 $2 $3" >>"$4/bots.log"; }
@@ -57,7 +57,7 @@ export class CrashStage extends RedisStage {
   };
   #powerSwitch: PowerSwitch | undefined;
 
-  /** Both servers run, b replicates from a; no unit runs and no controller has ever looked. */
+  /** Both servers run, b replicates from a; no unit runs and no controller has ever probed them. */
   static async raise(): Promise<CrashStage> {
     const stage = new CrashStage({
       name: 'crash',
@@ -130,7 +130,7 @@ export class CrashStage extends RedisStage {
     await this.ask({ fencePort: power.port });
   }
 
-  /** The machine of the node falls silent, and its units run on. */
+  /** The node's machine becomes unreachable, and its units keep running. */
   async loseMachine(node: NodeName): Promise<void> {
     const pid = await this.pidOf(node);
     await writeFile(awayFile(this.folder, node), '');

@@ -14,11 +14,11 @@ import { recordName } from './record-name.ts';
 export interface Between {
   /** Carries out an effect, and what is to happen when it has taken place; the answer is given on only then. */
   effect<T extends { readonly kind: string }>(name: string, act: () => Promise<T>): Promise<T>;
-  /** A look of the loop at one witness (not one that an action takes just before it acts). */
+  /** The loop's probe of one witness (not the probe that an action makes just before it acts). */
   look<T>(witness: string, ask: () => Promise<T>): Promise<T>;
 }
 
-/** Every call that changes something goes through `between`, named as in `redis b promote`; so does every look. */
+/** Every call that changes something goes through `between`, named as in `redis b promote`; so does every probe. */
 export function seamsThrough(between: Between): Seams {
   return {
     store: (store) => storeThrough(between, store),
@@ -39,7 +39,7 @@ function nodeThrough(between: Between, node: GroupNode): GroupNode {
   };
 }
 
-/** Not only the order: it is over when the other machine has confirmed it. */
+/** The effect covers more than the command: it ends when the other machine has confirmed it. */
 function fenceThrough(between: Between, name: string, inner: FencePort): FencePort {
   return wrapPort(inner, {
     direct: fenceReads,
@@ -48,7 +48,7 @@ function fenceThrough(between: Between, name: string, inner: FencePort): FencePo
   });
 }
 
-/** Tells the looks of the loop from those of an action: the loop asks a node's Redis and host at once, an action only its Redis. */
+/** Distinguishes the loop's probes from an action's: the loop asks a node's Redis and host at once, an action only Redis. */
 interface Looking {
   now: boolean;
 }

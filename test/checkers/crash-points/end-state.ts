@@ -109,7 +109,7 @@ async function writesAt(stage: CrashStage, node: NodeName): Promise<string> {
   });
 }
 
-/** Passwords are told by whether they are the present one. */
+/** A password is reported only as being the current one or not. */
 function pairs(config: readonly string[], stage: CrashStage): Record<string, string> {
   const found: Record<string, string> = {};
   for (let at = 0; at < config.length; at += 2) {

@@ -7,7 +7,7 @@ import { passOf, RestWatch } from './rest-watch.ts';
 
 /**
  * Runs a controller in this process until it has nothing left to do. Used to prepare a group, and as the successor of a killed
- * controller. `old`: answers that its first look gets in place of the real ones. `arrived`: resolves when the result shows at
+ * controller. `old`: answers that replace those of its first probe. `arrived`: resolves when the result shows at
  * the servers.
  */
 export async function settle(

@@ -10,7 +10,7 @@ export interface Machines {
   directory(node: string): string | undefined;
   readonly redisUnit: string;
   readonly units: readonly string[];
-  /** Where the units tell of their starts and ends. */
+  /** Where the units log their starts and stops. */
   readonly records: string;
 }
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Status } from '../../../crd/status.ts';
 
-/** What tells a record apart from the next: where a change stands, what is begun, what is kept. */
+/** The fields that distinguish one record from the next: a change's progress, what has begun and what is preserved. */
 const decided = [
   'epoch',
   'currentPrimary',

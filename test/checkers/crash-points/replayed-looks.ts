@@ -1,4 +1,4 @@
-/** One answer of each witness: what a look brought back. Plain data. */
+/** The result of a probe, as plain data: one answer from each witness. */
 export type Looks = Readonly<Record<string, unknown>>;
 
 /** Remembers the last answer of each Redis and host, and can replay it in place of the real one. */
@@ -14,7 +14,7 @@ export class ReplayedLooks {
     return { ...this.#last };
   }
 
-  /** The next look of each witness brings these back. */
+  /** The next probe of each witness returns these answers. */
   replay(looks: Looks): void {
     this.#old = new Map(Object.entries(looks));
   }

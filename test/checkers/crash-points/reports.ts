@@ -10,16 +10,16 @@ export interface EffectId {
 /** What is to happen after an effect has taken place, before its answer is had. */
 export interface Order {
   readonly killAfter?: EffectId;
-  /** The look before that effect is had again in place of the next one. */
+  /** The observation from before that effect is replayed in place of the next one. */
   readonly replayAfter?: EffectId;
 }
 
-/** What the controller's process tells of itself, a line each. */
+/** What the controller's process reports, one line each. */
 export type Report =
   | {
       readonly kind: 'effect';
       readonly id: EffectId;
-      /** When it was ordered: several may be under way at once, and end in any order. */
+      /** When it was started: several may be under way at once, and end in any order. */
       readonly turn: number;
       readonly outcome: string;
       readonly looks: Looks;

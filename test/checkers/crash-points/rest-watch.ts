@@ -1,11 +1,11 @@
 import type { ControllerEvent } from '../../../controller/loop/pass/controller.ts';
 import type { Status } from '../../../crd/status.ts';
 
-/** What one pass found to do; plain data, so that another process can tell of it. */
+/** What one pass found to do; plain data, so that another process can report it. */
 export interface Pass {
   readonly idle: boolean;
   readonly status: Status;
-  /** For the words of a failure. */
+  /** Text for a failure message. */
   readonly told: string;
 }
 
@@ -17,7 +17,7 @@ export function passOf(event: ControllerEvent): Pass | undefined {
   return { idle: actions.length === 0, status, told: JSON.stringify({ actions, blocked, unitsBlocked }) };
 }
 
-/** This many looks in a row must lead to no action. A change that is still in progress shows in one of them. */
+/** This many probes in a row must lead to no action. A change that is still in progress shows in one of them. */
 const idleLooks = 6;
 
 /** Notices when a controller has reached its goal and has nothing left to do. */
@@ -35,7 +35,7 @@ export class RestWatch {
     for (const wait of [...this.#waits]) wait();
   }
 
-  /** Resolves after the looks in a row that find nothing to do, counted from now. */
+  /** Resolves once enough consecutive probes, counted from now, find nothing to do. */
   atRest(goal: (status: Status) => boolean, timeoutMs = 30_000): Promise<void> {
     this.#idle = 0;
     return new Promise((resolve, reject) => {

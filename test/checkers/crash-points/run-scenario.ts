@@ -18,7 +18,7 @@ export interface Run {
 }
 
 export interface RunOrder extends Order {
-  /** The first look of the next controller shows what the killed one saw last. */
+  /** The first probe of the next controller shows what the killed one saw last. */
   readonly oldViewAfterwards?: boolean;
 }
 
@@ -57,7 +57,7 @@ export async function runScenario(scenario: Scenario, order: RunOrder = {}): Pro
   }
 }
 
-/** A group at rest, to which something may happen that is undone before the controller looks again. */
+/** A group at rest, to which something may happen that is undone before the controller probes again. */
 export async function runSteady(happen?: (stage: CrashStage) => Promise<void>): Promise<Run> {
   const stage = await CrashStage.raise();
   const controller = new WatchedController(stage.folder);

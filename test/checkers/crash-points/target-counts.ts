@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type CrashStage, nodeNames } from './crash-stage.ts';
 
-/** What really changed at the targets, by their own records: an order that changed nothing does not count. */
+/** What really changed at the targets, by their own records: a command that changed nothing does not count. */
 export interface TargetCounts {
   readonly promotions: number;
   readonly demotions: number;
@@ -14,7 +14,7 @@ export interface TargetCounts {
   readonly doubles: number;
 }
 
-/** Redis's log (7.0, replication.c) tells of every change of role, and of nothing when REPLICAOF changes none. */
+/** Redis's log (7.0, replication.c) records every change of role, and nothing when REPLICAOF changes none. */
 const marks = {
   promotion: /MASTER MODE enabled/,
   demotion: /Before turning into a replica/,

@@ -6,7 +6,7 @@ import { stopUnit } from '../../support/redis/stop-unit.ts';
 import { until } from '../../support/redis/until.ts';
 import { type CrashStage, type NodeName, redisUnit, units } from './crash-stage.ts';
 
-/** Something that happens to a group at rest on a, and is as before when the next look comes. */
+/** Something that happens to a group at rest on a, and is as before when the next probe comes. */
 export interface UndoneChange {
   readonly name: string;
   readonly happen: (stage: CrashStage) => Promise<void>;
@@ -16,7 +16,7 @@ async function restart(stage: CrashStage, node: NodeName): Promise<void> {
   await stopUnit(stage.hostDirectory(node), redisUnit);
   await stage.startRedis(node);
   await stage.node(node).withClient((admin) => admin.dbsize());
-  // A restarted primary admits its replica only after the controller's next look (the resync guard).
+  // A restarted primary admits its replica only after the controller's next probe (the resync guard).
   if (node === 'b') await stage.b.untilLinked();
 }
 

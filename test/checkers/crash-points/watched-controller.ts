@@ -8,19 +8,19 @@ import { RestWatch } from './rest-watch.ts';
 /** One effect as it took place; `looks`: what the controller had seen when it decided on it. */
 export type Effect = Omit<Extract<Report, { kind: 'effect' }>, 'kind'>;
 
-/** The real controller in a process that tells of every effect, and can be killed after any of them. */
+/** The real controller in a process that reports every effect, and can be killed after any of them. */
 export class WatchedController {
   readonly #effects: Effect[] = [];
   readonly #process: ControllerProcess;
   readonly #rest = new RestWatch();
   #held: () => void = () => undefined;
 
-  /** It loads at once, and begins when told to. */
+  /** It loads at once, and begins on a call of `begin`. */
   constructor(folder: string) {
     const command = [process.execPath, join(import.meta.dirname, 'controller-child.ts')];
     this.#process = new ControllerProcess([folder], { command, env: compileCache, spawn: { stdio: 'pipe' } });
     const { stdin, stdout } = this.#process.child;
-    // A process that was killed reads no more orders.
+    // A process that was killed reads no more commands.
     stdin?.on('error', () => undefined);
     if (stdout !== null) createInterface(stdout).on('line', (line) => this.#note(JSON.parse(line) as Report));
   }
@@ -40,7 +40,7 @@ export class WatchedController {
   }
 
   /**
-   * Whether it came to rest, after `arrived`; false: it was killed first, as it was ordered. Throws when it ended
+   * Whether it came to rest, after `arrived`; false: it was killed first, as requested. Throws when it ended
    * otherwise.
    */
   async atRest(goal: (status: Status) => boolean, arrived: Promise<void>): Promise<boolean> {

@@ -20,12 +20,12 @@ export const allowances = {
 
 /** What a group with fences may do worse than the same group without. simulator/fence-pairs.test.ts counts them. */
 export const fenceAllowances = {
-  // The first order through a swapped fence switches the standby off, once. The failover waits for its reboot or, if that has
+  // The first command through a swapped fence powers the standby off, once. The failover waits for its reboot or, if that
   // cost its data, for the primary, which is away for 40 s. The group is in service again this long after the failure.
   'swapped-fence': { row: 'A fence is wrong or late', boundMs: 50_000 },
   // A fence that has just begun to call its node off is believed. Two nodes accept writes or run programs for this much longer.
   'newly-wrong-fence': { row: 'A fence is wrong or late', boundMs: 41_000 },
-  // An order that takes long switches its node off, although that is back in service.
+  // A command that takes long switches its node off, although that is back in service.
   'late-power-off': { row: 'A fence is wrong or late', times: 1 },
   // The probes of two runs are out of step. A move or an overlap that both have differs by this much.
   'probes-out-of-step': { row: 'The checks have blind spots', boundMs: 1_000 },

@@ -8,7 +8,7 @@ import { FieldStage } from './field-stage.ts';
 export interface Change {
   readonly name: string;
   readonly edits: readonly Edit[];
-  /** The watch of a machine that is taken out after it may stay there. */
+  /** The watchdog may remain on a machine that is removed afterwards. */
   readonly leavesWatch?: boolean;
   /** A change of primary that is under way when it comes may be taken for one that was made by hand. */
   readonly isStranger?: boolean;
@@ -50,7 +50,7 @@ export interface ChainResult {
   readonly obstacle?: string;
 }
 
-/** What keeps the group from where its spec wants it, as status tells it; undefined: nothing. */
+/** Why the group does not match its spec, according to status. Undefined if it does. */
 function obstacleOf({ status }: FieldStage): string | undefined {
   const found = (type: string) => status.conditions?.find((condition) => condition.type === type);
   if (found('Paused')?.status === 'True') return 'Paused';

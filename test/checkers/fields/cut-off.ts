@@ -4,7 +4,7 @@ const cutOffMs = 45_000;
 const otherEnds = ['@', '@host', 'a', 'b', 'c', 'd'];
 
 /**
- * The primary's machine falls silent right after the controller has read an edit. Its watch still follows the old spec. Tried
+ * The primary's machine becomes unreachable just after the controller reads an edit. Its watchdog has the old spec. Tried
  * with the same controller and with a new one. Gives the problems that were found.
  */
 export async function cutOffAfter(

@@ -30,10 +30,10 @@ function statusOf({ spec, status }: FieldStage): unknown {
     lastRequestedPrimary,
     open: status.transition?.kind,
     demoting,
-    // What is still to be written where nobody reaches waits, and is told.
+    // A config write to an unreachable node stays pending, and is reported.
     configNotSaved: (configNotSaved ?? []).filter((name) => placeOf(name)?.redis.host !== nowhere),
     stoppedRedis,
-    // What a host that is out of sight was last seen with proves that it is off, or does not.
+    // For an unreachable host, the proof that it is off depends on its last observation.
     fences: (fences ?? [])
       .filter(({ node }) => placeOf(node)?.ssh?.host !== nowhere)
       .map(({ node, proof }) => [node, proof]),
@@ -68,7 +68,7 @@ function pick(config: Readonly<Record<string, string>>, names: readonly string[]
 /** Everything that a person could see of the group at rest, except times, epochs and counts. */
 export function endState(stage: FieldStage): Record<string, unknown> {
   const { spec, world } = stage;
-  // What a former spec set and this one does not name is left as it is, and compared between the nodes.
+  // What a previous spec set and this one does not name is left as it is, and compared between the nodes.
   const settings = managedSettings(spec)
     .filter((name) => Object.hasOwn(spec.redis.config, name) || !comparedSettings.includes(name))
     .sort();

@@ -4,9 +4,9 @@ import type { Edit } from './document-edit.ts';
 export interface ValidValue {
   readonly what: string;
   readonly edit: Edit;
-  /** Why the watch of a machine that is taken out after it may stay there. */
+  /** Why the watchdog may remain on a machine that is removed afterwards. */
   readonly leavesWatch?: string;
-  /** Why a primary that is moved, or cannot be told, when it comes may be taken for one that was made so by hand. */
+  /** Why a primary that is moved or unreachable at the time of the edit may be mistaken for one promoted by hand. */
   readonly isStranger?: string;
 }
 

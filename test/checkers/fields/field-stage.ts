@@ -33,12 +33,12 @@ const factorySettings = {
 };
 const longestSettlingMs = 240_000;
 /**
- * So many looks in a row that find nothing to do, with nothing to come: it is at rest. Where something is out of
- * sight, leases run out and are told of.
+ * The group is at rest after this many consecutive probes with nothing to do and nothing pending. If a node is
+ * unreachable, leases expire and that is reported.
  */
 const quietLooks = { ready: 3, otherwise: 20 };
 
-/** What the machines have been told, and what was copied aside on them. */
+/** The primary addresses and lease durations that were sent to the machines. */
 type Past = Pick<Machines, 'told' | 'leases'>;
 
 /** The production pass over a simulated world, fed with documents as a person edits them. */
@@ -208,7 +208,7 @@ export class FieldStage {
     return { kind: 'done' };
   }
 
-  /** Goes on for so long (ms of the world), looking as the loop does; `each` after every pass. */
+  /** Runs for this many simulated ms, probing as the loop does. Calls `each` after every pass. */
   async run(milliseconds: number, each: () => void = () => undefined): Promise<void> {
     const end = this.world.now + milliseconds;
     while (this.world.now < end) {

@@ -27,7 +27,7 @@ export const fieldTable: readonly FieldPlan[] = [
   ...requestPlans,
 ];
 
-/** Every field that there is: from the schema of the spec, and the annotations that are orders. */
+/** Every field that there is: from the schema of the spec, and the annotations that are requests. */
 export function allFields(): string[] {
   const orders = Object.values(annotations).flatMap((value) =>
     typeof value === 'string' && value.startsWith('understudy.dev/') ? [`metadata.annotations.${value}`] : [],

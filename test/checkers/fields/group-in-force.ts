@@ -3,7 +3,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { type ParsedGroup, parseFailoverGroup } from '../../../crd/parse.ts';
 import type { GroupDocument } from './base-document.ts';
 
-/** Documents as a store takes them up: the last good one is in force, and what is wrong with a newer one is told. */
+/** Loads documents as a store does: the last valid one is in force, and the errors of a newer one are reported. */
 export class GroupInForce {
   readonly #known: Map<string, ParsedGroup>;
   group: FailoverGroup | undefined;

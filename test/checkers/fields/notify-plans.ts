@@ -8,7 +8,7 @@ import { put } from './document-edit.ts';
 import type { FieldPlan } from './field-plan.ts';
 import { secretPlans } from './secret-plans.ts';
 
-/** The simulated world has nobody to tell: what the sinks get is tried with real and played services. */
+/** The simulated world has no sinks. Notifications are tested with real and fake services. */
 const elsewhere = {
   test: 'test/controller/adapters/notify/services.test.ts',
   shows: 'what each service gets',

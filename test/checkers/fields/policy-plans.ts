@@ -122,7 +122,7 @@ function annotation(
 
 const misspelt: Edit = annotate('understudy.dev/fail-back', () => '1');
 
-/** Orders by annotation; in files they are checked as the spec is. */
+/** Requests by annotation; in files they are checked as the spec is. */
 const annotations: readonly FieldPlan[] = [
   annotation(
     failbackAnnotation,
@@ -227,7 +227,7 @@ const annotations: readonly FieldPlan[] = [
   },
 ];
 
-/** When and how the group acts, and what it is told to do. */
+/** When and how the group acts, and what it is asked to do. */
 export const policyPlans: readonly FieldPlan[] = [
   ...policies,
   ...windowPlans,

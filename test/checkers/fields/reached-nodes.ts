@@ -12,12 +12,12 @@ import { changeGuard } from '../../support/node/sim-guard.ts';
 import { type Meddling, simNodes } from '../../support/world/sim-ports.ts';
 import type { World } from '../../support/world/world.ts';
 
-/** The simulated machines, and under which addresses the replicas were told of their primaries. */
+/** The simulated machines, and the primary address that was sent to each replica. */
 export interface Machines {
   readonly world: World;
   readonly meddling: Meddling;
   readonly told: Map<string, Endpoint>;
-  /** How long the lease lasts that the watch on each machine was told of last (s). */
+  /** The lease duration (s) that was last sent to each machine's watchdog. */
   readonly leases: Map<string, number>;
 }
 
@@ -96,7 +96,7 @@ function asNode(user: string, inner: RedisNodePort, server: Server): RedisNodePo
   });
 }
 
-/** A host tells of the units that it is asked for, in that order; a lease of another length is told to it anew. */
+/** A host reports the requested units in the requested order. A lease is sent again when its duration changes. */
 function hostAt(machine: string, inner: HostPort, machines: Machines, units: readonly string[]): HostPort {
   const { world, leases, told } = machines;
   return overriding<HostPort>(inner, {

@@ -28,7 +28,7 @@ function tooMuch(effects: readonly string[], allowed: Cost): string[] {
 
 const readyOf = (stage: FieldStage) => stage.status.conditions?.find(({ type }) => type === 'Ready');
 
-/** Refused at its place, told in status, and nothing is done about it: neither while it stands nor after. */
+/** An invalid edit is rejected at its field and reported in status. It causes no action, before or after the revert. */
 export async function revertInvalid(
   chains: Chains,
   from: Change,

@@ -9,7 +9,7 @@ export interface FieldsRun extends Extent {
   readonly seed: number;
   /** From how many specs each impossible document is tried. */
   readonly impossibleFrom: number;
-  /** Told of each difference, and of how far it is. */
+  /** Receives each difference, and progress messages. */
   readonly tell: (line: string) => void;
 }
 
@@ -25,7 +25,7 @@ export interface FieldsResult {
 /** Two switches that the operator throws against S1, knowing it (fencing.ts, power-off.ts). */
 const sworn = /fencing: BestEffort|confirm-fenced: of the primary, which/;
 
-/** Everything that is done with the fields: chains, edits followed by silence, and edits that are taken back. */
+/** Runs all field checks: chains of edits, edits followed by an unreachable primary, and reverted edits. */
 export async function runFields(run: FieldsRun): Promise<FieldsResult> {
   const chains = new Chains();
   const changes = changesOf(fieldTable);

@@ -50,7 +50,7 @@ const longest = {
 } as const;
 
 /**
- * Silences that the code judges by bounds far beyond what a few ticks reach: up to 30 s and the policy's own waits,
+ * Outages that the code judges by bounds far beyond what a few ticks reach: up to 30 s and the policy's own waits,
  * up to repl-timeout on top of that, or beyond. Only `long wait` crosses them: within one, time makes no difference.
  */
 const longSilences = [36_000, 99_000] as const;
@@ -164,7 +164,7 @@ class KeyWriter {
     return at === undefined ? -1 : this.#age(at, most) + this.#longAgo(at);
   }
 
-  /** How many of the writes, the oldest first, were taken longer ago than a silence that may be passed over. */
+  /** How many writes, oldest first, are older than the longest tolerated loss of contact. */
   #oldWrites(): number {
     const { wroteAt, now } = this.#state.world;
     return wroteAt.filter((at) => now - at > longSilences[0]).length;
@@ -229,14 +229,14 @@ class KeyWriter {
     }
   }
 
-  /** Whether the link went when its primary ended: that tells how long it was silent before. */
+  /** Whether the link was lost because its primary exited. That shows how long the link was idle before. */
   #lostByItsEnd({ of, linkLostAt }: ModelRedis): number {
     const source = this.#state.world.redis.find(({ name }) => name === of);
     const ended = source?.process === 'crashed' || source?.process === 'stopped';
     return ended && linkLostAt >= source.endedAt - 2_000 ? 1 : 0;
   }
 
-  /** Only a Redis that is working gets more time than a silent one. */
+  /** Only a Redis that is working gets more time than an unreachable one. */
   #blockedFor({ stall, stalledAt }: ModelRedis): number {
     return stall === 'command' ? this.#age(stalledAt, longest.blocked) : 0;
   }
@@ -327,7 +327,7 @@ class KeyWriter {
     this.#put(this.#node(fence.node), fence.proof, this.#longAgo(Date.parse(fence.time)));
   }
 
-  /** No fence, an unchecked one and a working one are alike, until something is known against it or an order is open. */
+  /** No fence, an unchecked one and a working one are alike, until something is known against it or a command is open. */
   #powerFence(fence: FenceMemory | undefined): void {
     if (fence === undefined) return;
     const { state, hit, order, claim, off, endedAt } = fence;
@@ -375,7 +375,7 @@ class KeyWriter {
     this.#put(progress.unitsRefusal?.reason ?? '-');
   }
 
-  /** Whether it was silent up to when its link was lost, by its own word; while it is silent, that comes yet. */
+  /** Whether it was unreachable until the reported loss of its link. While it is unreachable, that is still open. */
   #mayHaveHung(name: string): string {
     const { memory, world } = this.#state;
     const silentAt = memory.nodes[name]?.redisSilentAt;
@@ -384,14 +384,14 @@ class KeyWriter {
     return role === 'replica' && link === 'down' ? `${linkLostAt >= silentAt - 2_000}` : '?';
   }
 
-  /** How long it has been alone counts from the silence of its host; what was before that does not. */
+  /** Its time alone counts only from when its host became unreachable. */
   #alone({ aloneSince, hostSilentSince }: NodeMemory): number {
     if (aloneSince === undefined || hostSilentSince === undefined || aloneSince <= hostSilentSince)
       return aloneSince === undefined ? -1 : 0;
     return 1 + this.#age(aloneSince, longest.lease);
   }
 
-  /** The youngest piece of evidence decides, and only once its Redis is silent. */
+  /** The youngest piece of evidence decides, and only once its Redis is unreachable. */
   #witnesses({ redisDownSince, redisProcess, lostSince, cpu, aliveThereAt }: NodeMemory): void {
     if (redisDownSince === undefined) return;
     const works = cpu?.works === true;
@@ -441,7 +441,7 @@ class KeyWriter {
     }))
       this.#put('a', this.#id(restart.replicationId), restart.offset, restart.lostBytes);
     if (node.hadKeys === true && this.#state.world.get(name).data.offset === 0) this.#put('E');
-    // While it answers, each look tells anew who hears it.
+    // While it answers, each probe shows anew who hears it.
     if (node.redisDownSince !== undefined)
       for (const [other, { until, isOver }] of Object.entries(node.replicaContact ?? {})) {
         const received = Math.max(until, node.reception?.[other]?.until ?? 0);

@@ -80,7 +80,7 @@ export class Convergence {
         answer(healed);
         isAnswered = true;
       }
-      // Whoever took over an open change has only recorded that, and looks again at once.
+      // Whoever took over an open change has only recorded that, and probes again at once.
       const looksAtOnce = wrote > 0 && decision?.lookAgainInMs === 1;
       if (!looksAtOnce && (result !== 'acted' || acted.every(({ outcome }) => outcome.kind !== 'done')))
         healed.world.advance(step > hurryAfter ? tickMs * 10 : tickMs);
@@ -167,7 +167,7 @@ export function healedFrom(scope: ModelScope, state: ModelState): ModelState {
   }
   healed.paused = false;
   healed.manual = false;
-  // What is connected again talks before anybody looks.
+  // Reconnected nodes exchange data before the next probe.
   world.advance(0);
   return healed;
 }
@@ -227,7 +227,7 @@ function conditionOf(status: Status, type: string): { status: string; reason: st
 
 /**
  * Ready, no request is put off for a later try, no setting waits for a standby to be steady, and every lease is in force:
- * the first look at a host renews none. `found`: the status by the last look; what may pass in a moment is not recorded.
+ * a host's first probe renews none. `found` is the status by the last probe, since transient states are not recorded.
  */
 function isAtRest({ leaseSeconds }: ModelScope, state: ModelState, found: Status): boolean {
   const { world } = state;
@@ -283,7 +283,7 @@ function atTheEnd(scope: ModelScope, { world, status }: ModelState): string[] {
   return [...wrong, ...uncounted(world, status)];
 }
 
-/** S3: what a failover lost is told: to the byte where it is called exact, and never less than what was seen. */
+/** S3: a failover's loss is reported, to the byte if it is called exact, and never as less than what was observed. */
 function uncounted(
   world: ModelState['world'],
   { lastTransition: last, currentPrimary }: ModelState['status'],

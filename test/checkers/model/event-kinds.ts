@@ -3,7 +3,7 @@ import type { ModelState } from './model-state.ts';
 
 /**
  * What the checker says that it tries. Each must have happened somewhere in the explored worlds: one that never
- * did is a hole, whatever the number of states says. Keyed by what is told, with the labels that mean it.
+ * did is a hole, whatever the number of states says. Keyed by the reported name, with the labels that mean it.
  */
 const byLabel: Readonly<Record<string, RegExp>> = {
   'process dies, data kept': /^crash \w+ \(disk full\)/,

@@ -49,9 +49,9 @@ interface Step {
 export interface Limits {
   readonly states: number;
   readonly violations: number;
-  /** Of the states that a fault or an edit leads to, one in so many is followed: a quick look over everything. */
+  /** Explore only one in this many of the states that a fault or an edit leads to, for a quick survey. */
   readonly oneIn?: number;
-  /** Broken, nothing else is looked for. */
+  /** The search stops once this rule is broken. */
   readonly soughtFor?: string;
   readonly progress?: (far: Progress) => void;
 }
@@ -182,7 +182,7 @@ export class Explorer {
     if (!isNew) return;
     this.#seen.add(key);
     this.#perCost[step.cost] = (this.#perCost[step.cost] ?? 0) + 1;
-    // What broke a rule is told of, and not followed any further.
+    // A state that broke a rule is reported, and not explored further.
     if (state.world.violations.length > 0) return;
     const found = { state, key, index, cost: step.cost };
     if (this.#isHunt) await this.#judge(found);

@@ -66,7 +66,7 @@ export function judgeDecision(state: ModelState, { verdict, actions }: Decision)
 }
 
 /**
- * An append-only file brings back all that a primary had, though under a history that names no former one. Its size
+ * An append-only file brings back all that a primary had, though without a previous replication ID. Its size
  * proves that, if the primary was seen before: one whose own promotion is not over yet was not.
  */
 function judgeWhole({ world, status }: ModelState, primary: ModelRedis, to: string): void {
@@ -76,7 +76,7 @@ function judgeWhole({ world, status }: ModelState, primary: ModelRedis, to: stri
     world.violate(`whole: a failover from ${primary.name}, which answers and has all its data`);
 }
 
-/** How long (ms) a group may be down before somebody starts what crashed: a look, and the pause after the last start. */
+/** How long (ms) a group may be down before somebody starts what crashed: a probe, and the pause after the last start. */
 const downMs = 6_000;
 
 /** The controller does nothing although Redis accepts no writes and it could help. */
@@ -86,7 +86,7 @@ export function judgeStandstill(state: ModelState): void {
   judgeStalled(state);
 }
 
-/** A primary that loads, or runs a script that nobody can end, is waited for no longer than that (ms): a look more than the limit. */
+/** The longest wait (ms) for a primary that loads or runs an unkillable script: the limit plus one probe. */
 const stalledMs = 6_000;
 
 function judgeStalled({ world, status, memory, manual }: ModelState): void {
@@ -124,11 +124,11 @@ function judgeAllDown({ world, status, memory }: ModelState): void {
 const graceMs = 2_000;
 const blockedMs = 8_000;
 
-/** A clean restart, and one long command, are given the time that the policy gives them, whatever was silent before. */
+/** A clean restart and one long command get the time that the policy allows, even after earlier timeouts. */
 function judgePatience({ world, status }: ModelState, primary: ModelRedis, to: string): void {
   if (status.transition?.to === to || world.get(to).role === 'primary') return;
   const { name, process, endedAt, stall, stalledAt, isNoticed } = primary;
-  // To those who look it was down all the while.
+  // To an observer it was down the whole time.
   if (!isNoticed) return;
   const works = process === 'hung' && stall === 'command' && world.host(name).powered;
   if (process === 'stopped' && world.now - endedAt < graceMs)
@@ -151,7 +151,7 @@ export function judgePaused({ world }: ModelState, what: string): void {
     world.violate(`pause: ${what} in a paused group`);
 }
 
-/** S8, of a plan as it is decided on, whatever faults there are: an order that finds its work done already. */
+/** S8, checked on each plan as it is decided, under any faults: no command may find its work already done. */
 export function judgeNeedless({ world }: ModelState, { actions }: Decision, units: readonly string[]): void {
   const stopped = new Set<string>();
   for (const action of actions) {
@@ -312,7 +312,7 @@ function judgeStaleness(state: ModelState, promoted: ModelRedis, old: ModelRedis
     state.world.violate(`S4: ${promoted.name} holds nothing of ${old.name} and is promoted`);
 }
 
-/** 30 s, the model's unreachableAfterSeconds and leaseSeconds, and a moment for the looks in between. */
+/** 30 s, the model's unreachableAfterSeconds and leaseSeconds, and a moment for the probes in between. */
 const longestUnheardMs = 30_000 + 3_000 + 2_000 + 6_000;
 
 /** Staleness in truth: writes that were taken over a longer time than anybody may leave unheard. */
@@ -327,8 +327,8 @@ function judgeUnheard({ world, saw }: ModelState, promoted: ModelRedis, old: Mod
 }
 
 /**
- * S3: a config file that could not be written gave a node its old role back, and the recorded primary follows it: what
- * that was seen with is lost, and told.
+ * S3: a config file that could not be written gave a node its old role back, and the recorded primary replicates from it.
+ * The data last observed on that primary is lost, and the loss is reported.
  */
 export function judgeAdoption({ world, saw }: ModelState, before: Status, after: Status): void {
   const { currentPrimary: from = '' } = before;
@@ -342,7 +342,7 @@ export function judgeAdoption({ world, saw }: ModelState, before: Status, after:
     );
 }
 
-/** S3: what is told of a failover the moment that it is over is not less than what was seen to be lost. */
+/** S3: the loss reported at the end of a failover is not less than the observed loss. */
 export function judgeTold({ world }: ModelState, before: Status, { lastTransition: told }: Status): void {
   const { loss } = world;
   const isNew = told !== undefined && told.epoch !== before.lastTransition?.epoch;

@@ -145,7 +145,7 @@ function tellHunt({ name, caught, failure }: Hunt): void {
   );
 }
 
-/** Tells a path that a violation printed: labels with | between, or a file that holds them. */
+/** Replays a path that a violation printed: labels with | between, or a file that holds them. */
 async function tellPath(path: string, [world]: readonly SmallWorld[]): Promise<void> {
   const scope = world?.parts[0];
   if (scope === undefined) throw new Error('there is no such world');
@@ -185,7 +185,7 @@ async function check({ json, reduced, mutant, noMutants, isPartial, oneIn, ...of
   const caught = hunts.filter((hunt) => hunt.caught !== undefined).length;
   const figures = checked.map(figuresOf);
   const ok =
-    // Nothing looked at is not well.
+    // A run that checked nothing fails.
     checked.length + hunts.length > 0 &&
     caught === hunts.length &&
     never.length === 0 &&
@@ -214,7 +214,7 @@ function figuresOf({ world, parts }: Checked) {
   };
 }
 
-/** Tells how often each kind of event was taken. */
+/** Counts how often each kind of event was taken. */
 function countsOf(checked: readonly Checked[]): Record<string, number> {
   const sum: Record<string, number> = {};
   for (const { parts } of checked)

@@ -7,7 +7,7 @@ import type { ModelState } from './model-state.ts';
 import type { ModelWorld } from './model-world.ts';
 import { isAtWork, tickMs } from './model-world.ts';
 
-/** What changes who leads, who follows or what runs where. Records, settings and config files are not counted. */
+/** What changes roles, replication sources or what runs where. Records, settings and config files are not counted. */
 const counted: ReadonlySet<Action['kind']> = new Set([
   'handOver',
   'promote',
@@ -187,7 +187,7 @@ function follows({ world, incumbent }: Place, name: string, of: string): boolean
   const leads = own.role === 'primary';
   if (leads && name === incumbent) return false;
   const { data, role } = world.get(of);
-  // A chain of replicas would be shorter, but repoint refuses to follow a node that is not primary.
+  // A chain of replicas would be shorter, but repoint refuses to replicate from a node that is not primary.
   if (role !== 'primary') return false;
   if (!isProved(own.data, data) && lacking(own.data.log, world.preserved).length > 0) return false;
   world.follow(name, of);

@@ -35,7 +35,7 @@ import type { ModelEvent } from './possible-event.ts';
 
 class Killed extends Error {}
 
-/** A place in a pass at which something may happen: before a look, or before an effect. */
+/** A place in a pass at which something may happen: before a probe, or before an effect. */
 export interface Point {
   readonly kind: 'look' | 'effect';
   readonly what: string;
@@ -71,7 +71,7 @@ interface PassOptions {
   readonly disturbance?: Disturbance | undefined;
   /** What this very pass decides, where the disturbance comes after that. */
   readonly decided?: Decision | undefined;
-  /** Events of which is to be told where in the pass they could happen. */
+  /** For these events, report where in the pass they could happen. */
   readonly ask?: readonly ModelEvent[];
   /** The probe carries a fresh answer of each fence to its monitor. */
   readonly isMonitored?: boolean;
@@ -166,7 +166,7 @@ class Pass {
     };
   }
 
-  /** S6: a handover that was refused leaves the old primary as it was, unless the order to let go was lost. */
+  /** S6: a handover that was refused leaves the old primary as it was, unless the command to let go was lost. */
   #judgeRollBack(): void {
     if (this.#disturbance !== undefined) return;
     const { world } = this.#state;
@@ -202,7 +202,7 @@ class Pass {
   }
 
   /**
-   * What happens before the first look could as well happen before the pass, and what happens before a record after it:
+   * What happens before the first probe could as well happen before the pass, and what happens before a record after it:
    * between that and the next effect nothing of the world is used.
    */
   #point(kind: Point['kind'], what: string): number {
@@ -258,7 +258,7 @@ class Pass {
     }
     const intended = this.#decision === undefined ? undefined : leaderMeant(this.#decision.status);
     const meant = leaderMeant(state.status);
-    // A controller that has only looked has not replaced this one: it may not have seen the evidence for long enough yet.
+    // A controller that has only probed has not replaced this one: it may not have seen the evidence for long enough yet.
     state.overtaken = meant !== intended && meant !== before;
   }
 
@@ -286,13 +286,13 @@ class Pass {
     this.#decision = event.decision;
     this.#partial = isPartial(event.situation.observation);
     judgeDecision(this.#state, event.decision);
-    // What happens between two looks makes an order needless that was not.
+    // An event between two probes can make a necessary command needless.
     if (this.#disturbance === undefined) judgeNeedless(this.#state, event.decision, this.#scope.units);
   }
 
   #judge(what: Parameters<Between['judge']>[0], node: string, to?: string): void {
     if (what === 'powerOff') {
-      // What comes back between the look and the order is off all the same.
+      // A node that comes back between the probe and the command is powered off anyway.
       if (this.#disturbance === undefined) judgePowerOff(this.#state, node);
       return;
     }

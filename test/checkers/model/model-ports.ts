@@ -29,7 +29,7 @@ import { isAtWork } from './model-world.ts';
 export interface Between {
   readonly world: ModelWorld;
   readonly units: readonly string[];
-  /** Something may happen before this look; nothing else is told of it. */
+  /** Called before a probe, only so that an event can happen there. */
   readonly look: (node: string) => void;
   /** Something may happen before this effect, or the process may die; `unknown`: its answer is lost. */
   readonly effect: (what: string, node: string) => Promise<'known' | 'lostAfter' | 'lostBefore'>;
@@ -62,7 +62,7 @@ const notWritten: Outcome = {
 };
 const tooOld: Outcome = { kind: 'refused', reason: 'EpochTooOld', message: 'a higher epoch was seen' };
 
-/** A catch-up that needs more looks than this takes time (ms each). */
+/** A catch-up that needs more polls than this takes time (ms each). */
 const freePolls = 3;
 const pollMs = 500;
 
@@ -296,7 +296,7 @@ function redisView(world: ModelWorld, redis: ModelRedis): RedisView {
   };
 }
 
-/** A silent one stays on the list until its socket is closed, as in Redis. */
+/** An unreachable replica stays on the list until its socket is closed, as in Redis. */
 function replicasOf(world: ModelWorld, redis: ModelRedis): AttachedReplica[] {
   return world.redis.flatMap((other): AttachedReplica[] => {
     const heard = redis.acknowledgedAt.get(other.name);

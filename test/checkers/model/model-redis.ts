@@ -7,7 +7,7 @@ export interface SimData {
   previousId: string | undefined;
   previousEnd: number | undefined;
   offset: number;
-  /** Every write it holds, in order; an acknowledged write is one that a client was told of. */
+  /** Every write it holds, in order; an acknowledged write is one whose client got the reply. */
   log: readonly number[];
 }
 
@@ -42,15 +42,15 @@ export interface ModelRedis extends Linked {
   incarnation: number;
   /** Highest epoch announced by a connection of the controller. */
   claimed: number;
-  /** Its link to its primary was up since it was set: until then Redis tells no time for it (-1). */
+  /** Its link to its primary was up since it was set: until then Redis reports no time for it (-1). */
   wasUp: boolean;
   integrity: SimIntegrity;
   /** Why it answers nobody, while its process is 'hung'; `endlessScript` cannot be ended, since it has written something. */
   stall: 'stuck' | 'command' | 'script' | 'endlessScript' | 'loading';
   stalledAt: number;
-  /** When a host first told a controller of the stalled process. */
+  /** When a host first reported the stalled process to a controller. */
   foundAt: number | undefined;
-  /** Its host was looked at since it began to answer. */
+  /** Its host was probed since it began to answer. */
   isNoticed: boolean;
 }
 
@@ -134,7 +134,7 @@ export function becomeReplica(redis: ModelRedis, of: string, now: number): void 
   redis.acknowledgedAt.clear();
 }
 
-/** PSYNC: whether `replica` can go on from `primary` without a full copy (redis: masterTryPartialResynchronization). */
+/** PSYNC: whether `replica` can go on from `primary` without a full resync (redis: masterTryPartialResynchronization). */
 export function canContinue(replica: SimData, primary: SimData): boolean {
   if (replica.replicationId === primary.replicationId) return replica.offset <= primary.offset;
   return (

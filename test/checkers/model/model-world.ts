@@ -54,7 +54,7 @@ export interface ModelHost {
   fenceHeldUntil: number;
   /** What its power fence does. late: it acts after its timeout. swapped: it names the next node. copy: it names a stopped copy. */
   fence: 'works' | 'refuses' | 'unsure' | 'late' | 'swapped' | 'copy';
-  /** A late fence has accepted an order, and has not acted yet. */
+  /** A late fence has accepted a command, and has not acted yet. */
   isPowerOffDue: boolean;
   /** The newest first. */
   copies: readonly ModelCopy[];
@@ -227,7 +227,7 @@ export class ModelWorld {
     this.#lookAtRole(this.host(name));
   }
 
-  /** Whether the watch of a node, its lease over, finds a replica attached. */
+  /** Whether a node's watchdog finds a replica attached after its lease has expired. */
   isCarryingOn(name: string): boolean {
     const redis = this.get(name);
     if (redis.process !== 'running' || redis.role !== 'primary') return false;

@@ -5,7 +5,7 @@ import { runPass } from './model-pass.ts';
 import type { ModelScope, ModelState } from './model-state.ts';
 import { cloneState } from './model-state.ts';
 
-/** Tells a path step by step, and how it goes on once faults stop. The first label names a root. */
+/** Prints a path step by step, and how it goes on once faults stop. The first label names a root. */
 export async function replay(
   scope: ModelScope,
   roots: readonly { name: string; state: ModelState }[],

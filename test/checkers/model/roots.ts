@@ -46,7 +46,7 @@ async function breakFence(scope: ModelScope, state: ModelState): Promise<void> {
   if (fenceFault === 'copy') restartController(state);
 }
 
-/** Where paths begin: servers that nobody has looked after yet, a group at rest, one that has failed over, and one that asks. */
+/** Where paths begin: unmanaged servers, a group at rest, one that has failed over, and one that asks. */
 export async function rootsOf(scope: ModelScope): Promise<readonly Root[]> {
   const [first = ''] = scope.nodes;
   const rested = await letRun(scope, healedFrom(scope, freshState(scope)), 10);

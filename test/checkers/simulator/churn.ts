@@ -23,7 +23,7 @@ export class Churn {
     this.#bench = bench;
   }
 
-  /** A controller whose record is gone does again what only that told. */
+  /** A controller that has lost its record repeats the actions that only the record showed as done. */
   restored(): void {
     this.#restoredAt = this.#bench.stage.now;
   }

@@ -63,7 +63,7 @@ export class Election {
   readonly #contenders: Contender[] = [];
   #holder: Contender | undefined;
   #term: Term | undefined;
-  /** When the lease is over for those who watch it. */
+  /** When the other contenders consider the lease expired. */
   #freeAt = 0;
 
   constructor(time: SimTime) {
@@ -102,7 +102,7 @@ export class Election {
     this.#time.after(1, () => this.look());
   }
 
-  /** It is dead: nobody is told. */
+  /** The contender has died, and nobody is notified. */
   died(contender: Contender): void {
     this.look();
     if (this.#holder === contender && this.#term !== undefined) this.#end();

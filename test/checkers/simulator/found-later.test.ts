@@ -9,7 +9,7 @@ import type { SimGroup } from '../../support/world/sim-group.ts';
 import { act, settledGroup } from '../../support/world/sim-steps.ts';
 import type { World } from '../../support/world/world.ts';
 
-/** What the simulator found beyond its first thousand seeds, and the model beyond single events, told again without them. */
+/** What the simulator found beyond its first thousand seeds, and the model beyond single events, reproduced without them. */
 
 async function begin(names: readonly string[], leaseSeconds = 0): Promise<SimGroup> {
   const group = await settledGroup(names, leaseSeconds);
@@ -66,7 +66,7 @@ test('a replica that hears its primary again is not taken from it, and the other
   const { world, meddling } = group;
   isolate(group, 'a', true);
   meddling.between = (command, node) => {
-    // The cut heals when all is decided: the first order is on its way.
+    // The partition heals after the decision, while the first command is in flight.
     if (node !== 'b' || command !== 'position' || group.status.transition === undefined) return;
     isolate(group, 'a', false);
     world.advance(1);
@@ -178,7 +178,7 @@ test('a replica whose data was copied takes what its new primary writes at once'
   giveOwnData(world, c);
   Object.assign(c, { of: 'z', link: 'up' });
   meddling.effects.length = 0;
-  // Its snapshot is written, copied, and it follows.
+  // Its snapshot is written, copied, and it becomes a replica.
   for (let pass = 0; pass < 3; pass += 1) await group.pass();
   const order = meddling.effects.filter((effect) => / c$/.test(effect));
   assert.ok(order.includes('pause c'), order.join());

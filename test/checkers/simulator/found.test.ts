@@ -23,7 +23,7 @@ import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
 import { act, settledGroup } from '../../support/world/sim-steps.ts';
 import { bytesPerWrite } from '../../support/world/world.ts';
 
-/** What the simulator found, told again without it. The seeds are those of the code as it was then (76554e8 and what followed). */
+/** The simulator's findings, reproduced without it. The seeds apply to the code of that time (76554e8 and later). */
 
 async function begin(): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b']);
@@ -284,7 +284,7 @@ test('a paused primary that restarts twice with all its data is not taken for on
   }
 });
 
-/** Three nodes whose Redis is told of by SSH and whose units are watched; a leads. */
+/** Three nodes with a watchdog, whose Redis process is observed over SSH. a is the primary. */
 async function beginUnderLease(): Promise<SimGroup> {
   const group = await settledGroup(['a', 'b', 'c'], 5);
   group.world.write();
@@ -485,7 +485,7 @@ test('who was promoted a moment ago is not given up for the old primary that com
   startProcess(a, world.now);
   world.write();
   a.data = world.withWrite(a.data);
-  // An operator has it follow, and it has not copied the other one's data yet.
+  // An operator makes it a replica, and it has not copied the other one's data yet.
   world.follow(a, 'b');
   Object.assign(a, { link: 'syncing', syncDoneAt: world.now + 60_000 });
   await group.pass();
@@ -520,7 +520,7 @@ test('of two primaries that left the recorded history the one that holds more le
   const [a, b] = [world.get('a'), world.get('b')];
   world.promote(b);
   world.write();
-  // It followed the other one for a while, and came back without what that wrote last.
+  // It replicated from the other one for a while, and came back without what that wrote last.
   a.data = { ...b.data };
   endProcess(a, 'crashed', world.now);
   a.snapshot = a.data;
@@ -583,7 +583,7 @@ test('when a new primary dies with the old one before either is sure of its role
     meddling.between = (command, node) => {
       if (command !== 'persist' || node !== 'b') return;
       meddling.between = () => undefined;
-      // What it took as the primary is nowhere else; its config file still says that it follows the old one.
+      // What it took as the primary is nowhere else; its config file still makes it a replica of the old one.
       world.write();
       for (const redis of [a, b]) {
         redis.snapshot = redis.data;

@@ -69,7 +69,7 @@ export class Hypervisor {
     this.#stage.power(machine, false);
   }
 
-  /** Further orders join a stop that is under way. */
+  /** Further commands join a stop that is under way. */
   stopLate(machine: string, stop: () => void): void {
     if (this.#stopping.has(machine)) return;
     this.#stopping.add(machine);

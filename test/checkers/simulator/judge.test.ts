@@ -5,7 +5,7 @@ import { emptyData } from '../../support/node/history.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { judgedStage } from './judged-stage.ts';
 
-/** a hands over to b, and takes writes as a replica, too: somebody has set that so long (ms) after the last look. */
+/** a hands over to b, and accepts writes even as a replica: somebody set that this long (ms) after the last probe. */
 function ruleBrokenWhenSet(afterLook: number): string | undefined {
   const { stage, store, judge } = judgedStage({ names: ['a', 'b'], writesPerSecond: 0 });
   const [a, b] = [stage.server('a'), stage.server('b')];

@@ -69,7 +69,7 @@ export interface JudgeTerms {
   readonly isShipped?: boolean;
 }
 
-/** Watches everything, checks all rules, and remembers the first violation. */
+/** Observes everything, checks all rules, and remembers the first violation. */
 export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   readonly tally = freshTally();
   readonly sights = new Sights();
@@ -177,7 +177,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     this.#overwrites.following(server, to, { by, late: this.#isLate(by) });
   }
 
-  /** A controller's process is frozen until then, just before it sends an order. */
+  /** A controller's process is frozen until then, just before it sends a command. */
   froze(by: string, thawsAt: number): void {
     this.#lateUntil.set(by, thawsAt + 1_000);
   }

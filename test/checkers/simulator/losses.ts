@@ -34,7 +34,7 @@ interface Lost extends Opened {
 }
 
 /**
- * Tolerance of an estimate. It depends on the write speed measured between two looks. The answer to each look may be a moment
+ * Tolerance of an estimate. It depends on the write speed measured between two probes. Each answer may be a moment
  * older or newer than its recorded time, and clients that were away may begin to write again just then.
  */
 const inexactness = 0.02;
@@ -51,7 +51,7 @@ export class Losses {
   #opened: Opened | undefined;
   /** The history that a restored, older record names. */
   #restoredHistory: string | undefined;
-  /** What its sender had seen of the old primary. A record may arrive after later probes, which it cannot tell of. */
+  /** What its sender had seen of the old primary. A record may arrive after later probes, which it cannot reflect. */
   readonly #seenFor = new WeakMap<Status, Data | undefined>();
 
   constructor(bench: Bench) {
@@ -121,7 +121,7 @@ export class Losses {
     return written.offset - known;
   }
 
-  /** An older record tells of an earlier change, and of what was known of its loss by then. */
+  /** An older record describes an earlier change, and what was known of its loss by then. */
   restored({ primaryReplicationId }: Status): void {
     this.#lost.clear();
     this.#restoredHistory = primaryReplicationId;
@@ -190,7 +190,7 @@ export class Losses {
     const when =
       lost.inAll === undefined ? 'while that was none of its replicas' : 'when that was a replica again';
     const words = `epoch ${epoch} (${told.cause}) tells ${how} as lost ${when}, and it was ${most}`;
-    // While it is seen it goes on: told is what was seen, between that and now.
+    // The old primary keeps writing, so the reported loss lies between the observed loss and the current one.
     const incident = `epoch ${epoch}`;
     if (lostBytesExact ? lostBytes < least || lostBytes > most : lostBytes < this.#tolerated(known))
       breach({ rule: 'S3', words, excuse: limit, incident });

@@ -134,7 +134,7 @@ function tellFailure(
 
 async function oneSeed(seed: number, terms: Terms): Promise<number> {
   const { hours, json, verbose, except, placement, setup, isOrderly } = terms;
-  // What is told on the way is no part of the document.
+  // Progress messages stay out of the JSON document.
   const line = json ? console.error : console.log;
   const options = { except, ...(verbose ? { tell: line } : {}) };
   const history = isOrderly ? historyOfSeed(seed, setup) : undefined;

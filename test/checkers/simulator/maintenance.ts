@@ -107,7 +107,7 @@ export function deletePod(context: FaultContext, name: string, end = stop): void
 
 /**
  * Ansible or a backup puts the redis.conf of the first day back: the first node was the primary then. Redis goes on with what
- * it has in memory. Without a way to its machine nobody can tell.
+ * it has in memory. The change cannot be detected without access to its machine.
  */
 function restoreConfigFile(context: FaultContext, name: string): void {
   const { options } = context.stage;

@@ -95,7 +95,7 @@ export class NodeControllers {
     });
   }
 
-  /** A freeze is announced long before it begins, at the controller's next order. */
+  /** A freeze is announced long before it begins, at the controller's next command. */
   #noteFreezes(): void {
     const count = this.seats.filter(({ process }) => process.isFrozen).length;
     if (count !== this.#frozenCount) this.rules.frozeOrResumed();

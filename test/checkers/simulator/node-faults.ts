@@ -65,7 +65,7 @@ export function leaveCrashed(context: FaultContext, server: Server): void {
   });
 }
 
-/** An hour without a replica is over (redis.conf: repl-backlog-ttl): a new id, and no former one. */
+/** An hour without a replica is over (redis.conf: repl-backlog-ttl): a new id, and no previous one. */
 function releaseBacklog(context: FaultContext, name: string): void {
   const { stage } = context;
   const server = stage.server(name);
@@ -171,7 +171,7 @@ function dieAhead(context: FaultContext): void {
   context.mendAfter(chance.scaled(1_000, 60_000), () => chance.pick(deaths)(name));
 }
 
-/** Somebody switches over to it, and it dies within moments of its promotion, before most looks see it as the primary. */
+/** Somebody switches over to it, and it dies within moments of its promotion, before most probes see it as the primary. */
 function dieYoung(context: FaultContext, name: string): void {
   const { chance, stage, store } = context;
   const server = stage.server(name);

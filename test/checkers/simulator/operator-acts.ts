@@ -27,7 +27,7 @@ export class OperatorActs {
     return (this.#givenUpAt.get(node) ?? -1) >= since;
   }
 
-  /** fencing: BestEffort, up to then (ms): a long silence counts as a proof, and two may run at once. */
+  /** Until then (ms) fencing is BestEffort: being unreachable for long counts as proof, and two may run at once. */
   unfenced(until: number): void {
     this.#unfencedUntil = Math.max(this.#unfencedUntil, until);
   }

@@ -15,14 +15,14 @@ interface Outage {
 
 /** What it takes to know how a primary is. */
 export interface Witnesses {
-  /** The controllers that look after the group now. */
+  /** The controllers that manage the group now. */
   readonly leaders: readonly string[];
   /** Those of them whose process is frozen. */
   readonly frozen: readonly string[];
   readonly hasHosts: boolean;
 }
 
-/** How much sooner (ms) than it begins an outage may seem to have begun: looks are a second apart. */
+/** How much sooner (ms) than it begins an outage may seem to have begun: probes are a second apart. */
 const seemsOlderMs = 2_000;
 
 /**
@@ -74,7 +74,7 @@ export class Outages {
     this.#settledAt = now;
   }
 
-  /** One long command blocks a from 09:00:00 to 09:00:40. It goes on while a's host, which tells that, is cut off for 2 s. */
+  /** A long command blocks a from 09:00:00 to 09:00:40. It goes on while a's host, which reports it, is cut off for 2 s. */
   #since({ hung }: Server, ill: Ill, known: Outage | undefined): number {
     if (ill === 'blocked') return hung.since;
     if (known === undefined) return this.#settledAt;
@@ -83,7 +83,7 @@ export class Outages {
     return isSilent(known.ill) && isSilent(ill) ? known.since : this.#settledAt;
   }
 
-  /** A controller ends it: what comes of that is judged with the order. */
+  /** A controller kills it. The consequences are checked with that command. */
   ended(name: string): void {
     this.#ended.add(name);
     this.#overdueAt.set(name, this.#stage.now);
@@ -132,7 +132,7 @@ export class Outages {
     return this.#isReached(server) ? undefined : 'unreachable';
   }
 
-  /** It tells at its port that it is busy. */
+  /** It replies on its port that it is busy. */
   #isAsked({ name }: Server): boolean {
     return this.#witnesses().leaders.some((by) => this.#stage.reaches(by, name));
   }
@@ -155,7 +155,7 @@ export class Outages {
   #isReached({ name }: Server): boolean {
     const stage = this.#stage;
     const { leaders } = this.#witnesses();
-    // Nobody looks: then nobody can do it wrong, either.
+    // If no controller probes, none can decide wrongly.
     if (leaders.length === 0 || leaders.some((leader) => stage.reaches(leader, name))) return true;
     for (const other of stage.servers.values()) {
       const hears = other.of === name && other.link === 'up' && other.heardAt === stage.now;
@@ -167,6 +167,6 @@ export class Outages {
 
 /**
  * A hung Redis and one that nobody reaches look the same from outside: a is unplugged, hangs for 3 s and goes on, and has been
- * silent since it was unplugged.
+ * unreachable since it was unplugged.
  */
 const isSilent = (ill: Ill): boolean => ill === 'hung' || ill === 'unreachable' || ill === 'stopping';

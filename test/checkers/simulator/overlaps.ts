@@ -196,8 +196,8 @@ export class Overlaps {
 
   /**
    * The old primary accepts writes because of a replica that no controller could know about, or keep away. Either that replica
-   * was down, and follows it again because of its own config file, or it is outside the spec and connected after the last
-   * probe. One that holds data of its own may not follow another node until that is preserved.
+   * was down, and replicates from it again by its own config file, or it is outside the spec and connected after the last
+   * probe. One that holds data of its own may not replicate from another node until that is preserved.
    */
   #latecomerOf(older: Server, newer: Server, { heardAt }: Replaced): SimulatorExcuse | undefined {
     const { stage } = this.#bench;

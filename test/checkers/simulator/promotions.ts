@@ -7,7 +7,7 @@ import { givenUpMs } from './given-up.ts';
 import { isLinked, isRescue } from './rescue.ts';
 import type { Unjudged } from './tally.ts';
 
-/** How long a replica must have heard its primary without a break before silence cannot have looked like a death (ms). */
+/** How long a replica must have heard its primary without a break before a timeout cannot be mistaken for a death (ms). */
 export const certainMs = 8_000;
 /** How far (s) the controller's estimate of a span can fall short: INFO's whole seconds, and the age of the probe. */
 export const estimateErrorSeconds = 6;
@@ -28,7 +28,7 @@ export class Promotions {
     this.#bench = bench;
   }
 
-  /** An older record: of the writes before it, only what Redis itself tells is left. */
+  /** An older record: of the writes before it, only what Redis itself reports is left. */
   restored(): void {
     this.#restoredAt = this.#bench.stage.now;
   }
@@ -131,7 +131,7 @@ export class Promotions {
   /**
    * What the new primary has to have, within bounds: what the old one holds, unless that is of another history than
    * the one on record; and all that was written to that, though it may have died with it unseen. What it lost by
-   * its own restart is gone, though: whoever follows its new life has not lost it.
+   * its own restart is gone, though: a replica of the restarted process has not lost it.
    */
   #pasts(old: Server, server: Server): Data[] {
     const { store, stage, sights } = this.#bench;

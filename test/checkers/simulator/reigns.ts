@@ -7,7 +7,7 @@ import { Outages } from './outages.ts';
 import { isPlannedChange } from './transitions.ts';
 
 /**
- * How old (ms) a decision may be when its order arrives: it is recorded first, the epoch is claimed, the old primary is
+ * How old (ms) a decision may be when its command arrives: it is recorded first, the epoch is claimed, the old primary is
  * fenced. An outage that was over for no longer than this was there when the controller decided.
  */
 const decisionMs = 8_000;
@@ -27,7 +27,7 @@ export class Reigns {
   readonly #outages: Outages;
   /** Whom somebody asked for when the open change was decided on: a failover takes the request for answered. */
   #asked: string | undefined;
-  /** Who held more than the old primary when the open change was recorded. It may copy that one before the order arrives. */
+  /** The node with more data than the old primary when the change was recorded. It may resync before the command arrives. */
   #held: string | undefined;
 
   constructor(bench: Bench, witnesses: () => Witnesses) {

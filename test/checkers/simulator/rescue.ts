@@ -11,7 +11,7 @@ export function isLinked({ data, former }: Server, { primaryReplicationId: recor
 
 /**
  * Whether the primary came back with less data than the other node has, which then has the only rest of the lost data. After
- * two restarts without a look in between, nothing in Redis shows whether the primary has less. Then it counts as having less,
+ * two restarts between probes, nothing in Redis shows whether the primary has less. Then it counts as having less,
  * and all its data is copied first.
  */
 export function isRescue(old: Server, held: Data, status: Status): boolean {

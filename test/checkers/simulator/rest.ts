@@ -39,7 +39,7 @@ function isReplaceable(
   return hasWatchdog || fence !== undefined || failover.fencing === 'BestEffort';
 }
 
-/** What is not yet as it should be, in words. */
+/** Describes what has not converged yet. */
 export function unrest(stage: Stage, store: SimStore): string {
   const wrong: string[] = [];
   const { status, spec } = store;

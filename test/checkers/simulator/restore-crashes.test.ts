@@ -130,7 +130,7 @@ for (const [starter, name, given] of [
       crash(run, 'a');
       if (starter === 'systemd') startProcess(server, stage.now);
       await run.until('the start', () => isThere(server));
-      // Without a write fence, only the controller can tell the host.
+      // Without a write fence, only the controller can inform the host.
       if (starter === 'systemd' && name === 'a start hook') await run.wait(2_000);
       stage.cut('a', '@1', true);
       const end = stage.now + 30_000;

@@ -46,7 +46,7 @@ const looksLikeCrash = ({ hasPods, stage }: FaultContext, { name, role }: Server
     ({ of, link, process }) => of === name && link === 'up' && process === 'running',
   );
 
-/** A host shuts down, or a pod is deleted. The pod's port is silent after `reboot`, and refuses connections after `stop`. */
+/** A host shuts down, or a pod is deleted. The pod's port times out after `reboot`, and refuses connections after `stop`. */
 function stopNode(context: FaultContext, name: string, endPod: typeof stop): void {
   if (context.stage.server(name).process === 'hung') return;
   if (context.hasPods) deletePod(context, name, endPod);

@@ -21,7 +21,7 @@ export interface Expected {
   readonly handOvers: number;
 }
 
-/** A short story of a group, told event by event; everything that it does not tell is drawn from the seed. */
+/** A short list of events in a group's life. Everything that it leaves open is drawn from the seed. */
 export interface Scenario {
   readonly name: string;
   readonly setting: Partial<Setting>;
@@ -30,7 +30,7 @@ export interface Scenario {
   readonly foundAs?: string;
   /** Production does not hold it yet: what is missing. */
   readonly missing?: string;
-  /** So many orders to start or stop programs are explained by the events; more break the rule `unitOrders`. */
+  /** So many commands to start or stop programs are explained by the events; more break the rule `unitOrders`. */
   readonly mostUnitOrders?: number;
   /** The node that leads when the faults stop; another one breaks the rule `leader`. */
   readonly leader?: string;

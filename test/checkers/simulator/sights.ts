@@ -10,7 +10,7 @@ export class Sights {
   readonly #bySeat = new Map<string, Map<string, Data>>();
   /** By node, whoever it was shown to. */
   readonly #newest = new Map<string, Data>();
-  /** Which process of a node's Redis was last there, as Redis itself or its host told. */
+  /** Which process of a node's Redis was last there, as Redis itself or its host reported. */
   readonly #incarnations = new Map<string, number>();
   /** Processes that have ended, and none has taken their place. */
   readonly #dead = new Set<string>();
@@ -18,7 +18,7 @@ export class Sights {
   /** When any controller last heard a node. */
   readonly heardAt = new Map<string, number>();
 
-  /** So that a replication id that a controller is shown later can be told. */
+  /** Registers a segment, so that its replication ID is recognized when a controller observes it later. */
   knows(segment: Segment): void {
     if (!this.#segments.has(segment.id)) this.#segments.set(segment.id, segment);
   }
@@ -56,7 +56,7 @@ export class Sights {
     }
   }
 
-  /** Where a history stood, as a record tells it. */
+  /** The data at a recorded replication ID and offset. */
   told(record: { replicationId: string; offset: number } | undefined): Data | undefined {
     const segment = this.#segments.get(record?.replicationId ?? '');
     if (record === undefined || segment === undefined) return undefined;
@@ -83,7 +83,7 @@ export class Sights {
     return this.#incarnations.get(node);
   }
 
-  /** Whether the node's host told that process nothing when it last looked. */
+  /** Whether the node's host failed to answer that process's last probe. */
   isHostSilent(by: string, node: string): boolean {
     return this.#hostSilent.get(by)?.has(node) === true;
   }

@@ -6,12 +6,12 @@ import { type Bench, writingMs } from './bench.ts';
 import type { Witnesses } from './outages.ts';
 import { conditionOf } from './rest.ts';
 
-/** How long (ms) a controller has to tell of a loss. */
+/** How long (ms) a controller has to report a loss. */
 const patienceMs = 60_000;
 
 /**
- * A figure on record is of the last look (ms), and clients write on until the next. Example: b was promoted, and a, back
- * from its crash, takes writes until 09:00:40.759. The record counted them at 09:00:40.753. S3 judges the figure itself.
+ * A figure on record is of the last probe (ms), and clients write on until the next. Example: b was promoted, and a, back
+ * from its crash, accepts writes until 09:00:40.759. The record counted them at 09:00:40.753. S3 judges the figure itself.
  */
 const lookMs = 1_000;
 
@@ -224,13 +224,13 @@ export class SilentLosses {
 }
 
 /**
- * Whether nothing tells that `left` and `data` ever had something in common: they parted before the server of `left` started
- * from its append-only file, which names no former history. One that holds far less shows that by itself.
+ * Whether nothing shows that `left` and `data` ever had something in common: they parted before the server of `left` started
+ * from its append-only file, which has no previous replication ID. One that holds far less shows that by itself.
  */
 const isNameless = (left: Data, data: Data, kept: number): boolean =>
   kept <= left.segment.zero && 2 * left.offset >= data.offset;
 
-/** A replica names no history but its own, after a full copy: what continued an earlier one elsewhere is not linked to it. */
+/** After a full resync a replica has only its own replication ID, so nothing links it to branches of an earlier one. */
 const isNamedBy = ({ segment: { id, parent } }: Data, { segment }: Data): boolean =>
   segment.id === id || segment.id === parent?.id;
 
@@ -242,8 +242,8 @@ const toldLoss = ({ epoch, startTime, lostBytes }: TransitionRecord): string =>
   `${epoch} ${startTime} ${lostBytes}`;
 
 /**
- * Up to where (an offset) nothing tells whose writes `seen` holds: a server that starts from an append-only file names no
- * former history. What tells is that another one has come to hold far less.
+ * The offset up to which the origin of the writes in `seen` is unknown: a server that starts from an append-only file has
+ * no previous replication ID. The only evidence is that another server now holds far less.
  */
 const unnamedIn = ({ segment, offset }: Data, left: Data): number =>
   2 * left.offset < offset ? 0 : segment.zero;

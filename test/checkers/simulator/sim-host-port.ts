@@ -6,7 +6,7 @@ import { lost } from '../../support/node/outcomes.ts';
 import type { Network } from './network.ts';
 import type { SimProcess } from './sim-process.ts';
 
-/** Told of what is done at machines. */
+/** Is notified of actions on machines. */
 export interface MachineWatcher {
   effect(words: string): void;
   /** A node's Redis is about to be stopped, or its machine to be switched off. */
@@ -31,7 +31,7 @@ const lookMs = 1_400;
 const orderLimitMs = 17_500;
 /** A host that goes away before it replies misses its keepalives (controller/adapters/hosts/ssh/transport/open-session.ts). */
 const keepaliveMs = 4_000;
-/** An order that has not begun there after so long is refused by the node (controller/adapters/hosts/ssh/ssh-host.ts). */
+/** A command that has not begun there after so long is refused by the node (controller/adapters/hosts/ssh/ssh-host.ts). */
 const orderMs = 3_000;
 /** A reading of the node's clock that is older than this is not relied on (controller/adapters/hosts/ssh/node-witness.ts). */
 const readingMs = 5_000;

@@ -11,9 +11,9 @@ export class SimProcess {
   #alive = true;
   #frozen = false;
   readonly #waiting: (() => void)[] = [];
-  /** Freezes the process for so long (ms) just before its next order leaves it. */
+  /** Freezes the process for so long (ms) just before its next command leaves it. */
   freezeAtSend: { orders: number; readonly forMs: number } | undefined;
-  /** Kills the process when this many more of its orders have been carried out. */
+  /** Kills the process when this many more of its commands have been carried out. */
   killAfter: number | undefined;
   /** How far (ms) the wall clock of its machine is ahead of the true time. */
   clockErrorMs: () => number = () => 0;
@@ -89,7 +89,7 @@ export class SimProcess {
     this.onKilled();
   }
 
-  /** An order is about to leave: when (ms from now) it really does. */
+  /** Called before a command is sent. Returns the delay (ms) until it really leaves. */
   leaving(): number {
     const trap = this.freezeAtSend;
     if (trap === undefined) return 0;
@@ -101,7 +101,7 @@ export class SimProcess {
     return trap.forMs;
   }
 
-  /** One of its orders has been carried out. */
+  /** One of its commands has been carried out. */
   carriedOut(): void {
     if (this.killAfter === undefined) return;
     this.killAfter -= 1;

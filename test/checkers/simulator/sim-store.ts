@@ -39,7 +39,7 @@ export class SimStore {
   mayWrite: (process: SimProcess) => boolean = () => true;
   /** Processes to which nothing gets through. */
   readonly cutOff = new Set<string>();
-  /** Told of a record that took the place of the one that was there. */
+  /** Called when a restored record replaces the current one. */
   onRestored: ((status: Status) => void) | undefined;
   onSent: (status: Status, by: string) => void = () => undefined;
   /** `sent`: the object that `onSent` was given. */

@@ -31,7 +31,7 @@ export interface RunResult {
   readonly verdict: Verdict;
   /** The rule that was broken, where one was. */
   readonly rule?: string;
-  /** What was wrong, in words. */
+  /** A description of what was wrong. */
   readonly why: string;
   readonly hash: string;
   readonly hours: number;
@@ -43,7 +43,7 @@ export interface RunResult {
   readonly costs: ExcuseCosts;
   /** How long (ms) it took to come to rest once the faults had stopped. */
   readonly convergedInMs: number;
-  /** The last events before the end, in words. */
+  /** The last events before the end, as text. */
   readonly recent: readonly string[];
 }
 
@@ -114,12 +114,12 @@ export class Simulation {
   /** When the last fault or action happened. */
   #stirredAt = 0;
   #lastLookAt = 0;
-  /** When the last decision wanted to look again, if before the next probe. */
+  /** When the last decision wanted its next probe, if that is before the regular one. */
   #awaitedAt = 0;
   #beganAt = 0;
   /** When a pass last found nothing to do. */
   #idleAt = 0;
-  /** The last look wanted a status that has not been written. */
+  /** The last probe wanted a status that has not been written. */
   #isUnrecorded = false;
   #isAnswering = false;
   /** When the faults stopped. */
@@ -385,7 +385,7 @@ export class Simulation {
       if (next === undefined) return;
       if (next.isProbe && recorder?.isTiming !== true && this.#leaps(next)) continue;
       time.now = next.due;
-      // What ends by itself, for example the loading of data, is news to the next look.
+      // What ends by itself, for example the loading of data, changes the result of the next probe.
       if (this.#stage.nextEnd() <= time.now) this.#stirs();
       this.#stage.settle(time.now);
       this.#judge.settled();
@@ -403,7 +403,7 @@ export class Simulation {
     this.#stirredAt = this.#time.now;
   }
 
-  /** Something is wrong but does not change. The real loop looks ten times a second then; here twice is enough. */
+  /** Something is wrong but does not change. The real loop probes ten times a second then; here twice is enough. */
   #putsOff(probe: Parameters<SimTime['postpone']>[0]): boolean {
     if (this.#putOff === probe) return false;
     this.#putOff = probe;
@@ -425,7 +425,7 @@ export class Simulation {
     const longest = awaited > 0 ? awaited : longestUneasyLeapMs;
     // The longer it has been as it is, the less is left that time alone would change.
     const still = Math.max(longestUneasyLeapMs, (probe.due - this.#stirredAt) / 4);
-    // A look that is wanted within the second waits for nothing in particular.
+    // A probe that is wanted within the second waits for nothing in particular.
     const due = awaited > probeMs ? Math.max(awaited, longestUneasyLeapMs) : Number.POSITIVE_INFINITY;
     const most = ready ? longest : Math.min(still, due);
     const room = Math.min(other, this.#stage.nextEnd(), probe.due + margin + most) - probe.due - margin;
@@ -433,7 +433,7 @@ export class Simulation {
     if (leap < probeMs) return false;
     this.#stage.leapt(leap, this.#lastLookAt - probeMs);
     time.postpone(probe, leap);
-    // Some looks in between, all the same.
+    // Still run some probes in between.
     this.#busyAt = probe.due - (ready ? 0 : uneasyMs - (still > longestUneasyLeapMs ? briefMs : calmMs));
     return true;
   }

@@ -30,10 +30,10 @@ const admitsNobody = ({ isFull, keptByWatchdog, connections }: Server): boolean 
   isFull && !keptByWatchdog.has('waker') && [...connections.values()].every(({ isHalfOpen }) => isHalfOpen);
 
 /**
- * Availability: where a node could safely take writes, one does so again within a bound. Nobody takes writes, and for all
+ * Availability: where a node could safely accept writes, one does so again within a bound. No node does, and for all
  * of that time a controller works that reaches its store, and one of these holds:
  * - a replica that was in sync with the old primary and lacks no more than maxLagBytes answers, and the old primary has
- *   ended, or can be ended, as its own host or another machine tells. After a clean stop, the replica must lack nothing;
+ *   ended, or can be ended, as its own host or another machine reports. After a clean stop, the replica must lack nothing;
  * - the primary itself answers a controller, and refuses writes for want of a replica;
  * - the primary's process has crashed, its host answers, all that it had is on its disk, and no replica may hold more.
  */
@@ -46,7 +46,7 @@ export class Standstills {
   #anySince: number | undefined;
   /** Data is being saved, since it is to be copied aside before another node's data replaces it. */
   #saves = false;
-  /** The policy by which a controller last looked after the group. */
+  /** The policy by which a controller last managed the group. */
   #fencing: string | undefined;
   /** By replica: the primary that it was last in sync with. A replica that never was may not be promoted (S4). */
   readonly #syncedWith = new Map<string, string>();
@@ -61,7 +61,7 @@ export class Standstills {
     this.#witnesses = witnesses;
   }
 
-  /** An older record, or none: it does not tell that a replica has been in sync since. */
+  /** An older record, or none: it does not show that a replica has been in sync since. */
   restored(): void {
     this.#syncedWith.clear();
   }
@@ -233,7 +233,7 @@ export class Standstills {
   }
 
   /**
-   * The machine of the new primary fell silent right after its promotion, or before that was confirmed. It may have taken
+   * The new primary's machine became unreachable right after its promotion, or before that was confirmed. It may have taken
    * writes: nobody else leads until it is proved off.
    */
   #mayBePromoted(leader: string): boolean {
@@ -246,7 +246,7 @@ export class Standstills {
     return !stage.machine(open.to).powered || !stage.reaches(`${leader}/host`, open.to);
   }
 
-  /** Without a host nobody would fail over from it while it is out of sight, unless by BestEffort: its refusal of writes serves nobody. */
+  /** Without a host, only BestEffort fails over from an unreachable primary. Otherwise its refusal of writes is useless. */
   #refusesForNobody({ name, process, role, pausedUntil, config }: Server): Way | undefined {
     if (this.#fencing === 'BestEffort') return undefined;
     if (process !== 'running' || role !== 'primary' || pausedUntil > this.#bench.stage.now) return undefined;

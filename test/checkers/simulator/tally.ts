@@ -30,10 +30,10 @@ export interface Tally {
   slowLinks: number;
   /** Demotions that left a frozen controller when the pause before them was over, and cost something. */
   lateOrders: number;
-  /** Losses that failovers told of, and how many of them were held against what was lost. */
+  /** Losses that failovers reported, and how many of them were compared with the real loss. */
   lossesTold: number;
   lossesJudged: number;
-  /** Losses told by estimate, and how many of them were too low. */
+  /** Losses reported by estimate, and how many of them were too low. */
   estimates: number;
   lowEstimates: number;
   /** Terms of controllers on the nodes, and how many the succession ended. */

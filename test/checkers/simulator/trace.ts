@@ -1,11 +1,11 @@
 const kept = 40;
 
-/** What happened, in words for the last of it and as a hash for all of it. */
+/** Keeps the latest events as text, and a hash of all events. */
 export class Trace {
   readonly #recent: { readonly at: number; readonly words: string }[] = [];
   #hash = 0x811c9dc5;
   #lines = 0;
-  /** Told of every line, for `--verbose`. */
+  /** Receives every line, for `--verbose`. */
   readonly #tell: ((line: string) => void) | undefined;
   readonly #begunAt: number;
 

@@ -16,7 +16,7 @@ export type WireFaultKind =
   | 'crashLate'
   | 'stopSlowly';
 
-/** Wires that are cut, and units that do not do as they are told. */
+/** Network partitions, and units that do not obey commands. */
 export function wireFaults(context: FaultContext): Readonly<Record<WireFaultKind, Fault>> {
   const peers: Ends = (name) => context.stage.options.names.filter((other) => other !== name);
   const controllers =

@@ -10,7 +10,7 @@ import { type Facts, redisFacts, routeFacts, settingsOf, statusFacts } from './f
 import { Receiver } from './receiver.ts';
 import { ReplicationGate } from './replication-gate.ts';
 
-/** Who watches a story: the recorder, or the test. */
+/** Who observes a story: the recorder, or the test. */
 export interface Witness {
   /** Whether nothing more is to come, now that these facts have stood for `quietMs`. */
   isComplete(moment: string, facts: Facts, quietMs: number): boolean;

@@ -2,7 +2,7 @@ import { Deployment } from '../deployment.ts';
 import { originOf, saveFiles } from '../recording.ts';
 import { releaseFile } from '../releases.ts';
 
-/** Has the release in `root` order a power-off that is never confirmed. Its status also holds the earlier Redis settings. */
+/** Makes the release in `root` send a power-off that is never confirmed. Its status also has the earlier Redis settings. */
 export async function recordFenceOrder(root: string, release: string): Promise<void> {
   await using group = await Deployment.start(root, { unit: false });
   await group.editSpec('    - name: a\n', '$&      fence: { agent: { name: fence_not_installed } }\n');

@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 
-/** Collects what a store tells, and waits for it: an event, never a sleep. */
+/** Collects a store's change events, so that tests wait for an event and never sleep. */
 export class Changes {
   readonly keys: string[] = [];
   readonly #emitter = new EventEmitter();
@@ -10,7 +10,7 @@ export class Changes {
     this.#emitter.emit('change');
   };
 
-  /** Resolves when `holds`, looked at now and after every change; rejects after 10 s. */
+  /** Resolves when `holds`, checked now and after every change; rejects after 10 s. */
   async until(holds: () => boolean): Promise<void> {
     const signal = AbortSignal.timeout(10_000);
     while (!holds()) await once(this.#emitter, 'change', { signal });

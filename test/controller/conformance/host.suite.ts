@@ -6,7 +6,7 @@ import type { Outcome } from '../../../reconcilers/action.ts';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import { until } from '../../support/redis/until.ts';
 
-/** What a staged unit is like; without traits it runs until it is told to end. */
+/** What a staged unit is like; without traits it runs until it is stopped. */
 export interface UnitTraits {
   readonly restartsItself?: boolean;
   /** It is killed soon: its deadline is well below a second. */
@@ -21,15 +21,15 @@ export interface UnitTraits {
 
 /** A machine, real or not, and what tests may do to it. */
 export interface HostStage {
-  /** Whether the machine tells of what happens on it by itself; absent: it does. */
+  /** Whether the machine reports changes without being polled. Default: true. */
   readonly isTold?: boolean;
   /** Whether it knows when a unit ended that ended well; absent: it does. */
   readonly knowsEnds?: boolean;
-  /** Whether a unit that was told to stop is seen to be stopping; absent: it is. */
+  /** Whether a unit that was asked to stop is seen to be stopping; absent: it is. */
   readonly showsStops?: boolean;
-  /** What its watch of the lease is in a view; absent: it is not tried here. */
+  /** How its watchdog's lease appears in a view. If absent, the lease is not tested. */
   readonly lease?: 'kept' | 'none';
-  /** A new adapter; it watches `bot.service` and `second.service`, and `redis.service` as Redis's own. */
+  /** A new adapter; it observes `bot.service` and `second.service`, and `redis.service` as Redis's own. */
   host(): HostPort;
   define(name: string, traits?: UnitTraits): Promise<void>;
   /** SIGKILLs the unit's main process. */

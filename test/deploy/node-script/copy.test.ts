@@ -80,7 +80,7 @@ onShells('copy', (stage) => {
     assert.match(begun.stdout, /^copying running$/m);
     assert.match(await look(stage()), /^copying running$/m);
     assert.match(verdict(await stage().run(order)), /^refused HostBusy /);
-    // Other orders do not wait for it.
+    // Other commands do not wait for it.
     assert.equal(verdict(await stage().run(['stop', group, '7', 'bot.service'])), 'done');
     await stage().put('gate', '');
     const listed = await until(
@@ -133,7 +133,7 @@ onShells('copy', (stage) => {
     const made: (string | undefined)[] = [];
     for (const history of ['a1', 'b2', 'b2', 'b2']) {
       await stage().run(['copy', group, '7', '2', '/var/lib/redis/dump.rdb', history, '17']);
-      // On a busy machine it may take longer than the order waits.
+      // On a busy machine it may take longer than the command waits.
       const listed = await until('it is over', async () => {
         const seen = await look(stage());
         return !seen.includes('copying') && seen;
@@ -205,7 +205,7 @@ onShells('copy', (stage) => {
     assert.match(verdict(await stage().run(order)), /^refused PreserveImpossible there is no file /);
     await rm(fifo);
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
-    // What looks at the size is followed by the FIFO; the time limit of ten minutes is over at once.
+    // The size check swaps the file for a FIFO. The time limit of ten minutes expires at once.
     const swap = `rm -f '${fifo}'; mkfifo '${fifo}'`;
     await stage().command(
       'stat',

@@ -10,7 +10,7 @@ import { onShells } from './on-shells.ts';
 
 const unit = 'quantshift-equity.service';
 const epochFile = `root/var/lib/understudy/${group}/epoch`;
-/** Where an order puts it before it does anything; on the disk it is before the order's end is told. */
+/** A command writes the epoch here before it acts. The epoch is on disk before the command reports completion. */
 const epochNow = `root/run/understudy/${group}/epoch`;
 
 onShells('epochs', (stage) => {

@@ -1,7 +1,7 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 
-/** The script while it answers looks over a held channel. */
+/** The script while it answers probes over a held channel. */
 export class HeldNode {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #ended: Promise<unknown>;

@@ -77,7 +77,7 @@ onShells('arm', (stage) => {
     assert.deepEqual(await stage().called(), ['systemctl restart -- understudy-lease-quantshift.service']);
   });
 
-  /** Arms again, beside a watchdog that has started with the terms abc1. Gives the commands that changed something. */
+  /** Arms again, beside a watchdog that started with the options hash abc1. Returns the commands that changed something. */
   const armAgain = async (words: string[], properties: Readonly<Record<string, string>> = {}) => {
     await stage().run(armed(), { stdin: 'default\nold\n' });
     await stage().unit(watchdog, 'active', { MainPID: '77', ...properties });

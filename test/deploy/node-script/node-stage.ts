@@ -180,7 +180,7 @@ export class NodeStage {
     await this.put('root/proc/uptime', `${seconds.toFixed(2)} 5.00\n`);
   }
 
-  /** What was called, but for looks at units. */
+  /** The recorded calls, except for probes of units. */
   async called(): Promise<string[]> {
     return ((await this.get('state/log')) ?? '')
       .split('\n')

@@ -7,7 +7,7 @@ const run = `root/run/understudy/${group}`;
 const watch = `understudy-lease-${group}.service`;
 
 onShells('release at the console', (stage) => {
-  /** The group was deleted while this node was away; its watch made Redis refuse writes. */
+  /** The group was deleted while this node was away; its watchdog made Redis refuse writes. */
   const set = async (role = 'master', until = '900') => {
     await stage().unit(watch, 'active');
     await stage().put(`${run}/terms`, 'abc1 3 6379 10.92.3.28:6379 bot.service\n');

@@ -10,7 +10,7 @@ const crypto = 'quantshift-crypto.service';
 const run = `root/run/understudy/${group}`;
 
 onShells('take-over at the console', (stage) => {
-  /** The watch has ended the programs; the lease was over at uptime 900. */
+  /** The watchdog has stopped the programs; the lease was over at uptime 900. */
   const set = async (until = '900') => {
     await stage().unit(equity);
     await stage().unit(crypto);

@@ -22,13 +22,13 @@ interface Watched {
   readonly deadline?: number;
   /** What happens at an uptime, in hundredths of a second: sh, in the stage's folder. */
   readonly after?: Readonly<Record<number, string>>;
-  /** Takes what the watch says. */
+  /** Receives the watchdog's log lines. */
   readonly journal?: string[];
-  /** The uptime (s) at which the watch is ended. */
+  /** The uptime (s) at which the watchdog is stopped. */
   readonly end?: number;
 }
 
-/** Runs the watch from uptime 1000 and tells the states that it went through: `SECONDS STATE`. */
+/** Runs the watchdog from uptime 1000 and returns the states that it went through: `SECONDS STATE`. */
 async function watch(stage: NodeStage, { until = '1002', after = {}, end = 1006, ...rest }: Watched = {}) {
   await stage.put(
     `${run}/terms`,

@@ -9,7 +9,7 @@ const everySeconds = 5;
 const lastsSeconds = 130;
 const calmSeconds = 10;
 
-/** Only what the rules look at, with the same group name in all recordings. */
+/** Only what the rules use, with the same group name in all recordings. */
 const isNeeded = (series: string): boolean =>
   /^understudy_(group_condition|redis_role|replica_l|redis_memory|transitions_total|leader|last_pass)/.test(
     series,

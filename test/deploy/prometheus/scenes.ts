@@ -101,7 +101,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   },
 };
 
-/** Signs of life for half a minute; then the program hangs, whatever is done about it. */
+/** Heartbeats for half a minute; then the program hangs, whatever is done about it. */
 async function keepAlive(_stage: GroupStage): Promise<void> {
   const file = join('/tmp', 'understudy-recorded-alive');
   const timer = setInterval(() => void writeFile(file, String(Date.now())), 1_000);

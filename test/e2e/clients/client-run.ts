@@ -6,7 +6,7 @@ import type { Library } from './libraries.ts';
 
 export type Way = 'address' | 'sentinel' | 'haproxy';
 
-/** What a program is told by its environment. */
+/** The options that a program gets through its environment. */
 export interface ClientTerms {
   readonly by: Way;
   readonly host: string;
@@ -24,7 +24,7 @@ export interface Sight {
   readonly errors: number;
 }
 
-/** A program that adds one number after the other to a list, and tells which of them Redis has taken. */
+/** A program that adds one number after the other to a list, and reports which of them Redis has accepted. */
 export class ClientRun {
   readonly library: Library;
   readonly key: string;

@@ -86,7 +86,7 @@ export async function playWay(stage: Stage, terms: WayTerms): Promise<readonly R
         );
       });
     }
-    // A proxy must not take the primary out because nobody tells it anything.
+    // A proxy must not take the primary out because no controller answers it.
     const away = by === 'haproxy' ? await withoutController(stage, clients, terms) : [];
     return clients.map(({ key, library }, index) => ({
       name: library.name,

@@ -23,7 +23,7 @@ before(async () => {
 });
 after(() => server.stop());
 
-/** What became of a document: refused by the server with words, or taken, and then read as good or not. */
+/** What became of a document: the server refused it with a message, or accepted it and it was parsed as valid or not. */
 type Fate =
   | { readonly kind: 'refused'; readonly fault: ApiFault }
   | { readonly kind: 'reported' | 'good'; readonly object: KubeObject };
@@ -39,7 +39,7 @@ const unknownFields = [
   'a field of another name',
 ];
 
-/** The server's own words name no field: the frame is wrong, or too large to be read at all. */
+/** The server's message names no field: the frame is wrong, or too large to be read at all. */
 const withoutField = new Map([
   ['another version', /API version in the data .* does not match/],
   ['no version', /'apiVersion' is missing|API version in the data \(\) does not match/],
@@ -72,7 +72,7 @@ async function fateOf(spoiled: Spoiled, path: string, name: string): Promise<Fat
   }
 }
 
-/** 4xx, and it tells one of the fields that the parser finds fault with. */
+/** 4xx, and it names one of the fields that the parser finds fault with. */
 function assertTold({ what, document }: Spoiled, { code, message }: ApiFault): void {
   const frame = withoutField.get(what);
   if (frame !== undefined) {
@@ -82,7 +82,7 @@ function assertTold({ what, document }: Spoiled, { code, message }: ApiFault): v
   assert.equal(code, 'Invalid', `${what}: ${message}`);
   const parsed = validateFailoverGroup(document);
   const fields = parsed.ok ? [] : parsed.problems.map(({ path }) => /([\w-]+)\W*$/.exec(path)?.[1] ?? path);
-  // A rule in CEL speaks of the object or the list that the field is in. Kubernetes 1.36 goes on with the rule's own words.
+  // A rule in CEL speaks of the object or the list that the field is in. Kubernetes 1.36 goes on with the rule's message.
   const isRule = /Invalid value: ("(object|array)"|[a-z])/.test(message);
   const named = fields.flatMap((field) => (/^\d+$/.test(field) || isRule ? ['spec', field] : [field]));
   assert.ok(

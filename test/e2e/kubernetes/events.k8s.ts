@@ -8,7 +8,7 @@ const server = await ApiServer.start();
 await server.applyCrd();
 after(() => server.stop());
 
-/** The reasons of the group's Events: named, and so listed, in the order in which they were first told. */
+/** The reasons of the group's Events. Their names sort in the order in which they were first emitted. */
 async function reasons(stage: SimStage): Promise<string[]> {
   return (await stage.list('events')).map(({ reason }) => String(reason));
 }

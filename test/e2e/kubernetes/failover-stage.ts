@@ -206,7 +206,7 @@ export class FailoverStage extends RedisStage {
     );
   }
 
-  /** Resolves when the controller has looked twice more and found nothing to do: its beginnings are over. */
+  /** Resolves when two more probes have found nothing to do, so the controller's start-up is over. */
   async untilCalm(controller: ClusterController): Promise<void> {
     for (let round = 1; ; round += 1) {
       const marks = await this.marks();
@@ -291,7 +291,7 @@ export class FailoverStage extends RedisStage {
     return marks;
   }
 
-  /** Resolves when the controller has looked at the node so often since the mark: time passes in passes. */
+  /** Resolves when the controller has probed the node this many times since the mark. Time is measured in passes. */
   async looked({ address, identity }: ClusterController, times: number, at: NodeName): Promise<void> {
     const witness = new RedisWitness(this.server(at));
     const after = await witness.mark();

@@ -50,7 +50,7 @@ describe('A group', { concurrency: 3 }, () => {
       assert.equal(status.history?.[0]?.kind, 'Switchover');
       assert.deepEqual(await stage.roles(), { a: 'slave', b: 'master' });
       assert.equal(await stage.lost(traffic, 'b'), 0);
-      // Told to Redis twice in all, and not once more than that.
+      // Sent to Redis exactly twice.
       const roles = (await stage.effects(controller)).filter(({ command }) =>
         command.startsWith('replicaof'),
       );

@@ -13,7 +13,7 @@ import { condition } from './failover-stage.ts';
 import { LoopbackDoor } from './loopback-door.ts';
 
 const patienceMs = 60_000;
-/** A bot whose last sign of life is older than this does not run. */
+/** A bot whose last tick is older than this does not run. */
 const silentMs = 500;
 
 /** Two real hosts with Redis and bots, and a real API server that the lab's controller reaches on its own loopback. */
@@ -144,7 +144,7 @@ export class LabCluster {
     return ackedKeys(readBotRecords(this.lab, nodeNames));
   }
 
-  /** All of a host that must stay as it is when nobody looks after it any more. */
+  /** The state of a host that must not change once the group is no longer managed. */
   async standing(node: string): Promise<Readonly<Record<string, string>>> {
     const found: Record<string, string> = {};
     for (const unit of ['redis-server.service', ...units])

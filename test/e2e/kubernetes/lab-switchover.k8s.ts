@@ -195,7 +195,7 @@ test('a new password is an edit of the Secret, and the watch on each node knows 
   await botsOnlyOn('ct101');
 });
 
-/** Without a controller the watch looks at Redis itself: it finds the replica only if it gets in. */
+/** Without a controller the watchdog probes Redis itself. It finds the replica only if it can log in. */
 async function carriesOn(node: string): Promise<void> {
   const runs = await cluster.standing(node);
   cluster.controller.signal('SIGSTOP');
@@ -211,7 +211,7 @@ async function carriesOn(node: string): Promise<void> {
 }
 
 test('a group that is deleted leaves Redis and bots as they are, and no watch', async () => {
-  // But for one setting: without a controller, the primary takes writes also when it has no replica.
+  // But for one setting: without a controller, the primary accepts writes also when it has no replica.
   const standing = async () => {
     const nodes = [await cluster.standing('ct100'), await cluster.standing('ct101')];
     return JSON.parse(JSON.stringify(nodes).replace(/(min-(replicas|slaves)-to-write)\\n[01]\\n/g, '$1'));

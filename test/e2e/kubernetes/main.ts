@@ -61,7 +61,7 @@ async function runAll(chosenFiles: readonly string[]): Promise<Outcome> {
   const stream = run({ files: [...chosenFiles], concurrency: Number(flags.jobs) });
   let tests = 0;
   let failed = 0;
-  // A file or a suite is told of as a test, too: only what has no tests of its own is counted.
+  // A file or a suite is reported as a test, too: only what has no tests of its own is counted.
   const count = (
     details: { details: { type?: string | undefined }; skip?: unknown; todo?: unknown; nesting: number },
     ok: boolean,

@@ -32,7 +32,7 @@ test('a controller that is newer than the CRD says so with the command that help
     );
     await stage.untilCalm(controller);
     const { mark } = controller;
-    // Every look finds the field missing.
+    // Every probe finds the field missing.
     await stage.looked(controller, 5, 'a');
     assert.deepEqual(controller.since(mark).filter(acted('record')), []);
     await followAdviceOf('CrdTooOld', told, ({ args }) => server.kubectl(args.slice(1)));

@@ -71,7 +71,7 @@ export class OwnGroup {
     await this.access.call({ method: 'DELETE', path });
   }
 
-  /** Away with it, without anybody's looking after its end. */
+  /** Deletes the group without a controller's cleanup. */
   async abandon(): Promise<void> {
     await this.patch(this.path, { metadata: { finalizers: null } });
     await this.remove(this.path);

@@ -97,7 +97,7 @@ const endpoints = (role: string) =>
     '--output=jsonpath={.items[*].endpoints[*].addresses[*]}',
   ]);
 
-/** The processes that must not notice when nobody looks after the group any more. */
+/** The processes that must not notice when the group is no longer managed. */
 async function processes(): Promise<unknown[]> {
   const standing = [await cluster.standing('ct100'), await cluster.standing('ct101')];
   return standing.map((found) => Object.entries(found).filter(([name]) => name.endsWith('.service')));

@@ -99,7 +99,7 @@ export class RbacJourney {
     await this.#start(other).follows();
   }
 
-  /** The names are taken at first: what the controller does not mirror, it has to look at. */
+  /** The names are taken at first: what the controller does not mirror, it has to fetch. */
   async #obstruct(): Promise<void> {
     const { group } = this;
     const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: primaryService }, spec: ports };

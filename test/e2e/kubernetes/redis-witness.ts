@@ -20,21 +20,21 @@ export interface Effect {
 /** redis.conf: every command is kept, with its sender, whatever becomes of the connection that it came by. */
 export const witnessed = { 'slowlog-log-slower-than': '0', 'slowlog-max-len': '1000000' } as const;
 
-/** Commands that only look, or that only say who is there. Whatever is not among them counts as an effect. */
+/** Commands that only read or identify the client. Every other command counts as an effect. */
 const looks = new Set(
   'info pubsub|numsub config|get acl|list client|setinfo client|id client|list client|info client|getname hello auth ping role select command'.split(
     ' ',
   ),
 );
 
-/** Whether the user may run them: Redis refuses their words. */
+/** These only test whether the user may run them: Redis rejects their arguments. */
 const trials = new Set(CommandTrial.questions.map((words) => words.join(' ')));
 // The guard's trial. SLOWLOG hides its argument; every ACL SETUSER that changes something has more.
 trials.add('acl SETUSER (redacted)');
 // Whether the primary accepts writes. It changes nothing.
 trials.add(emptyWrite.join(' '));
 
-/** What a Redis server was told to do, and by whom, from its SLOWLOG (https://redis.io/docs/latest/commands/slowlog-get/). */
+/** The commands a Redis received, with senders, from its SLOWLOG (https://redis.io/docs/latest/commands/slowlog-get/). */
 export class RedisWitness {
   readonly #server: RedisServer;
 
@@ -48,12 +48,12 @@ export class RedisWitness {
     return newest?.id ?? -1;
   }
 
-  /** What came from that address after the mark and was more than a look, oldest first. */
+  /** What came from that address after the mark and was more than a probe, oldest first. */
   async effects(since: Since): Promise<Effect[]> {
     return (await this.#since(since)).filter((one) => !isLook(one)).reverse();
   }
 
-  /** How often that address looked at the server since: each look asks once for the Sentinels that listen. */
+  /** How often that address has probed the server since. Each probe asks once for the Sentinels that listen. */
   async looks(since: Since): Promise<number> {
     return (await this.#since(since)).filter(({ command }) => /^pubsub numsub /i.test(command)).length;
   }
@@ -94,7 +94,7 @@ function isLook({ command, from }: Effect): boolean {
   if (trials.has(command)) return true;
   const [name = '', sub = '', value = ''] = command.toLowerCase().split(' ');
   if (looks.has(name) || looks.has(`${name}|${sub}`)) return true;
-  // It ends a connection of its own that it has lost sight of, so that nothing comes late by that.
+  // The controller kills a connection that it has abandoned, so that no command arrives late over it.
   if (name === 'client' && sub === 'kill' && command.includes(` ADDR ${from}:`)) return true;
   // A name without an epoch claims nothing, nor does the tripwire's.
   return name === 'client' && sub === 'setname' && (!/:\d+$/.test(value) || isTripwire({ name: value }));

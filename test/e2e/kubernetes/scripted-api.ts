@@ -7,7 +7,7 @@ import type {
   WatchEvent,
 } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 
-/** An API server's one collection as a test plays it: lists answer what is there, a watch says what it is told to. */
+/** A fake API server with one collection. Lists return its contents, and a watch emits the events that the test supplies. */
 export class ScriptedApi {
   readonly asked: string[] = [];
   objects: KubeObject[] = [];
@@ -31,7 +31,7 @@ export class ScriptedApi {
     return { metadata: { name, namespace: 'ns', resourceVersion: String(this.version) }, value };
   }
 
-  /** Says it on the open watch, if there is one. */
+  /** Emits an event on the open watch, if there is one. */
   say(type: WatchEvent['type'], object: KubeObject): void {
     this.#watch?.say({ type, object });
   }

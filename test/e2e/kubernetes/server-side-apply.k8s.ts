@@ -22,7 +22,7 @@ before(async () => {
 after(() => server?.stop());
 
 beforeEach(async () => {
-  // Without hosts a primary is told to refuse writes alone only where a long silence counts as a fence.
+  // Without hosts, a primary is set to refuse writes when alone only if being unreachable for long counts as a fence.
   const spec = { failover: { cooldownSeconds: 0, fencing: 'BestEffort' } };
   stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig, spec });
   controller = stage.controller('one');
@@ -64,7 +64,7 @@ async function untilSettled(primary: NodeName): Promise<void> {
     return shown === '1';
   });
   admin.disconnect();
-  // At first a replica may be quiet for longer than is put up with: the primary is only now told to ping it every second.
+  // At first a replica may be idle for longer than is tolerated: the primary is only now set to ping it every second.
   for (let before = ''; ; ) {
     await stage.untilCalm(controller);
     await stage.looked(controller, 5, primary);
@@ -74,7 +74,7 @@ async function untilSettled(primary: NodeName): Promise<void> {
   }
 }
 
-/** The same manifest a hundred times, with a controller that looks at the group meanwhile. */
+/** The same manifest a hundred times, with a controller that probes the group meanwhile. */
 async function assertNothingComesOfIt(text: string, primary: NodeName = 'a'): Promise<void> {
   await untilSettled(primary);
   const object = (): Promise<KubeObject> => stage.call({ method: 'GET', path: stage.path });

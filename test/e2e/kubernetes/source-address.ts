@@ -2,7 +2,7 @@ import { type NetConnectOpts, Socket } from 'node:net';
 
 /**
  * Loaded before the controller (`node --import`): its connections to 127.0.0.1 come from a loopback address of
- * its own, so that a server's record of commands tells which of two controllers sent them. Nothing else differs.
+ * its own, so that a server's record of commands shows which of two controllers sent them. Nothing else differs.
  */
 const address = process.env.UNDERSTUDY_TEST_ADDRESS;
 const connect: unknown = Socket.prototype.connect;

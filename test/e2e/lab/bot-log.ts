@@ -19,7 +19,7 @@ export interface BotRecord {
   readonly events: readonly BotEvent[];
 }
 
-/** From the bot's start, or its first sign of life after a freeze, to its last. */
+/** From the bot's start, or its first tick after a freeze, to its last. */
 export interface BotRun {
   readonly bot: string;
   readonly node: string;
@@ -38,10 +38,10 @@ export interface Overlap {
 
 const kinds: readonly BotEventKind[] = ['start', 'tick', 'acked', 'refused', 'lost', 'stop'];
 
-/** How often a bot gives a sign of life. */
+/** How often a bot logs a tick to show that it is alive. */
 const tickMs = 5;
 
-/** A bot that was silent for longer than this did not run meanwhile: it was frozen. */
+/** A bot that logged nothing for longer than this did not run meanwhile: it was frozen. */
 export const frozenAfterMs = 1_000;
 
 /** The kernel's monotonic clock, the one that the bots record. */
@@ -81,7 +81,7 @@ export function runsOf({ bot, node, events }: BotRecord): BotRun[] {
   const close = () => {
     if (!from || !last) return;
     const isStopped = last.kind === 'stop';
-    // One that did not record its own end ran on after its last sign of life, for less than one more.
+    // A bot that did not log its own exit ran for less than one interval after its last tick.
     runs.push({ bot, node, fromMs: from.atMs, toMs: last.atMs + (isStopped ? 0 : tickMs), isStopped });
   };
   for (const event of events) {
@@ -130,7 +130,7 @@ export interface Move {
 }
 
 /**
- * How long no bot of a name ran while it moved: from its last sign of life on the old host to the first on
+ * How long no bot of a name ran while it moved: from its last tick on the old host to the first on
  * the new one after that moment. The largest of all bots; nothing if one has not arrived.
  */
 export function unitsGapMs(records: readonly BotRecord[], move: Move): number | undefined {

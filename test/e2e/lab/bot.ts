@@ -1,5 +1,5 @@
 /**
- * A trading bot, as a unit of every host. Every 5 ms it leaves a sign of life and, unless one is under way,
+ * A trading bot, as a unit of every host. Every 5 ms it logs a tick and, unless one is under way,
  * writes a key to its host's own Redis. What it did, it records on its host's disk: see bot-log.ts.
  * usage: node bot.ts NAME
  */

@@ -45,7 +45,7 @@ const does = async (words: string): Promise<void> => {
   assert.equal(code, 0, `understudy ${words}\n${stdout}${stderr}`);
 };
 
-/** What `status` says; its exit code tells whether all is well. */
+/** What `status` says; its exit code shows whether all is well. */
 const headline = async (): Promise<string> =>
   (await understudy('status')).stdout.replaceAll(/\s+/g, ' ').replaceAll('\u001b', '');
 

@@ -1,5 +1,5 @@
 /**
- * The channel that all looks go over, with real sshd, sudo and systemd: `node --test test/e2e/lab/held-looks.lab.ts`, as
+ * The channel that all probes go over, with real sshd, sudo and systemd: `node --test test/e2e/lab/held-looks.lab.ts`, as
  * root, 1 minute.
  */
 import assert from 'node:assert/strict';

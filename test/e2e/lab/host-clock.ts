@@ -20,7 +20,7 @@ export function offsetSeconds(offset: string): number {
 
 /**
  * Sets by how much the host's wall clock is wrong from its next boot on (undefined: it is right). All units
- * and ssh sessions are told a wrong time, PID 1 alone is not; the monotonic clock and the uptime stay right.
+ * and ssh sessions see a wrong time, PID 1 alone is not; the monotonic clock and the uptime stay right.
  */
 export function setClock(disk: HostDisk, offset: string | undefined): void {
   for (const file of [systemFile, environmentFile]) rmSync(join(disk.folder, file), { force: true });

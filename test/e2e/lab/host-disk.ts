@@ -12,9 +12,9 @@ import {
 import { dirname, join } from 'node:path';
 
 export interface FileOptions {
-  /** 0644 if not told. */
+  /** 0644 by default. */
   readonly mode?: number;
-  /** A user of the base's /etc/passwd and a group of its /etc/group; root if not told. */
+  /** A user of the base's /etc/passwd and a group of its /etc/group; root by default. */
   readonly owner?: string;
   readonly group?: string;
 }

@@ -140,7 +140,7 @@ function installHypervisor(disk: HostDisk): void {
 
 /** The JavaScript of a TypeScript file: Node starts it in 30 ms, and the other in 110. */
 async function withoutTypes(file: string): Promise<string> {
-  // In a process of its own, which is told not to warn that the function is young.
+  // Runs in a separate process, with the warning about the experimental function turned off.
   const strip = `const { stripTypeScriptTypes } = require('node:module');
     process.stdout.write(stripTypeScriptTypes(fs.readFileSync(process.argv[1], 'utf8')));`;
   return run([process.execPath, '--disable-warning=ExperimentalWarning', '-e', strip, file]);

@@ -14,9 +14,9 @@ import { LabSsh } from './lab-ssh.ts';
 import { RootFileSystem } from './root-file-system.ts';
 
 export interface LabOptions {
-  /** Where the lab keeps everything; UNDERSTUDY_LAB or one below /var/tmp if not told. */
+  /** Where the lab keeps everything; UNDERSTUDY_LAB or one below /var/tmp by default. */
   readonly folder?: string;
-  /** Told what takes long. */
+  /** Receives progress messages for slow steps. */
   readonly say?: (line: string) => void;
   /** The root file system of new hosts; the shared one by default. */
   readonly base?: RootFileSystem;
@@ -29,7 +29,7 @@ export interface LabUp {
 }
 
 export interface LabBoot {
-  /** By how much the host's wall clock is wrong (`+1h`); right if not told. */
+  /** By how much the host's wall clock is wrong (`+1h`); right by default. */
   readonly clockOffset?: string;
 }
 
@@ -324,7 +324,7 @@ export class Lab {
     return attempt(['nsenter', `--target=${leader}`, '-m', '-u', '-i', '-n', '-p', ...argv], options);
   }
 
-  /** Redis's answer to a command, asked at the host itself and with its password. An error after 5 s of silence. */
+  /** Redis's answer to a command, asked at the host itself and with its password. Times out after 5 s. */
   async redis(node: string, ...command: string[]): Promise<string> {
     const env = { PATH: '/usr/bin:/bin', REDISCLI_AUTH: readFileSync(this.passwordFile, 'utf8') };
     const { code, stdout, stderr } = await this.console(node, ['timeout', '5', 'redis-cli', ...command], {

@@ -54,7 +54,7 @@ ${hasUutils ? preferUutils : ''}`;
 export class RootFileSystem {
   readonly folder: string;
 
-  /** The one of today's recipe, unless told which. */
+  /** Defaults to the root file system of the current recipe. */
   constructor(folder: string = currentFolder()) {
     this.folder = folder;
   }

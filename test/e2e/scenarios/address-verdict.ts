@@ -16,7 +16,7 @@ interface Doubt {
   toMs: number;
 }
 
-/** A host that was silent for longer than this does not have the address. */
+/** A host that has not answered for longer than this does not have the address. */
 const silentMs = 500;
 
 /** Every time in which two hosts had the address: from the first question that both answered to the next that not both did. */

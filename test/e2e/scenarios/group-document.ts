@@ -26,7 +26,7 @@ export interface GroupOptions {
   readonly unit?: Readonly<Record<string, unknown>>;
   /** Clients find the primary at one address. Each host needs its unit. */
   readonly hasAddress?: boolean;
-  /** The login on the nodes; root if not told. */
+  /** The user on the nodes; root by default. */
   readonly user?: string;
 }
 

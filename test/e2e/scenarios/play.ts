@@ -45,7 +45,7 @@ export async function play(stage: Stage | Site, scenario: Scenario<Way>): Promis
     const epochBefore = isInSeries ? (await stage.status()).epoch : 0;
     const verdictOn = async (ending: Ending, isLast: boolean): Promise<Verdict> => {
       const observed = await stage.observe(ending, isLast);
-      // Taken first, since reading long records takes longer than a bot may be silent.
+      // Taken first, since reading long records takes longer than the allowed gap between a bot's ticks.
       const atMs = monotonicMs();
       window = { ...window, to: atMs };
       const seen = records();

@@ -54,7 +54,7 @@ export interface CommandAnswer {
 /** The checkout's controller as a child process, with its log, and external writers that follow the primary. */
 export class Stage extends Installation {
   readonly units: readonly string[] = units;
-  /** Holds all that is looked at when a scenario has failed. */
+  /** Holds everything needed to investigate a failed scenario. */
   readonly folder: string;
   readonly #log: LogLine[] = [];
   readonly #listeners = new Set<(line: LogLine) => void>();
@@ -102,7 +102,7 @@ export class Stage extends Installation {
     this.#whoAnswers = ips.map((ip) => new WhoAnswers(this.lab, ip));
   }
 
-  /** With these further words. */
+  /** Starts the controller with these extra arguments. */
   startController(...words: readonly string[]): void {
     this.#controller = new ControllerProcess(['run', '--file', this.groupFile, ...words], {
       ...this.#launch,

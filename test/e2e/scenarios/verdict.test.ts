@@ -4,7 +4,7 @@ import { type BotRecord, parseBotEvents } from '../lab/bot-log.ts';
 import { longestPauseMs } from './longest-pause.ts';
 import { type Facts, judge } from './verdict.ts';
 
-/** Ticks every 5 ms from and to these milliseconds, and a stop at the end if told. */
+/** Ticks every 5 ms from and to these milliseconds, and a stop at the end if requested. */
 function record(node: string, fromMs: number, toMs: number, isStopped = false, bot = 'equity'): BotRecord {
   const lines = [`${fromMs * 1e6} start 7`];
   for (let at = fromMs; at <= toMs; at += 5) lines.push(`${at * 1e6} tick 7`);

@@ -9,15 +9,15 @@ import { type BotRecord, overlapMs, overlapsOf, runsOf } from '../lab/bot-log.ts
 import { type AddressRecord, addressOverlapMs, addressProblems } from './address-verdict.ts';
 import { longestPauseMs } from './longest-pause.ts';
 
-/** How a scenario must leave the group; what is not told is not looked at. */
+/** The state in which a scenario must leave the group. Omitted fields are not checked. */
 export interface Ending {
   /** The node that leads. */
   readonly primary: string;
-  /** Where the bots run; beside the primary if not told. */
+  /** Where the bots run; beside the primary by default. */
   readonly botsOn?: string | 'nowhere';
   /** A bot that cannot run there, such as `equity`. */
   readonly brokenBot?: string;
-  /** Why Ready is not True; it must be True if not told. */
+  /** Why Ready is not True; it must be True if this is omitted. */
   readonly notReady?: string;
   /** The controller was removed, so there is no status. */
   readonly isUnmanaged?: true;
@@ -29,7 +29,7 @@ export interface Ending {
   readonly keepsCopy?: boolean;
   /** What the case's own checks found. */
   readonly problems?: readonly string[];
-  /** How long a program stood still in each of the scenario's steps, where it has some. */
+  /** How long a program was down in each of the scenario's steps, where it has some. */
   readonly stoodStillMs?: Readonly<Record<string, number>>;
 }
 
@@ -79,7 +79,7 @@ export interface Verdict {
   readonly stoodStillMs?: Readonly<Record<string, number>>;
 }
 
-/** A bot whose last sign of life is older than this does not run. */
+/** A bot whose last tick is older than this does not run. */
 const silentMs = 500;
 
 /** Compares what was seen with the rules that always hold, and with the end that the scenario expects. */

@@ -45,7 +45,7 @@ for (const [what, write] of Object.entries(lastWrites))
     await group.a.fill(1);
     const { code, err } = await group.command('switchover', 'b');
     assert.notEqual(code, 0);
-    // A probe may find it before the handover does, and each has its own words.
+    // A probe may find it before the handover does, and each has its own message.
     assert.match(err, /Rolled back, a is primary again \(CandidateDataIncomplete\): .* a full resync/);
     assert.equal(await group.a.info('role'), 'master');
     // The condition lasts only until the resync that mends it, which may begin before the command has ended.

@@ -113,7 +113,7 @@ async function withOutsideReplica({ hasOldWatches }: { hasOldWatches: boolean })
   return group;
 }
 
-/** Seconds of the loop's own rhythm; fails when two nodes take writes at a time. */
+/** Seconds of the loop's own rhythm; fails when two nodes accept writes at a time. */
 async function pass(group: SimGroup, seconds: number): Promise<void> {
   const { world } = group;
   for (const end = world.now + seconds * 1000; world.now < end; ) {

@@ -114,7 +114,7 @@ test('one that uses nothing hangs, since it was first found so after its work', 
   assert.equal(cpuNow(hangs, uses(10), 3_000)?.idleSince, 2_000);
 });
 
-/** A silent Redis that is looked at once a second, and uses this much processor time (s) between two looks. */
+/** An unreachable Redis that is probed once a second, and uses this much processor time (s) between two probes. */
 const silentFor = (...used: readonly number[]) =>
   used.reduce<NonNullable<ReturnType<typeof cpuNow>>>(
     (before, more) => cpuNow(before, uses(before.seconds + more), before.at + 1_000) ?? before,
@@ -130,7 +130,7 @@ test('one that was long idle before it began to compute was not blocked until th
 test('one whose host was silent for a while was blocked for no less time than its work took (seed 400977)', () => {
   const answered = cpuNow(undefined, uses(10, true), 1_000);
   assert.equal(cpuNow(answered, uses(15), 11_000)?.worksSince, 6_000);
-  // It was silent already: what it did before counts, too.
+  // It was unreachable already: what it did before counts, too.
   assert.equal(cpuNow(idle, uses(15), 11_000)?.worksSince, undefined);
 });
 

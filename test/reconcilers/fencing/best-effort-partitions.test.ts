@@ -77,7 +77,7 @@ test('a third node whose port is closed holds up no failover', async () => {
 
 test('a leader that is cut off together with the primary leaves its write fence on', async () => {
   const group = await pods('a', 'b');
-  // The standby is on record as silent already, so that status has no news.
+  // The standby is already recorded as unreachable, so status does not change.
   group.world.cut('@', 'b', true);
   await runLoop(group, 15);
   isolate(group.world, 'b', true);

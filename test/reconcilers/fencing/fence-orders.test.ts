@@ -21,7 +21,7 @@ import {
 const locked = refused('FenceNotConfirmed', 'CT is locked (backup)');
 const unconfirmed = unknown('No confirmation within 15 s.');
 
-/** The fence of a answers questions, and gives this outcome to an order without acting. */
+/** The fence of a answers questions, and gives this outcome to a command without acting. */
 function failOrders(group: SimGroup, outcome: typeof locked | typeof unconfirmed): void {
   group.fences.a = { ...deviceOf(group, 'a'), powerOff: async () => outcome };
 }

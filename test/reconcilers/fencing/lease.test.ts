@@ -16,7 +16,7 @@ import { groupOf, now, primaryView, silentFor } from '../group-of.ts';
 const before = (seconds: number): number => now - seconds * 1000;
 
 interface Silence {
-  /** For how long (s) its host has been silent, */
+  /** For how long (s) its host has been unreachable, */
   readonly host: number;
   /** its Redis, */
   readonly redis?: number;
@@ -152,7 +152,7 @@ test('of a host that answers, no lease is counted: it can be asked itself', () =
   assert.deepEqual([refusesWritesInMs(node, now), unitsEndedInMs(node, now)], [undefined, undefined]);
 });
 
-/** Which run of ct100's Redis answered while its host did not, and whether its watch is relied on to end its writes. */
+/** Which run of ct100's Redis answered while its host did not, and whether its watchdog is relied on to end its writes. */
 const runs: readonly (readonly [
   string,
   { beside?: string; mayLackWatch?: true },
@@ -196,7 +196,7 @@ const withSentinel = {
   recorded: unwatched,
 };
 
-/** How long (s) the lease is that the next look gives each node. 0 ends the watch. */
+/** How long (s) the lease is that the next probe gives each node. 0 ends the watchdog. */
 const renewed: readonly (readonly [string, GroupTerms, object])[] = [
   ['all is well', { nodes: both }, { ct100: 15, ct101: 15 }],
   ['ct101’s host did not answer', { nodes: { ct100: { memory: heard } } }, { ct100: 15 }],

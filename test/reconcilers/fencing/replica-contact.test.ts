@@ -22,7 +22,7 @@ const redisStopped = {
 
 type Seen = NonNullable<GroupTerms['nodes']>[string];
 
-/** What the look shows of ct101, what was known before, and how long ago (s) it may last have heard ct100. */
+/** What the probe shows of ct101, what was known before, and how long ago (s) it may last have heard ct100. */
 const cases: readonly (readonly [string, Seen, ReplicaContact | undefined, number, 'goes on' | 'is over'])[] =
   [
     ['it is a replica of ct100', {}, undefined, 0, 'goes on'],

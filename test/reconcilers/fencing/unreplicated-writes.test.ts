@@ -22,7 +22,7 @@ const seen = (seconds: number, refusesAlone = false): LastSeen => ({
   time: ago(seconds),
 });
 
-/** ct100's process ended so long ago, as its host tells. */
+/** ct100's process ended so long ago, as its host reports. */
 const ended = (seconds: number) => ({
   redis: { state: 'refused' as const },
   host: machine('stopped', {

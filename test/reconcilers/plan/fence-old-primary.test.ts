@@ -13,7 +13,7 @@ import { ago, fenceOf, groupOf, now, openSwitchover, silentFor, withFences } fro
 
 const before = (seconds: number): number => now - seconds * 1000;
 
-/** ct100 has been silent for so long, and no replica has acknowledged to it since. */
+/** ct100 has been unreachable for so long, and no replica has acknowledged to it since. */
 const silent = (seconds: number, memory: NodeMemory = {}, recorded = {}) => ({
   ...silentFor(seconds),
   recorded,
@@ -33,7 +33,7 @@ const unwatched = { lease: { state: 'absent', seconds: 0 } };
 const keptWriting = { lease: { state: 'armed', seconds: 15 }, outsideReplica: true };
 const failed = (failedFences: number) => ({ status: openSwitchover(), progress: { failedFences } });
 
-/** What is needed of ct100 before ct101 may take writes, and what the plan does for it. A wrong 'nothing' is a split brain. */
+/** What ct100 needs before ct101 may accept writes, and what the plan does for it. A wrong 'nothing' is a split brain. */
 const cases: readonly (readonly [string, Analysis['fence'], GroupTerms, string])[] = [
   ['it is proved dead', 'none', {}, 'nothing'],
   ['it hangs, and its host answers', 'stopRedis', {}, 'stopRedis'],

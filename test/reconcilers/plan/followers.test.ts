@@ -64,7 +64,7 @@ const emptied = (from: number, offset: number) => ({
 });
 const silentHost = { host: { state: 'silent' } } as const;
 
-/** What is done with every other node while ct100 is primary, and why one does not follow yet. */
+/** What is done with every other node while ct100 is primary, and why one does not replicate yet. */
 const replicas: readonly (readonly [string, GroupTerms, readonly string[], string?])[] = [
   ['ct101 follows ct100', {}, []],
   ['ct101 does not answer', { nodes: { ct101: crashed } }, []],

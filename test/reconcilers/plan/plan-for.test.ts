@@ -69,7 +69,7 @@ test('a paused group opens a closed primary too, but only the lift of a write fe
 });
 
 const waiting = (state: 'running' | 'stopped') => machine(state, { leaving: 'waits' });
-/** The primary takes writes without a replica. */
+/** The primary accepts writes without a replica. */
 const alone = primaryView({ config: { 'min-replicas-to-write': fenceValues.off } });
 
 const down = { redis: { state: 'refused' }, host: machine('stopped') } as const;

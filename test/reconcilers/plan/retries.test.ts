@@ -46,7 +46,7 @@ test('a failed backup is not repeated in a paused group, or when the repair is t
 
 const room = { freeDiskBytes: 1e12 };
 
-/** The nodes that are told to save. Each must also be on record as a repair. */
+/** The nodes that are sent a command to save. Each must also be on record as a repair. */
 function saved(terms: GroupTerms): string[] {
   const group = groupOf(terms);
   const { actions, repairs = [] } = planFor(group, decidePrimary(group));

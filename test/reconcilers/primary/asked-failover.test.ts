@@ -14,7 +14,7 @@ async function look(group: SimGroup, passes: number): Promise<void> {
   }
 }
 
-/** ct100 fails over to ct101 and is spec.primary still; it follows when ct101 dies, too. */
+/** ct100 fails over to ct101 and is spec.primary still; it is a replica when ct101 dies, too. */
 async function secondFailure(failover: Partial<SimGroup['spec']['failover']>): Promise<SimGroup> {
   const group = await settledGroup(['ct100', 'ct101']);
   const { world } = group;

@@ -121,7 +121,7 @@ test('an unguarded primary is demoted if its history comes from an RDB, but not 
   assert.deepEqual(kindsFor({ tookOver: 'id-1' }), []);
 });
 
-/** ct100 is back unguarded with 100 bytes more of its history. ct101 was a primary meanwhile, and follows it again. */
+/** ct100 is back unguarded with 100 bytes more of its history. ct101 was primary meanwhile, and is its replica again. */
 function afterDemotion(unsavedChanges: number) {
   const guard = (isOn: boolean) => ({ guard: { isOn, admitted: [] } });
   const branch = { replicationId: 'id-3', previousReplicationId: 'id-1', previousEndOffset: 5_001 };

@@ -205,7 +205,7 @@ test('a link that went down while nobody looked may have been silent for repl-ti
   assert.equal(at(silent, watched('a:6379')), undefined);
   assert.equal(at(silent, watched('z:1')), 'CandidateStalenessUnknown');
   assert.equal(at(silent, emptyMemory, { 'repl-timeout': '10' }), undefined);
-  // A process that is gone took the link with it: also where there is no host to tell when it ended.
+  // A process that is gone took the link with it: also where there is no host to report when it exited.
   const refused: RedisView = { state: 'refused' };
   assert.equal(at(refused, emptyMemory), undefined);
   assert.equal(at(refused, watched('a:6379', 60_000)), 'CandidateStalenessUnknown');
@@ -265,7 +265,7 @@ test('a link that was found lost by a replica that may have hung until then tell
   };
   assert.equal(silent(0), undefined);
   assert.equal(silent(0, -1_000), 'CandidateStalenessUnknown');
-  // It was out of our sight, and found out meanwhile.
+  // It was unreachable for the controller, and noticed the lost link meanwhile.
   assert.equal(silent(20, -1_000), undefined);
 });
 
@@ -327,7 +327,7 @@ test('a replica that was close behind long ago may not, where the primary may ha
   const alone = { b: { until: longAgo, isOver: true } };
   assert.equal(unheardFor({ lastSeen: seen(600_000), replicaContact: alone }), 'CandidateStalenessUnknown');
   assert.equal(unheardFor({ lastSeen: refusing, replicaContact: alone }), undefined);
-  // Another replica, out of sight as well, may have acknowledged all the while.
+  // Another replica, unreachable as well, may have acknowledged all the while.
   const beside = { ...alone, c: { until: 0, isOver: false } };
   assert.equal(unheardFor({ lastSeen: refusing, replicaContact: beside }), 'CandidateStalenessUnknown');
   assert.equal(unheardFor({ lastSeen: seen(30_000), replicaContact: beside }), undefined);

@@ -8,7 +8,7 @@ import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const notBusy: Outcome = { kind: 'refused', reason: 'CommandRefused', message: 'UNKILLABLE' };
 
-/** Looks at a group whose primary, a, says BUSY for so long; gives what was done about it, second by second. */
+/** Probes a group whose primary, a, says BUSY for so long; gives what was done about it, second by second. */
 async function busyFor(seconds: number): Promise<{ at: number; kind: Action['kind'] }[]> {
   const group = await settledGroup(['a', 'b']);
   const before = await group.situation();

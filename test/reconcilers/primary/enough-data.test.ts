@@ -67,7 +67,7 @@ const late = (refusesAlone: boolean, exitedSeconds: number, ct102?: ReturnType<t
   },
 });
 
-/** maxLagBytes is 1 MB; silence is tolerated for 50 s: 30 s, unreachableAfterSeconds and leaseSeconds. */
+/** maxLagBytes is 1 MB; loss of contact is tolerated for 50 s: 30 s, unreachableAfterSeconds and leaseSeconds. */
 const cases: readonly (readonly [string, Terms, string | undefined])[] = [
   ['ct100 was last seen with 1 MB more', { nodes: seenWith(1_005_000) }, undefined],
   ['ct100 was last seen with 1 MB and a byte more', { nodes: seenWith(1_005_001) }, 'CandidateTooFarBehind'],

@@ -147,7 +147,7 @@ test('a replica that was promoted by hand since the last look may have heard its
     return now - (lostSince(group, nodeOf(group, 'ct100')) ?? 0);
   };
   assert.equal(lost(4), 1_500);
-  // The last look found it a replica that had lost its primary.
+  // The last probe found it a replica that had lost its primary.
   assert.equal(lost(1), 5_000);
 });
 

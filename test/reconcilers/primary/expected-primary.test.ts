@@ -217,7 +217,7 @@ test('a recorded primary that came back as a replica of a crashed node, by an ol
   const of = (b: ReplicaView) =>
     expectedPrimary(situation({ state: 'refused' }, b, { status: { epoch: 2, currentPrimary: 'b' } }));
   assert.deepEqual(of(replicaOf('a', { link: 'down' })), { kind: 'node', node: 'b' });
-  // It had followed that one, which may have been promoted by hand and have more.
+  // It had replicated from that one, which may have been promoted by hand and have more.
   assert.deepEqual(of(replicaOf('a', { link: 'down', linkDownSeconds: 4 })), { kind: 'node', node: 'a' });
 });
 

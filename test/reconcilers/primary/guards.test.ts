@@ -244,7 +244,7 @@ test('the remaining replica may still take over after a long wait', () => {
   assert.deepEqual([takesOver(0), takesOver(300)], [false, true]);
 });
 
-/** ct100's program takes 90 s to stop, and one look at its host gets no answer for so long (ms). */
+/** ct100's program takes 90 s to stop, and one probe of its host gets no answer for so long (ms). */
 async function switchover(silentMs: number): Promise<SimGroup> {
   const group = await settledGroup(['ct100', 'ct101']);
   const { world } = group;

@@ -18,7 +18,7 @@ const handedOver = {
 };
 const seenEpoch = (epoch: number) => ({ ct101: { host: machine('stopped', { epoch }) } });
 
-/** The record after one look: the primary, the epoch, the request that counts as met, and the open change. */
+/** The record after one probe: the primary, the epoch, the request that counts as met, and the open change. */
 const cases: readonly (readonly [string, GroupTerms, readonly unknown[]])[] = [
   ['nothing has changed', {}, ['ct100', 3, 'ct100', undefined]],
   ['ct101 is asked for: that is met only when it is primary', { spec }, ['ct100', 3, 'ct100', undefined]],

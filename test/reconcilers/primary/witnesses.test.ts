@@ -47,7 +47,7 @@ interface Moment {
   readonly replica?: Partial<ReplicaView>;
 }
 
-/** Looks at `a`, the primary, and its replica `b`, at times of a clock in ms; gives what the last one is judged by. */
+/** Probes `a`, the primary, and its replica `b`, at times of a clock in ms; gives what the last one is judged by. */
 function after(moments: readonly (readonly [at: number, Moment])[]): ReturnType<typeof evidenceOf> {
   let memory: Memory = emptyMemory;
   let last: GroupFacts | undefined;

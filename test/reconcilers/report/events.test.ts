@@ -8,7 +8,7 @@ import { unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 
-/** Runs the loop in its own rhythm and gives what each record of status has to tell. */
+/** Runs the loop in its own rhythm and returns the events of each status write. */
 async function story(group: SimGroup, milliseconds: number): Promise<string[]> {
   const lines: string[] = [];
   const until = group.world.now + milliseconds;

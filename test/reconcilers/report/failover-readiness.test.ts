@@ -56,7 +56,7 @@ const unauthorised: NodeObservation = {
 
 const unknownKey = { state: 'unusable', detail: 'its host key is not known; add it: ssh-keyscan ct101' };
 
-/** What is wrong, the reason that is told, and the words that tell how to mend it. */
+/** The fault, the reported reason, and the text that explains the fix. */
 const faults: readonly (readonly [string, string, Change, string, RegExp])[] = [
   ['the replica lost its link', 'ct101', redis({ link: 'down' }), 'CandidateLinkDown', /masterauth/],
   ['the replica hears nothing', 'ct101', redis({ lastIoSeconds: 20 }), 'ReplicaLagging', /not in sync/],

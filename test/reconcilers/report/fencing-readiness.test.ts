@@ -24,7 +24,7 @@ const oldScript = {
   redis: { state: 'silent' } as const,
 };
 
-/** Why a failover away from ct100 could not be proved safe when its machine falls silent. */
+/** Why a failover away from ct100 could not be proved safe when its machine becomes unreachable. */
 const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
   ['its watch runs', {}, undefined],
   ['no watch runs', { nodes: { ct100: unwatched } }, 'FencingMissing'],

@@ -65,7 +65,7 @@ const change = {
   how: 'handOver',
 } as const;
 
-/** Whether what this look shows is written to status at once, or only when it lasts. */
+/** Whether what this probe shows is written to status at once, or only when it lasts. */
 const cases: readonly (readonly [string, Pass, 'at once' | 'when it lasts'])[] = [
   ['all is well', {}, 'at once'],
   [

@@ -35,7 +35,7 @@ const formerPrimary = (seconds: number) => ({
 const starting = { host: machine('starting') };
 const crashLoops = Object.fromEntries(units.map((name) => [name, { ends: 3, crashes: 3, upSince: now }]));
 
-/** In how many ms the next look is due; undefined: at the usual probe. */
+/** In how many ms the next probe is due; undefined: at the usual probe. */
 const cases: readonly (readonly [string, Pass, number | undefined])[] = [
   ['nothing is going on', {}, undefined],
   ['the plan waits for a lease that ends in 17 s', { plan: { retryInMs: 17_000 } }, 17_000],

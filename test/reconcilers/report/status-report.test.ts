@@ -132,7 +132,7 @@ for (const [what, nodes = {}, inSync, lagBytes] of syncs)
 const told = (leaseTold: number) => ({ ct101: { memory: { leaseTold } } });
 const lease60 = { ct101: { recorded: { lease: { state: 'armed', seconds: 60 } as const } } };
 
-/** How long (s) the lease of ct101 lasts by the record: once it is silent, programs elsewhere wait for that. */
+/** How long (s) the lease of ct101 lasts by the record: once it is unreachable, programs elsewhere wait for that. */
 const leases: readonly (readonly [string, GroupTerms, number | undefined])[] = [
   ['leaseSeconds is 15', { nodes: told(15) }, 15],
   ['leaseSeconds has come down from 60, and its watch has not been told', { nodes: lease60 }, 60],

@@ -22,7 +22,7 @@ test('that a replica may lead without the last writes of a dead primary is over 
   // Only its replicas hear it (seed 180705).
   assert.equal(isOver('b', 'Unknown', 'PrimaryIsolatedFromController'), true);
   assert.equal(isOver('b', 'Unknown'), false);
-  // Whose data to keep of two primaries: the others have still to follow it.
+  // Whose data to keep of two primaries: the others have yet to replicate from it.
   assert.equal(isOver('a'), false);
   // They do, or cannot: the answer must not give up what one of them holds hours later (seed 330163).
   assert.equal(isOver('a', 'True', 'Any', false), true);

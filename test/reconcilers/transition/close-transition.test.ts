@@ -95,7 +95,7 @@ test('a change that is over goes to the head of the history, with how long each 
 
 const nodes = { ct100: { redis: replicaOf('ct101') }, ct101: { redis: primaryView() } };
 
-/** ct101 has become primary: which former primaries are released, and whose roles are written to config files. */
+/** ct101 has become primary: which previous primaries are released, and whose roles are written to config files. */
 const unfinished: readonly (readonly [string, GroupTerms, readonly string[], readonly string[]])[] = [
   ['no change is open', { nodes }, [], []],
   ['this process handed over', { nodes, status, progress: { handedOver: true } }, [], ['ct100', 'ct101']],

@@ -26,7 +26,7 @@ test('the latest change comes first, and the oldest of more than 20 is dropped',
   assert.deepEqual([history.length, history.at(-1)], [historyLength, change(2)]);
 });
 
-/** A converged group; the watch on ct100 stopped its programs so long ago. */
+/** A converged group; the watchdog on ct100 stopped its programs so long ago. */
 async function stoppedAgo(seconds: number): Promise<Situation> {
   const group = await settledGroup(['ct100', 'ct101'], 15);
   return seenAfter(await group.situation(), seconds);

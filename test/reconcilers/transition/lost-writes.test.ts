@@ -162,7 +162,7 @@ const isOver = (change: Partial<TransitionRecord> = {}) => ({
 });
 const back = (change: Partial<PrimaryView>) => ({ redis: primaryView(change) });
 
-/** After a failover that counted 500 lost bytes, ct100 is looked at again. */
+/** After a failover that counted 500 lost bytes, ct100 is probed again. */
 const recounts: readonly (readonly [string, GroupTerms, number, boolean])[] = [
   ['ct100 is still away', { nodes: { ct100: crashed } }, 500, false],
   [

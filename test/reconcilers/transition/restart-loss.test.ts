@@ -14,7 +14,7 @@ import { settledGroup, startWithPreviousId } from '../../support/world/sim-steps
 import { alone, seconds } from '../alone.ts';
 import { ago, groupOf, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
 
-/** Everything loses its power after the primary a has written alone; what follows is the first look of a new controller. */
+/** Everything loses its power after the primary a has written alone; what follows is the first probe of a new controller. */
 async function powerCut(came: (group: SimGroup) => void): Promise<{ before: Status; group: SimGroup }> {
   const group = await alone();
   await seconds(group, 60, 10);
@@ -135,7 +135,7 @@ test('a failover that another controller drops tells what its record knows of th
   removeGuards(world.redis.values());
   group.restart();
   world.advance(1);
-  // Until somebody looks again a has nearly as much as it had, and its replica copied that.
+  // By the next probe, a has nearly as much as before, and its replica has copied that.
   for (let write = 0; write < 180; write += 1) world.write();
   world.advance(3_000);
   await seconds(group, 5);
@@ -160,7 +160,7 @@ test('a primary that comes back with less while the change that made it one is s
   });
   const { world } = group;
   removeGuards(world.redis.values());
-  // Its replica copies that before a controller looks.
+  // Its replica copies that before a controller probes.
   world.advance(1);
   world.advance(3_000);
   await seconds(group, 5);
@@ -251,7 +251,7 @@ test('what a controller saw only replicas hold, and their primary came back with
   group.edit({ paused: true });
   await group.pass();
   startProcess(a, world.now);
-  // The full sync is faster than the next look.
+  // The full sync is faster than the next probe.
   world.advance(1);
   world.advance(3_000);
   group.edit({ paused: false });
@@ -325,7 +325,7 @@ test('what a new primary took before it died and the old one led again is told w
   world.advance(10);
   endProcess(a, 'crashed', world.now);
   a.snapshot = a.data;
-  // b is promoted, takes writes while the programs start, and dies before its new role is in its config file.
+  // b is promoted, accepts writes while the programs start, and dies before its new role is in its config file.
   meddling.between = (command, node) => {
     if (command !== 'persist' || node !== 'b' || b.role !== 'primary') return;
     for (let write = 0; write < 5; write += 1) world.write();
@@ -428,7 +428,7 @@ test('what a primary came back without is told when it leads again, though it wr
     });
     return lossByRestart(group, nodeOf(group, 'ct100'))?.lostBytes;
   };
-  // Once its present history is on record, that has been told.
+  // Once its current replication ID is on record, the loss has been reported.
   assert.deepEqual([lossOf('id-1'), lossOf('id-3')], [9_500, undefined]);
 });
 
@@ -476,7 +476,7 @@ test('a primary that came back empty after its failover had begun has lost its d
   group.edit({ paused: true });
   startProcess(a, world.now);
   removeGuards(world.redis.values());
-  // Its replica copies that before the next look.
+  // Its replica copies that before the next probe.
   world.advance(1);
   world.advance(3_000);
   await seconds(group, 3);

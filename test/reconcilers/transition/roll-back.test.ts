@@ -25,7 +25,7 @@ const open = (change: Partial<Transition> = {}) => ({ status: openSwitchover(cha
 const refused = (reason: string) => ({ refusal: { reason, message: 'ct101 did not catch up.' } });
 const tried = (unknowns: number) => ({ unknowns, doubt: 'no answer in time' });
 
-/** ct101 is primary and ct100 follows it. */
+/** ct101 is primary and ct100 replicates from it. */
 const handedOver = {
   ct100: { redis: replicaOf('ct101'), host: machine('stopped') },
   ct101: { redis: primaryView(), host: machine('running') },

@@ -1,11 +1,11 @@
-/** The power of one machine, as a fence device switches it. A device acknowledges an order without waiting for it. */
+/** The power of one machine, as a fence device switches it. A device acknowledges a command without waiting for it. */
 export interface Power {
   isOn(): boolean;
   off(): Promise<void>;
   on(): Promise<void>;
 }
 
-/** A machine that is nothing but its power, and keeps the orders that it got. */
+/** A machine that is nothing but its power, and keeps the commands that it got. */
 export class PowerSwitch implements Power {
   readonly orders: string[] = [];
   #isOn = true;

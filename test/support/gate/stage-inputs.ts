@@ -18,7 +18,7 @@ const guideReader = 'test/e2e/lab/page-blocks.ts';
 const isTestCode = (path: string): boolean => path.startsWith('test/');
 const isIn = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
 
-/** Tells which files of a checkout each stage depends on. */
+/** Determines which files of a checkout each stage depends on. */
 export class StageInputs {
   readonly #root: string;
   readonly #files: ReadonlySet<string>;

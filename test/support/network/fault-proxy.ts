@@ -62,7 +62,7 @@ export class FaultProxy {
     else this.dropAll();
   }
 
-  /** Silences the open connections for good. */
+  /** Drops all traffic on the open connections, permanently. */
   swallow(): void {
     for (const connection of this.connections) connection.swallow();
   }

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 /** What a network does to what one source sends to a node, and to the answers. */
 export interface Weather {
-  /** Nothing goes either way and nobody is told; what was sent meanwhile arrives when it is over, as TCP has it. */
+  /** No data passes either way, and neither side gets an error. As with TCP, data sent meanwhile arrives afterwards. */
   readonly cut: boolean;
   readonly delayMs: number;
   /** The bandwidth of each connection, in each direction. Absent: no limit. */
@@ -11,7 +11,7 @@ export interface Weather {
 }
 
 export const fair: Weather = { cut: false, delayMs: 0, bytesPerMs: Number.POSITIVE_INFINITY };
-/** A server with `tcp-keepalive 3` ends a connection that has been silent for so long (ms), if nobody answers it. */
+/** A server with `tcp-keepalive 3` ends a connection that has been idle for so long (ms), if nobody answers it. */
 const deadPeerMs = 6_000;
 /** When the way is free again, the server learns after so long (ms) that the other side is gone. */
 const keepaliveMs = 3_000;
@@ -84,7 +84,7 @@ export class Passage {
     setTimeout(() => this.#server.resume(), ms);
   }
 
-  /** Keeps requests and the client's close from the server. The result delivers them, and tells what the server did. */
+  /** Keeps requests and the client's close from the server. The result delivers them, and reports what the server did. */
   delayRequests(): () => Promise<'answered' | 'closed'> {
     const delayed: Buffer[] = [];
     this.#delayed = delayed;

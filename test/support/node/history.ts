@@ -5,7 +5,7 @@ export interface Segment {
   readonly parent: Segment | undefined;
   /** The offset up to which the parent's writes are part of it. */
   readonly parentEnd: number;
-  /** Where Redis began to count anew: a server that loads an append-only file tells offset 0 for all that it holds. */
+  /** Where Redis began to count anew: a server that loads an append-only file reports offset 0 for all that it holds. */
   readonly zero: number;
 }
 
@@ -28,7 +28,7 @@ export function continued({ segment: parent, offset }: Data, id: string, zero = 
 /** Identifies a data set. */
 export const positionOf = ({ segment, offset }: Data): string => `${segment.id}@${offset}`;
 
-/** The offset that Redis tells. */
+/** The offset that Redis reports. */
 export const toldOffset = ({ segment, offset }: Data): number => offset - segment.zero;
 
 /** Up to where (an offset) `data` is also in `other`. Offsets count on through a continued history. */

@@ -11,7 +11,7 @@ export interface Copy {
   readonly file: HostCopy;
 }
 
-/** A machine: its supervisor, its disk, its dead-man watch. */
+/** A machine: its supervisor, its disk, its watchdog. */
 export interface Machine {
   readonly name: string;
   powered: boolean;
@@ -21,7 +21,7 @@ export interface Machine {
   /** When (ms) it last booted, and what its watchdog has noted since. */
   boot: { readonly at: number; stoppedAt?: number; refusal?: { from: number; until: number } };
   readonly units: Map<string, SimUnit>;
-  /** When its dead-man lease runs out; undefined while no watch runs there. */
+  /** When its dead-man lease runs out; undefined while no watchdog runs there. */
   leaseUntil: number | undefined;
   /** Counts only while there is a lease. */
   watchdog: WatchdogProcess;
@@ -55,7 +55,7 @@ export interface Machine {
   /** How long a copy takes (ms). */
   copiesForMs: number;
   copying: (Copy & { readonly doneAt: number }) | undefined;
-  /** How much sooner (ms) than it may its watch acts. */
+  /** How long (ms) before its deadline the machine's watchdog acts. */
   readonly watchHaste: number;
   /** undefined: it has the node script of c86ff7c. */
   killAfterSeconds: number | undefined;
@@ -77,7 +77,7 @@ export interface Machine {
 
 export interface MachineOptions {
   readonly units: readonly string[];
-  /** How much sooner (ms) than it may the watch on a node acts. */
+  /** How long (ms) before its deadline the watchdog on a node acts. */
   readonly watchHaste: number;
   /** The programs wait behind gates on the standbys. */
   readonly isWarm?: boolean;

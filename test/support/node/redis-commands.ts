@@ -22,7 +22,7 @@ import { configToSave, noteAssignment } from './start-hook.ts';
 
 export const redisPort = 6379;
 
-/** Told of what a controller's commands do, before they do it. */
+/** Is notified of the effects of a controller's commands, before they happen. */
 export interface CommandWatcher {
   /** REPLICAOF host port */
   following(server: Server, to: string, by: string): void;
@@ -233,7 +233,7 @@ export class RedisCommands {
     };
   }
 
-  /** A silent one stays on the list until its socket is closed, as in Redis. */
+  /** An unreachable replica stays on the list until its socket is closed, as in Redis. */
   #replicasOf(server: Server): AttachedReplica[] {
     const listed: AttachedReplica[] = [];
     for (const other of this.#stage.servers.values()) {

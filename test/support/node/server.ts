@@ -11,11 +11,11 @@ export interface ServerConnection {
   /** The controller has closed it, and the server has not noticed. */
   isHalfOpen?: boolean;
   name: string;
-  /** Tells the other side, when that is reached, that the connection is over. */
+  /** Notifies the other side, if it is reachable, that the connection has closed. */
   readonly onEnd: () => void;
 }
 
-/** One simulated Redis server: what it holds, whom it follows, what it would come back with. */
+/** One simulated Redis server: what it holds, which primary it has, what it would come back with. */
 export interface Server extends Linked {
   readonly name: string;
   /**
@@ -49,7 +49,7 @@ export interface Server extends Linked {
   heardAt: number;
   /** When a controller last asked it something. */
   askedAt: number;
-  /** When the link was lost; undefined: never up since the server started or was told whom to follow (Redis says -1). */
+  /** When the link was lost; undefined: never up since the server started or was given its primary (Redis says -1). */
   linkLostAt: number | undefined;
   pausedUntil: number;
   /** Until then (ms) it gets no link to its primary. */
@@ -69,7 +69,7 @@ export interface Server extends Linked {
   integrity: SimIntegrity;
   /** Somebody started it by hand: its unit is stopped. */
   isOutsideUnit: boolean;
-  /** Since when (ms) a replica follows it that is not in the spec. */
+  /** Since when (ms) a replica has been attached that is not in the spec. */
   strangerSince: number | undefined;
   /** How long (ms) it takes to write a snapshot. */
   saveMs: number;
@@ -220,7 +220,7 @@ export function takesWrites(server: Server, now: number): boolean {
   return server.pausedUntil <= now && now < writesEndAt(server);
 }
 
-/** PSYNC: whether `replica` can go on from `source` without a full copy (redis: masterTryPartialResynchronization). */
+/** PSYNC: whether `replica` can go on from `source` without a full resync (redis: masterTryPartialResynchronization). */
 export function canContinue(replica: Server, source: Server): boolean {
   if (replica.integrity.damage === 'emptied') return false;
   const own = replica.data.segment.id;
@@ -293,7 +293,7 @@ export function dropClients(server: Server): void {
 export const admits = ({ process, isFull }: Server): boolean =>
   (process === 'running' || process === 'loading') && !isFull;
 
-/** How long (ms) a script keeps the others waiting before Redis tells them so (redis.conf: busy-reply-threshold). */
+/** How long (ms) a script keeps the others waiting before Redis replies BUSY (redis.conf: busy-reply-threshold). */
 const busyAfterMs = 5_000;
 
 /** A script has run for so long that every command is answered with BUSY. */
@@ -363,7 +363,7 @@ export function startProcess(server: Server, now: number): void {
   server.former = undefined;
   server.data = kept;
   if (server.appendOnly) {
-    // Redis 7.0.15: a new id, no former one, offset 0, whatever the role.
+    // Redis 7.0.15: a new id, no previous one, offset 0, whatever the role.
     server.data = continued(kept, `${server.name}-aof${server.incarnation}`, kept.offset);
   } else if (server.role === 'primary') {
     // Without a snapshot there is nothing to go on from.

@@ -48,7 +48,7 @@ export interface StageOptions extends MachineOptions {
   readonly fullSyncMs: number;
 }
 
-/** Told of what no port shows. */
+/** Is notified of events that no port exposes. */
 export interface StageWatcher {
   /** A replica's data was replaced by what another node holds. */
   replaced(server: Server, before: Data, source: string): void;
@@ -203,7 +203,7 @@ export class Stage {
       source.acknowledgedAt.delete(server.name);
   }
 
-  /** Everything that goes on by itself, up to `now`: clients write, replicas follow, watches look. */
+  /** Everything that goes on by itself, up to `now`: clients write, replicas replicate, watchdogs probe. */
   settle(now: number): void {
     const before = this.now;
     for (const server of this.servers.values()) finish(server, now);
@@ -337,7 +337,7 @@ export class Stage {
     start(own, this.now);
   }
 
-  /** When something is over that nobody was told of. */
+  /** The next time at which something, such as loading or saving, ends without an event. */
   nextEnd(): number {
     let next = Number.POSITIVE_INFINITY;
     for (const { process, loadedAt, saving } of this.servers.values()) {
@@ -366,7 +366,7 @@ export class Stage {
     const to = Math.min(until, writesEndAt(server));
     this.#ping(server, { from: server.wroteAt, to: Math.min(until, server.pausedUntil) });
     const perMs = this.options.writesPerSecond / 1000;
-    // Counted on one grid for all, so that no fraction of a write is lost between two looks.
+    // Counted on one grid for all, so that no fraction of a write is lost between two probes.
     const count = to > from ? Math.floor(to * perMs) - Math.floor(from * perMs) : 0;
     server.wroteAt = until;
     if (to <= from) return;

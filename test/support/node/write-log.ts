@@ -14,7 +14,7 @@ interface Life {
   readonly stretches: Stretch[];
 }
 
-/** Who wrote which history, and when: what no port tells. */
+/** Who wrote under which replication ID, and when. No port exposes this. */
 export class WriteLog {
   readonly #lives = new Map<string, Life>();
   readonly #pings = new Map<string, { readonly from: number; readonly to: number }[]>();
@@ -87,7 +87,7 @@ export class WriteLog {
     return Math.max(0, this.#timeOf(data, data.offset) - this.#timeOf(data, offset + 1));
   }
 
-  /** For how long (ms) its writer stood still from `time` on, between two writes beyond that offset. */
+  /** For how long (ms) its writer was idle from `time` on, between two writes beyond that offset. */
   breakAt({ segment }: Data, offset: number, time: number): number {
     const later = this.#lives.get(segment.id)?.stretches.filter(({ end }) => end > offset) ?? [];
     const next = later.findIndex(({ from }) => from > time);

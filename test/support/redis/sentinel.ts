@@ -13,7 +13,7 @@ export interface SentinelOptions {
   failoverTimeoutMs?: number;
 }
 
-/** Sentinels that watch one primary under the name `name`. */
+/** Sentinels that monitor one primary under the name `name`. */
 export class SentinelGroup {
   readonly name = 'bench';
   readonly #processes: RedisServer[] = [];

@@ -21,7 +21,7 @@ function run(checker: string, args: readonly string[]): Promise<Ended> {
   });
 }
 
-/** What each is asked for, and the word that must be told of. */
+/** The arguments for each checker, and the word that its error must mention. */
 const nonsense: readonly (readonly [checker: string, args: readonly string[], told: string])[] = [
   ['chaos', ['--minutes', 'abc'], 'abc'],
   ['chaos', ['--minutes', '0'], '--minutes'],

@@ -115,7 +115,7 @@ export const anything: fc.Arbitrary<WorldEvent> = fc.oneof(
   },
 );
 
-/** Lets one event happen. `killed` tells that a pass ended with the controller's death. */
+/** Lets one event happen. `killed` means that a pass ended with the controller's death. */
 export async function happen(group: SimGroup, event: WorldEvent): Promise<void> {
   const { world } = group;
   const names = [...world.redis.keys()];

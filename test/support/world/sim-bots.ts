@@ -2,7 +2,7 @@ import type { HeartbeatSpec } from '../../../crd/failover-group.ts';
 import type { HeartbeatView } from '../../../reconcilers/facts/observation.ts';
 import { SimGroup, units } from './sim-group.ts';
 
-/** A program beside Redis that loads, then writes a sign of life every second into a source that is asked every 10 s. */
+/** A program beside Redis that loads, then writes a heartbeat every second into a source that is asked every 10 s. */
 export interface Bot {
   /** How long it loads (ms). */
   loadMs: number;
@@ -27,7 +27,7 @@ export class SimBots {
   source: Pick<HeartbeatView, 'hindrance' | 'lagMs'> = {};
   /** How wrong the source's clock is (ms). */
   clockMs = 0;
-  /** The node that the source names beside each sign of life. */
+  /** The node that the source names beside each heartbeat. */
   from: string | undefined;
   readonly #views = new Map<string, HeartbeatView>();
 

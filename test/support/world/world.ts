@@ -83,7 +83,7 @@ export class World extends Stage {
     this.settle(this.now + milliseconds);
   }
 
-  /** Clients write to whatever takes writes: in a split, to both sides. */
+  /** Clients write to whatever accepts writes: in a split brain, to both sides. */
   write(): void {
     for (const server of this.servers.values())
       if (takesWrites(server, this.now)) server.data = this.withWrite(server.data);

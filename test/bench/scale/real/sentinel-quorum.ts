@@ -6,7 +6,7 @@ import { RealPairs } from './real-pairs.ts';
 
 const idOf = ({ port }: RedisServer): string => String(port).padStart(40, '0');
 
-/** Three Sentinels with pairs of their own, since the controller leaves a server alone that a Sentinel watches. */
+/** Three Sentinels with pairs of their own, since the controller leaves a server alone that a Sentinel monitors. */
 export class SentinelQuorum {
   readonly nodes = new RealPairs();
   readonly #sentinels: RedisServer[] = [];

@@ -95,5 +95,5 @@ export async function withSetting(
   await Promise.all(undos.map((undo) => undo()));
 }
 
-/** Keeps some trouble up while the work runs. */
+/** Keeps a fault active while the work runs. */
 export type During = (scene: Scene, work: () => Promise<unknown>) => Promise<unknown>;

@@ -97,7 +97,7 @@ export class Client {
   async #work(): Promise<boolean> {
     const from = monotonicMs();
     this.#rounds += 1;
-    // A round of the whole crowd would itself be a slow command. The others tell when they are closed.
+    // Using every connection would itself act like a slow command. The others are used only once they have closed.
     const works = this.#lines
       .filter((line, at) => at < sample || line.isClosed)
       .map(async (line) => {

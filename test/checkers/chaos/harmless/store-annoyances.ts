@@ -17,7 +17,7 @@ import { whileStandbyIsStopped } from './standby-annoyances.ts';
 
 const warnLevel = 40;
 
-/** The store's trouble took effect if the controller has logged it. */
+/** The store's fault took effect if the controller has logged it. */
 async function untilLogged({ controller }: Scene, work: () => Promise<unknown>): Promise<void> {
   const { process: running } = controller;
   const mark = running?.mark ?? 0;

@@ -14,7 +14,7 @@ export interface Hunt {
 
 const prey = join(import.meta.dirname, 'prey.ts');
 
-/** Lets the checker look at a planner with this fault built in, in a process of its own. */
+/** Runs the checker on a planner with this fault built in, in a process of its own. */
 export async function huntMutant({ name, breaks }: Mutant): Promise<Hunt> {
   const child = spawn(process.execPath, [prey, name], {
     stdio: ['ignore', 'pipe', 'inherit'],

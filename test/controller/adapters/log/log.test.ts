@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 const log = new URL('../../../../controller/adapters/log/log.ts', import.meta.url);
 
-/** Logs a line at the start, and more when it is told to end. */
+/** Logs a line at the start, and more when it is asked to stop. */
 const program = `
 import { stderrLog } from '${log}';
 const log = stderrLog('info');

@@ -20,7 +20,7 @@ export class Expected {
     return [...this.#of(name)];
   }
 
-  /** Messages that came and went between two looks at the record. */
+  /** Messages that came and went between two polls of the record. */
   get unseen(): number {
     return this.#last - this.#numbers.size;
   }

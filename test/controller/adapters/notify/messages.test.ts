@@ -25,7 +25,7 @@ async function keepsEnding({ group, when }: Scene): Promise<void> {
   });
 }
 
-/** What people are told when this happens, word for word. */
+/** The scenes whose notifications are compared word for word. */
 const scenes: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   'somebody asks for a switchover': async ({ group, when }) =>
     when('spec.primary: ct101', 60, () => group.edit({ primary: 'ct101' })),

@@ -30,7 +30,7 @@ function nodeOf(context: TestContext, { address }: RedisServer): RedisNode {
 const configIn = (view: RedisView, name: string): string | undefined =>
   view.state === 'answers' ? view.config[name] : undefined;
 
-/** Without the figures that move between two looks, and the counters that a brief look leaves out. */
+/** Without the figures that move between two probes, and the counters that a brief probe leaves out. */
 function atRest(view: RedisView): object {
   assert.equal(view.state, 'answers');
   const {

@@ -14,7 +14,7 @@ import type { RedisServer } from '../../../support/redis/redis-server.ts';
 import { until } from '../../../support/redis/until.ts';
 
 const password = 'the-password-of-understudy';
-/** What the watch of the lease asks on the node (deploy/understudy-node). */
+/** The commands that the watchdog sends on the node (deploy/understudy-node). */
 const watchAsks = [
   ['PING'],
   ['INFO', 'replication'],
@@ -85,7 +85,7 @@ class Trial {
     });
   }
 
-  /** Everything that the adapter can send and that the watch asks; gives what was refused. */
+  /** Sends every command that the adapter and the watchdog use. Returns what was refused. */
   async askEverything(): Promise<string> {
     const epoch = this.nextEpoch();
     const node = this.connect(this.pair.primary);

@@ -176,7 +176,7 @@ test('a probe for which this process had no time is sent late, and answered', as
   await until('a look is quick enough', async () => (await one.observe()).state === 'answers');
   const overMs = 520 + (one.allowanceMs() / commandTrips) * connectTrips;
   const look = one.observe();
-  // Busy with other groups until the time for this look is over.
+  // Busy with other groups until the time for this probe is over.
   for (const begun = performance.now(); performance.now() - begun < overMs; );
   assert.equal((await look).state, 'answers');
 });

@@ -63,7 +63,7 @@ describe('TLS to Redis', () => {
   it('is made by address and by name, when the certificate bears it', async (t) => {
     const byAddress = await connect(t, primary, { tls: { ca } }).observe();
     assert.ok(byAddress.state === 'answers' && byAddress.role === 'primary', inspect(byAddress));
-    // A replica that follows by TLS tells its TLS port.
+    // A replica that replicates over TLS reports its TLS port.
     assert.deepEqual(
       byAddress.replicas.map(({ port }) => port),
       [replica.tlsPort],

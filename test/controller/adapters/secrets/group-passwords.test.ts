@@ -17,7 +17,7 @@ function staged(context: TestContext) {
     writeFileSync(join(folder, name), password);
     return { file: join(folder, name) };
   };
-  /** A new process. The function that it returns tells what a group's servers are offered. */
+  /** A new process. The function that it returns reports what a group's servers are offered. */
   const start = (env: Record<string, string> = {}) => {
     const secrets = new FileSecrets({ folder, env }, folder);
     context.after(() => secrets.close());

@@ -310,7 +310,7 @@ test('a controller that begins in mid-rotation, and knows only the new password,
   await until('the primary takes the new one', () => stage.takes(stage.servers[0], stage.password));
   await stage.end();
   await stage.servers[1].restart();
-  // Of the other node, which takes the old one only, it is told what that was.
+  // The other node accepts only the old password, so the controller is given that too.
   await writeFile(join(stage.folder, 'former'), old, { mode: 0o600 });
   await stage.ask('a', undefined, true);
   await stage.begin();

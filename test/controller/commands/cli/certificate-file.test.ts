@@ -62,7 +62,7 @@ test('a renewed file is taken, and a broken one reported', async () => {
   const renewed = Promise.withResolvers<string>();
   const { watch } = await certificateIn(file, { option, warn: warned.resolve, lookMs: 10 });
   watch(renewed.resolve);
-  // A watch by polling keeps no process alive.
+  // Polling a file keeps no process alive.
   const alive = setInterval(() => undefined, 1_000);
   await writeFile(file, one.certificate);
   assert.match(await warned.promise, /no private key .*The previous certificate stays in use/);

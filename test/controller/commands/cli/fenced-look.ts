@@ -19,7 +19,7 @@ export const sshFence = (id: string): FenceSpec => ({
 export const fencedNodes = (fenceOf: (id: string) => FenceSpec = agentFence): NodeSpec[] =>
   lookAt().situation.spec.nodes.map((node) => ({ ...node, fence: fenceOf(node.name.slice(2)) }));
 
-/** A look at a group whose controller has recorded its fences as working, apart from `records`. */
+/** A view of a group whose controller has recorded its fences as working, apart from `records`. */
 export function fencedLook(
   records: Readonly<Record<string, Partial<PowerFence>>> = {},
   terms: LookTerms = {},

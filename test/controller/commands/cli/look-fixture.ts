@@ -18,7 +18,7 @@ import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 
-/** When all looks of this fixture are taken. */
+/** The time of every view in this fixture. */
 export const now = Date.parse('2026-11-22T03:11:07.250Z');
 
 const groupText = `apiVersion: understudy.dev/v1alpha1
@@ -89,7 +89,7 @@ export const settledStatus: Status = {
   ],
 };
 
-/** A look at that group as the command would have it. */
+/** The view of that group that the command would get. */
 export function lookAt(terms: LookTerms = {}): Look {
   const { spec, status = settledStatus, nodes = healthyNodes, controllerRunning = true } = terms;
   const document = {

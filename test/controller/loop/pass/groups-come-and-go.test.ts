@@ -152,7 +152,7 @@ test('the primary of a deleted group takes writes without a replica: nobody is p
   assert.deepEqual(orders, ['a claim', 'a {"min-replicas-to-write":"0"}', 'a rewrite']);
 });
 
-/** A node whose Redis is silent; its host says that one unit is there, in the state that `look` has then. */
+/** A node whose Redis is unreachable; its host says that one unit is there, in the state that `look` has then. */
 function nodeWithUnit(name: string, look: { state: string }, told: string[]): GroupNode {
   const ignored = () => undefined;
   const redis = { observe: async () => ({ state: 'silent' }), onLost: ignored, close: ignored };

@@ -66,7 +66,7 @@ export class GroupsStore implements StorePort {
   async stop(): Promise<void> {}
 }
 
-/** A node that nobody reaches; every look at its host is counted. */
+/** An unreachable node. Every probe of its host is counted. */
 export function awayNode(name: string, looks: string[]): GroupNode {
   const away = async () => {
     looks.push(name);

@@ -64,7 +64,7 @@ test('units are started under a lease that is in force, by a controller that has
   const group = await settledGroup(['a', 'b'], 15);
   const host = group.world.host('a');
   group.world.cut('a', 'b', true);
-  // Nobody renews, and no replica is attached: the watch ends the units.
+  // Nobody renews, and no replica is attached: the watchdog stops the units.
   group.world.advance(120_000);
   assert.ok(host.leaseUntil !== undefined && host.leaseUntil < group.world.now);
   assert.deepEqual(

@@ -78,7 +78,7 @@ test('while a node refuses the password it is read again, and connections are ma
     commandTimeoutMs: 500,
     probeMs: 5,
     tell: () => {
-      // Every look takes its time.
+      // Every probe takes its time.
       now += 1_000;
     },
   });

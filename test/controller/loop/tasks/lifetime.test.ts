@@ -191,7 +191,7 @@ for (const [work, begin] of Object.entries(works))
       await end(stage);
       // The poll's own timer is listed until its turn of the event loop is over.
       const left = (): Promise<string[]> => nextTurn().then(() => addedTo(stage.before));
-      // Less than the 60 s after which the bucket's silence would end the work too.
+      // Less than the 60 s after which a timeout of the bucket would end the work too.
       await until('nothing is left', async () => (await left()).length === 0, {
         timeoutMs: 20_000,
       }).catch(async () => assert.deepEqual(await left(), []));

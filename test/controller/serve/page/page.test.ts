@@ -69,7 +69,7 @@ async function barriers(page: Page): Promise<string[]> {
 
 const headline = async (page: Page): Promise<string> => (await page.locator('#headline').textContent()) ?? '';
 
-/** In every size and colour: the words, no fault of the scripts, nothing cut off, nothing that shuts anybody out. */
+/** Checks every size and colour scheme: the text is there, no script fails, nothing is cut off, and all is accessible. */
 async function assertShown(url: string, state: string, words: RegExp): Promise<void> {
   for (const looks of allLooks) {
     const { page, faults } = await openPage(browser(), url, looks);

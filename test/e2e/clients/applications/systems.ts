@@ -164,7 +164,7 @@ export class Understudy extends System {
     // The controller starts it.
   }
 
-  /** A fence must have proved the node off. An order that is still open would cut the boot short. */
+  /** A fence must have proved the node off. A command that is still open would cut the boot short. */
   override async boot(node: NodeName): Promise<void> {
     await retried(async () => {
       const { powerFences, fences } = await this.#status();

@@ -19,7 +19,7 @@ const heldBy = (stage: Stage, node: string): Promise<boolean> =>
 const networkFile = '/etc/systemd/network/eth0.network';
 
 /**
- * systemd-networkd removes every address that its file does not name: when told to, and when the file has changed. And where
+ * systemd-networkd removes every address that its file does not name: on request, and when the file has changed. And where
  * what holds the address hangs, nobody renews it.
  */
 const removals = [
@@ -87,7 +87,7 @@ export const addressOrphaned: Scenario = {
     await heldBy(stage, 'ct101');
     await until('ct100 removes it', async () => !(await holds(stage, 'ct100')), { everyMs: 100 });
     await stage.on('ct100', `systemctl stop ${redisUnit}`);
-    // Its host looks once a second, and there is nothing to await.
+    // Its host checks once a second, and there is nothing to await.
     await stage.doneWithin(2_500);
     assert.equal(await holds(stage, 'ct100'), false);
     await stage.on('ct100', `systemctl start ${redisUnit}`);

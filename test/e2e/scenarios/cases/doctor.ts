@@ -81,7 +81,7 @@ export const doctor: Scenario = {
     assert.deepEqual(await examined(stage), [], 'a healthy group is well');
     assert.ok(faults.length >= 40, `${faults.length} faults`);
     const missed: string[] = [];
-    // The look that finds a fault also shows whether the one before is gone.
+    // The check that finds a fault also shows whether the one before is gone.
     let before: Fault | undefined;
     for (const fault of [...faults, undefined]) {
       await fault?.plant(stage);

@@ -13,7 +13,7 @@ import { Site } from '../shipped/site.ts';
 import { Stage } from '../stage.ts';
 import type { Ending } from '../verdict.ts';
 
-/** Both silences that a program may have, and more. UNDERSTUDY_PROOF=1: as long as a real outage. */
+/** Longer than both heartbeat timeouts of a program. With UNDERSTUDY_PROOF=1, as long as a real outage. */
 const outageMs = process.env.UNDERSTUDY_PROOF === '1' ? 600_000 : 35_000;
 const staleAfterSeconds = 15;
 const shortName = (unit: string): string => unit.replace(/^quantshift-|\.service$/g, '');
@@ -69,7 +69,7 @@ export const secondCopy: Scenario = {
       // Refused, or waits for its turn: the guard lets it run only beside the primary.
       await stage.on('ct101', `systemctl start ${units.join(' ')} || true`);
       await stage.nothingMoves(2_000);
-      // Outside of systemd nothing can keep it from running; its own signature tells.
+      // Outside of systemd nothing can keep it from running; its own signature reveals it.
       database.runCopiesOn('ct101');
       await stage.said('ProgramsAlive', Reason.RunsElsewhere);
       await stage.nothingMoves(2_000);

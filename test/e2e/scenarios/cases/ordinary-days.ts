@@ -17,15 +17,15 @@ interface OrdinaryStep {
   readonly act: (stage: Stage) => Promise<unknown>;
 }
 
-/** A sign of life is due every 5 ms: the last one before the step is among these. */
+/** A tick is due every 5 ms: the last one before the step is among these. */
 const overlapMs = 1_000;
 
-/** Takes the step, and waits until all is well by itself. How long (ms) a program stood still meanwhile. */
+/** Takes the step, and waits until all is well by itself. How long (ms) a program was down meanwhile. */
 async function takeStep(stage: Stage, step: OrdinaryStep, primary: NodeName): Promise<number> {
   const sinceMs = monotonicMs();
   const before = stage.actions.length;
   await step.act(stage);
-  // Status may still be the one from before: the controller has two looks to take notice.
+  // Status may still be the one from before: the controller has two probes to take notice.
   await stage.doneWithin(twoProbesMs);
   await stage.settled(primary);
   await stage.until(
@@ -156,7 +156,7 @@ const steps: readonly OrdinaryStep[] = [
 export const ordinaryDays: Scenario = {
   name: 'ordinary-days',
   about: 'What people do on ordinary days, one after the other: nothing moves that nobody asked for.',
-  // As it is without a setting: the node's watch must not step in where a busy machine is slow to renew a lease.
+  // The default: the node's watchdog must not step in where a busy machine is slow to renew a lease.
   group: { user: 'understudy', failover: { leaseSeconds: 15 } },
   before: install,
   run: async (stage) => {

@@ -65,7 +65,7 @@ export const switchoverToLateCrash: Scenario = {
   },
 };
 
-/** Longer than any order waits; then systemd kills it. */
+/** Longer than any command waits; then systemd kills it. */
 const slow = '[Service]\nKillSignal=SIGWINCH\nTimeoutStopSec=25\n';
 
 export const unitStopsSlowly: Scenario = {

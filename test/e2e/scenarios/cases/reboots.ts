@@ -124,7 +124,7 @@ export const rebootWithFence: Scenario = {
   },
 };
 
-/** What the page has one run for ct100, said of this node. */
+/** The guide's commands for ct100, adapted to this node. */
 const commandsFor = (node: string): string[][] =>
   blocksOf(guide('maintenance'), 'Reboot a node').map(({ script }) =>
     script.trim().replace('understudy ', '').replace('ct100', node).split(' '),

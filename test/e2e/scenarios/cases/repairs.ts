@@ -1,4 +1,4 @@
-/** Ordinary trouble that the controller repairs. A case causes the fault and may end its cause, but repairs nothing. */
+/** Ordinary faults that the controller repairs. A case causes the fault and may end its cause, but repairs nothing. */
 import assert from 'node:assert/strict';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { until } from '../../../support/redis/until.ts';

@@ -45,7 +45,7 @@ export const primaryLosesPower: Failure = {
   run: (site, start) => losesPower(site, start),
 };
 
-/** As when a container is stopped: the replica sees its link close, which says nothing of how long it had been silent. */
+/** As when a container is stopped: the replica sees its link close, which says nothing of how long it had been idle. */
 export const primaryKilled: Failure = {
   name: 'primary killed with its sockets closed',
   about: 'The standby takes over.',

@@ -16,7 +16,7 @@ interface Report extends Window {
   readonly atLeast?: boolean;
 }
 
-/** A shorter silence is the writers' own pace, or a busy machine. */
+/** A shorter gap is the writers' own pace, or a busy machine. */
 const shortestGapMs = 300;
 const toleranceMs = (realMs: number): number => Math.max(2_000, realMs / 5);
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;

@@ -75,7 +75,7 @@ export class Operator {
 
   async #request({ kind, on, seconds = 0, isLeft }: NightEvent, isFirst: boolean): Promise<void> {
     const [subject, opposite] = kind === 'drain' ? [on[0], 'undrain'] : [`quantshift-${heldBot}`, 'release'];
-    // A group in trouble may refuse a request, or not confirm it in time.
+    // A degraded group may refuse a request, or not confirm it in time.
     const isDone = await this.#site.atConsole(controller, `understudy ${kind} ${subject} --timeout 10`);
     this.#firstInForce.resolve();
     assert.ok(isDone || !isFirst, `a healthy group refused the ${kind}`);

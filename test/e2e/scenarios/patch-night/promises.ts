@@ -9,7 +9,7 @@ export interface PlayedEvent extends NightEvent, Window {
   readonly hadStandby: boolean;
 }
 
-/** "The lag" on a LAN, on either side of the moment at which the fault was ordered. */
+/** "The lag" on a LAN, on either side of the moment at which the fault was triggered. */
 const lagMs = 1_000;
 /** "About 4 s of writes": at most the lease and the time to act on it. */
 const isolatedMs = 7_000;

@@ -33,7 +33,7 @@ export const untilFencesWork = (site: Site): Promise<Status> =>
     nodeNames.every((node) => fenceOf(status, node)?.state === 'Working' && !fenceOf(status, node)?.order),
   );
 
-/** A failover orders the old primary off. An earlier boot would be cut short, or leave that order pending for minutes. */
+/** A failover powers the old primary off. An earlier boot would be cut short, or leave that command pending for minutes. */
 export async function bootAfterFence(stage: Installation, node: string): Promise<void> {
   await stage.until(`no power-off awaits ${node}`, (status) => fenceOf(status, node)?.order === undefined);
   await stage.lab.boot(node);

@@ -19,7 +19,7 @@ const running: UnitView = {
 };
 const waiting: UnitView = { ...running, state: 'starting', result: 'exit-code' };
 
-/** A look each second at a program that ends after `lifeMs` and is restarted 10 s later. */
+/** Probes, once a second, a program that exits after `lifeMs` and is restarted 10 s later. */
 function watch(lifeMs: number, forMs: number): UnitRun {
   let run = runBegun(undefined, 0);
   const cycleMs = lifeMs + 10_000;

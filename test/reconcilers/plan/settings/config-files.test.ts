@@ -39,7 +39,7 @@ function set(situation: Situation, decision: Decision): Situation {
 const kinds = ({ actions }: Decision) =>
   actions.map((action) => ('node' in action ? `${action.kind} ${action.node}` : action.kind));
 
-/** Only settings that a look shows are compared. */
+/** Only settings that a probe shows are compared. */
 function unset(situation: Situation): Situation {
   const nodes = situation.observation.nodes.map((node) =>
     node.redis.state === 'answers'

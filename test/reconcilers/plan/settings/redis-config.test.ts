@@ -28,7 +28,7 @@ test('a switchover waits until the old primary shows that it will refuse writes 
   );
   const waits = first.status.conditions?.find(({ type }) => type === 'PrimaryAsRequested');
   assert.equal(waits?.reason, 'ReplicaWritable');
-  // Redis took it, and the next look shows it.
+  // Redis took it, and the next probe shows it.
   let { memory } = first;
   for (const action of first.actions)
     memory = noteOutcome(memory, action, { kind: 'done' }, { endedAt: seen.now, epoch: 1 });

@@ -88,7 +88,7 @@ async function database(t: TestContext, limitBytes?: number): Promise<SnapshotPl
 const backupTarget = async (t: TestContext) =>
   placeFor({ backup: { to: { directory: await folderFor(t) } } });
 
-/** The run ID of an order is the digit of its replication ID, or `broken` for a stream that fails. */
+/** The run ID of a request is the digit of its replication ID, or `broken` for a stream that fails. */
 function snapshotsAt(
   place: SnapshotPlace,
   { copies: recorded = [] }: ReturnType<StoredSnapshots['view']> = {},

@@ -14,7 +14,7 @@ export interface NodeState {
 /** Lines that the script prints after its greeting, verdict included; undefined: as a healthy node does. */
 export type Verb = (words: readonly string[], stdin: string) => string | undefined;
 
-/** A node with the script installed, in the words of the protocol; `verb` may answer in its place. */
+/** Fakes the protocol of a node that has the script installed. `verb` may override an answer. */
 export function forcedNode(state: NodeState, verb: Verb = () => undefined): Answer {
   return async ({ command, channel, stdin }) => {
     const [program, ...words] = command.split(' ');

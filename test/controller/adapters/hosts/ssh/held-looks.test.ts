@@ -155,7 +155,7 @@ test('an older script that somebody puts there costs one order at most', async (
   assert.deepEqual(await host.startUnits(['bot.service'], 3), { kind: 'done' });
 });
 
-/** An order to start a program there, which takes until the test releases it. */
+/** A command to start a program there, which takes until the test releases it. */
 async function longOrder(context: TestContext) {
   const installed = await installedHost(context);
   const { stage, server } = installed;

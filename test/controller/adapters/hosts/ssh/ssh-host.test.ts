@@ -34,7 +34,7 @@ test('a host with the script installed is told the verb and its words, and nothi
       [],
     ],
   );
-  // An order bears the time after which it is void there: 3 s from now, by the node's own clock.
+  // A command carries its deadline: 3 s from now, by the node's own clock.
   const said =
     /^understudy-node start quantshift 4\/(\d+\.\d\d)\/([0-9a-f-]{36}) bot.service second.service$/.exec(
       start,

@@ -48,7 +48,7 @@ export interface SshServerOptions {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** A real SSH server on loopback that keeps what it was told. */
+/** A real SSH server on loopback that records the commands it receives. */
 export class SshServer {
   readonly clientKey = newKey();
   readonly hostKeys: readonly KeyPair[];
@@ -76,7 +76,7 @@ export class SshServer {
     this.#server = new ssh2.Server({ hostKeys: this.hostKeys.map((key) => key.private) }, (connection) =>
       this.#welcome(connection),
     );
-    // ssh2 does not tell of the socket below a connection.
+    // ssh2 does not expose the socket below a connection.
     (this.#server as unknown as { _srv: NodeJS.EventEmitter })._srv.on('connection', (socket: Socket) => {
       this.attempts += 1;
       if (this.attempts <= (options.turnedAway ?? 0)) socket.destroy();

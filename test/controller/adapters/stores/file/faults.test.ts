@@ -178,7 +178,7 @@ test('what earlier controllers left half-written is cleared away at the first wr
   ]);
 });
 
-/** What is done to one.yaml while the clock that judges settling stands still has been looked at, and not taken. */
+/** An edit of one.yaml is noticed, but not applied, while the clock that decides whether it has settled is stopped. */
 function unsettled(what: string, act: (file: string) => Promise<void>, settled: string | undefined): void {
   test(what, async (context) => {
     const { stage, changes, start } = await set(context);
@@ -187,7 +187,7 @@ function unsettled(what: string, act: (file: string) => Promise<void>, settled: 
     const store = await start();
     const clock = context.mock.method(performance, 'now', () => 0);
     await act(stage.file('one'));
-    // Whoever has seen this edit has looked at the other file too.
+    // A store that has seen this edit has checked the other file too.
     await stage.put(group('two', 'b'));
     await changes.until(() => store.get('two')?.group.spec.primary === 'b');
     assert.equal(store.get('one')?.group.spec.primary, 'a');
