@@ -18,7 +18,7 @@ const targets = {
   },
 } as const;
 
-/** YAML reads some names as something else. */
+/** Quotes a name that YAML would not parse as a string. */
 const word = (name: string): string =>
   /^[a-z][a-z0-9.-]*$/.test(name) && !/^(true|false|null|yes|no|on|off|y|n)$/.test(name)
     ? name
@@ -40,7 +40,7 @@ interface DraftOptions {
   readonly timings?: string;
 }
 
-/** The group's file for machines that are at work already, with what a reader should know beside each line. */
+/** Generates the group's YAML file for running hosts, with explanatory comments. */
 export function groupDraft(
   name: string,
   hosts: readonly SurveyedHost[],

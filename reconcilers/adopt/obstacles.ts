@@ -16,7 +16,7 @@ import {
   type SurveyedRedis,
 } from './surveyed-host.ts';
 
-/** The same command again, with more words at its end. */
+/** Returns the user's command line with more arguments appended. */
 type Again = (...more: string[]) => string;
 type Obstacle = (
   host: SurveyedHost,
@@ -191,7 +191,7 @@ const sentinelInTheWay: Obstacle = ({ name, sentinels: [unit] = [] }) =>
         command: commandLine(['systemctl', 'disable', '--now', unit]),
       };
 
-/** Until the group is resumed, failover and discovery depend on it. */
+/** Until the group is resumed, failover and discovery depend on Sentinel. */
 const sentinelStillNeeded: Obstacle = ({ name, sentinels: [unit] = [] }) =>
   unit === undefined
     ? undefined
@@ -231,7 +231,7 @@ const obstacles: readonly Obstacle[] = [
   restartsItself,
 ];
 
-/** Without these answers there is nothing to write into the group's file. */
+/** These obstacles prevent generating the group's file. */
 const blocking: readonly Obstacle[] = [
   noRedis,
   severalServers,

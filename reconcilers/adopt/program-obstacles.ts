@@ -80,7 +80,7 @@ const obstacles: readonly Obstacle[] = [
   idleTimer,
 ];
 
-/** Programs that no unit of the system has: somebody's session, a container. */
+/** Programs that belong to no system service, such as those in a login session or a container. */
 const strays = (hosts: readonly SurveyedHost[]): Finding[] =>
   hosts.flatMap(({ name, programs }) =>
     [

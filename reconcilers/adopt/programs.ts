@@ -1,10 +1,10 @@
 import { isLocal, type SurveyedHost, type SurveyedProgram } from './surveyed-host.ts';
 
-/** Not Redis itself, nor Understudy. */
+/** Whether the unit is Redis itself or part of Understudy. */
 const isOwn = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
   unit.startsWith('understudy') || hosts.some(({ redis }) => redis?.unit === unit);
 
-/** By its name too, because one that is stopped still starts after Redis. */
+/** Also matches by name, because a stopped Sentinel is still among the units that start after Redis. */
 const isSentinel = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
   /^(redis|valkey|keydb)-sentinel[@.]/.test(unit) || hosts.some(({ sentinels }) => sentinels?.includes(unit));
 
@@ -12,18 +12,18 @@ const isSentinel = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
 export const isSentinelLink = (own: string, host: SurveyedHost, hosts: readonly SurveyedHost[]): boolean =>
   (isLocal(own) ? [host] : hosts).some(({ redis }) => redis?.sentinelLinks?.includes(own));
 
-/** The system's service that the program belongs to; undefined: a session, a container, somebody's own service. */
+/** The system service that the program belongs to. undefined for a login session, a container or a user service. */
 export const serviceOf = ({ place }: SurveyedProgram): string | undefined =>
   /^(?:\/(?!user\.slice)[^/]*)*\/([^/]+\.service)(?:\/|$)/.exec(place)?.[1];
 
-/** A service that uses Redis, and what can be said of it on each host. */
+/** A service that uses Redis, and its state on each host. */
 export interface FoundProgram {
   readonly unit: string;
   /** Where it runs. */
   readonly on: readonly SurveyedHost[];
   /** Where it is not installed. */
   readonly missingOn: readonly SurveyedHost[];
-  /** undefined: it is not connected now, but starts after Redis. */
+  /** The Redis addresses that it is connected to. undefined: it is not connected now, but starts after Redis. */
   readonly peers: readonly string[] | undefined;
 }
 
@@ -51,5 +51,5 @@ export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundPro
   }));
 }
 
-/** Connected now, and at work on one machine only: it may have to run exactly once. */
+/** Connected now, and running on one machine only: it may have to run exactly once. */
 export const isSingle = ({ on, peers }: FoundProgram): boolean => peers !== undefined && on.length <= 1;

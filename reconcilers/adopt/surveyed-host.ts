@@ -2,7 +2,7 @@ import type { ConfigState } from '../doctor/patient.ts';
 
 /** A program on a host that is connected to a Redis, there or elsewhere. */
 export interface SurveyedProgram {
-  /** Where the kernel counts it: `/system.slice/quantshift-equity.service`, a session, a container. */
+  /** Its cgroup: `/system.slice/quantshift-equity.service`, a session, a container. */
   readonly place: string;
   /** Address and port of that Redis. */
   readonly peer: string;
@@ -20,15 +20,15 @@ export interface SurveyedInfo {
 
 export interface SurveyedRedis extends ConfigState {
   readonly port: number;
-  /** Empty: it was started by hand. */
+  /** Its systemd unit. Empty if it was started by hand. */
   readonly unit: string;
   readonly listens: readonly string[];
   readonly restart: string;
-  /** To PING. */
+  /** Its reply to PING. */
   readonly answer: string;
-  /** The same for the same password, and no more than that. undefined: it has none. */
+  /** A fingerprint, only for comparing passwords. undefined: it has no password. */
   readonly password: string | undefined;
-  /** undefined: it does not tell. */
+  /** undefined if INFO could not be read. */
   readonly info: SurveyedInfo | undefined;
   readonly settings: Readonly<Record<string, string>>;
   /** Addresses of its clients, without the port. */
@@ -45,7 +45,7 @@ export interface SurveyedUnit {
   readonly startsAtBoot: boolean;
 }
 
-/** What a machine that is no node of a group yet says of itself. */
+/** The survey of a host that is not in a group yet. */
 export interface SurveyedHost {
   readonly name: string;
   /** Where the others reach it. */
@@ -74,7 +74,7 @@ export const isReplica = ({ redis }: SurveyedHost): boolean => redis?.info?.foll
 
 export const keysOf = ({ redis }: SurveyedHost): number => redis?.info?.keys ?? 0;
 
-/** The one that others follow, or else the one with most data. */
+/** The primary that other hosts replicate from, or else the one with the most keys. */
 export function primaryAmong(hosts: readonly SurveyedHost[]): SurveyedHost | undefined {
   const sources = new Set(hosts.map(({ redis }) => redis?.info?.follows));
   const primaries = hosts.filter((host) => host.redis?.info !== undefined && !isReplica(host));

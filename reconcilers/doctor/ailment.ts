@@ -5,9 +5,9 @@ import { type Finding, traitsOf } from '../reasons.ts';
 
 /** A finding as `doctor` and `adopt` print it: their released JSON. */
 export interface Ailment {
-  /** One word, the same for the same fault. */
+  /** A stable identifier for the kind of fault. */
   readonly subject: string;
-  /** 1: data or money may be lost now. 2: on the day of a failure. 3: it costs time or is out of order. */
+  /** 1: data or money may be lost now. 2: it matters in a failure. 3: it costs time or is untidy. */
   readonly urgency: 1 | 2 | 3;
   /** What is wrong, and why that matters. */
   readonly message: string;

@@ -14,7 +14,7 @@ const explanations: readonly string[] = Object.values(fenceFaults).filter(
 export const isFenceFault = ({ reason = '' }: { readonly reason?: string }): boolean =>
   ['fence', Reason.FenceFailing, ...explanations].includes(reason);
 
-/** The findings of doctor's own question to each fence. `known`: those of the group. */
+/** The findings from doctor's own query of each fence. `known`: the group's findings. */
 export const askedFenceFindings = ({ group, nodes }: Patient, known: readonly ReportedFinding[]): Finding[] =>
   nodes.flatMap(({ facts, fence }): Finding | never[] => {
     const { name: subject, powerFence } = facts;
@@ -30,8 +30,8 @@ export const askedFenceFindings = ({ group, nodes }: Patient, known: readonly Re
   });
 
 /**
- * `FenceFailing` gives way to doctor's newer answer. A good answer counts only in the controller's place, because a command
- * may have permissions that the controller lacks.
+ * Doctor's newer query supersedes `FenceFailing`. A successful one counts only if it ran with the controller's access,
+ * because a command may have permissions that the controller lacks.
  */
 export function isOutdatedFailure({ reason, subject }: ReportedFinding, patient: Patient): boolean {
   const answer = patient.nodes.find(({ facts }) => facts.name === subject)?.fence?.answer;

@@ -33,7 +33,7 @@ const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
     remedies: [runOn(name, 'sh', '-c', 'echo madvise >/sys/kernel/mm/transparent_hugepage/enabled')],
   };
 
-/** Nodes that agree with each other outvote the machine that examines them. */
+/** If the nodes' clocks agree with each other but not with this machine's, this machine's is the wrong one. */
 function ownClock({ nodes }: Patient): Finding | undefined {
   const offsets = nodes.flatMap(({ machine }) => machine?.clockAheadSeconds ?? []);
   const [least, most] = [Math.min(...offsets), Math.max(...offsets)];
@@ -74,7 +74,7 @@ const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
 const script: MachineCheck = ({ facts: { name }, machine }, { group }) =>
   machine?.isScriptCurrent === false && outdatedScript(group, name);
 
-/** A host that does not answer at all has a finding of its own. */
+/** An unreachable host has a finding of its own. */
 const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { group }) => {
   if (examFailure === undefined || host.state !== 'answers') return undefined;
   const skipped = 'its kernel, clock, disk and network were not checked';

@@ -2,7 +2,7 @@ import type { Outcome } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { StartupConfig } from '../plan/settings/config-rewrite.ts';
 
-/** What a machine says of itself when it is asked about everything (deploy/understudy-node, examine). */
+/** The output of the node script's `examine` command (deploy/understudy-node). */
 export interface MachineExam {
   /** How far its clock is ahead of the controller's (s). */
   readonly clockAheadSeconds?: number;
@@ -11,7 +11,7 @@ export interface MachineExam {
   readonly memoryBytes?: number;
   /** How much of the disk under Redis's data is free, from 0 to 1. */
   readonly freeDisk?: number;
-  /** Of the unit that has Redis wait for the other nodes before it stops. */
+  /** The state of the unit that delays Redis's stop until another node has taken over. */
   readonly handover?: 'active' | 'inactive' | 'missing';
   /** The installed script is the controller's own. undefined: none is installed. */
   readonly isScriptCurrent?: boolean;
@@ -49,7 +49,7 @@ export interface ConfigState {
 }
 
 export interface FenceExam {
-  /** To the question whether the node is off. */
+  /** The fence's reply when asked whether the node is off. */
   readonly answer: Outcome;
   /** The node was running before the question, and after an "off". */
   readonly ranThroughout: boolean;
@@ -61,7 +61,7 @@ export interface ExaminedNode extends ConfigState {
   readonly machine: MachineExam | undefined;
   /** Why a host gave no `machine`. */
   readonly examFailure?: { readonly reason: string; readonly message: string };
-  /** Settings of its Redis; empty where it does not tell. */
+  /** Settings of its Redis; empty if they could not be read. */
   readonly settings: Readonly<Record<string, string>>;
   /** Absent: Redis is unreachable. */
   readonly config?: StartupConfig;
@@ -70,7 +70,7 @@ export interface ExaminedNode extends ConfigState {
   readonly logs: Readonly<Record<string, readonly string[]>>;
 }
 
-/** A group, looked at from every side. */
+/** Everything that `doctor` has collected about a group. */
 export interface Patient {
   readonly group: GroupFacts;
   readonly nodes: readonly ExaminedNode[];

@@ -11,7 +11,7 @@ import type { Finding, Reason } from '../reasons.ts';
 import type { WithFix } from './ailment.ts';
 import type { ExaminedNode, Patient } from './patient.ts';
 
-/** A setting of Redis that is a trap: what it does, and a value that is well. */
+/** A risky Redis setting: how to detect it, its effect, and a better value. */
 interface Trap {
   /** Also the reason of its finding. */
   readonly setting: Reason;
@@ -21,10 +21,10 @@ interface Trap {
 }
 
 const mega = 1_048_576;
-/** The replication backlog must last for a cut of so many seconds. */
+/** The replication backlog must cover a network partition of this many seconds. */
 const cutSeconds = 60;
 
-/** How much the backlog should hold: what is written in a minute at the fastest that was seen. */
+/** The backlog size that holds a minute of writes at the highest observed rate. */
 function backlogFor({ group }: Patient): number {
   const rate = group.status.primaryLastSeen?.bytesPerSecond ?? 0;
   return Math.max(mega, Math.ceil((rate * cutSeconds) / mega) * mega);

@@ -13,7 +13,7 @@ import { withDueDrill } from './due-drill.ts';
 
 /** How long (ms) the drill's own client writes before anything happens. */
 const watchMs = 1_000;
-/** Programs that were killed may not have been missed yet when the next look comes (ms). */
+/** Minimum wait (ms) after killing the programs, because the next probe may not show their exit yet. */
 const missedMs = 3_000;
 
 /** The status with the progress of the open drill, and with one that is due. */
@@ -25,7 +25,7 @@ export function withDrill(group: GroupFacts): Status {
   return withOutcome(status, 'drills', withDueDrill(group, drills));
 }
 
-/** What the drill's own client saw is known a moment after its end. */
+/** Adds the results of the drill's own client, which arrive a moment after the drill ends. */
 function withProbe({ reports }: GroupFacts, drills: Drills | undefined): Drills | undefined {
   const [probe, last] = [reports.drillProbe, drills?.last];
   if (probe === undefined || last === undefined || probe.startTime !== last.startTime) return drills;
@@ -65,7 +65,7 @@ function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }):
 /** Whether a step is done, judged by the status that the pass before this one recorded. */
 const isDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) => boolean>> = {
   Watch: ({ now, wall }, { stepTime }) => now - instantOf(wall, stepTime) >= watchMs,
-  // It was carried out by the pass that recorded this step, or never: a controller that died does not strike twice.
+  // Only the pass that recorded this step injects the fault, so a restarted controller never injects it twice.
   Strike: () => true,
   TakeOver: ({ status }, { from }) =>
     status.currentPrimary !== from && isSettled(status, ['PrimaryAvailable', 'UnitsPlaced']),
@@ -111,7 +111,7 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
   return `It took longer than ${drill.maxSeconds} s until ${goals[drill.step](drill)}.${why === undefined ? '' : ` ${why}`}`;
 }
 
-/** Nothing is asked for any more: the primary stays where it is, and what was ended is started again as after any failure. */
+/** Closes the drill. The primary stays where it is, and whatever was killed is restarted as after any failure. */
 function ended(
   { now, wall }: GroupFacts,
   { open, ...drills }: Drills & { readonly open: Drill },

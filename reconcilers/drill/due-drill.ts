@@ -16,7 +16,7 @@ import { withAnswer } from '../requests/accept.ts';
 import { blocker, mayStart, type Recorded } from '../requests/exclusions.ts';
 import { stepsOf } from '../transition/drill.ts';
 
-/** How late (ms) a drill of the schedule may begin. After that it waits for the next time: nobody expects it at noon. */
+/** How late (ms) a scheduled drill may begin. After that it is skipped, so that it never runs at an unexpected time. */
 const lateMs = 600_000;
 
 type Wanted = Pick<Drill, 'kind' | 'maxSeconds' | 'request'>;
@@ -48,7 +48,7 @@ function opened(group: GroupFacts, wanted: Wanted): Drill | Finding | undefined 
   return { ...wanted, from, to: to.name, startTime, steps: [], step, stepTime: startTime };
 }
 
-/** One that failed has to be understood first: the schedule goes on when a drill that somebody asks for has passed. */
+/** The scheduled drill that is due. A failure needs a diagnosis, so it stops the schedule until a manual drill passes. */
 function scheduled(group: GroupFacts): Wanted | undefined {
   const { spec, status, now, wall } = group;
   const due = group.reports.drillDue;
@@ -58,7 +58,7 @@ function scheduled(group: GroupFacts): Wanted | undefined {
     due.at > Math.max(latestRun(group, since, due), latestRun(group, last?.startTime ?? since, due));
   if (!isNew || onWall(wall, now) - due.at > lateMs || last?.outcome === 'Failed') return undefined;
   if (cooldownEnd(group) !== undefined || !mayStart(group, 'scheduledDrill')) return undefined;
-  // Whether it has been corrected is for a person to know.
+  // Only an operator knows whether a fence that hit the wrong node has been corrected.
   if (spec.drill.kind === 'power-off' && status.powerFences?.some(({ hit }) => hit !== undefined))
     return undefined;
   return { kind: spec.drill.kind, maxSeconds: spec.drill.maxSeconds };

@@ -5,7 +5,7 @@ import { type Found, findingId } from './reported.ts';
 interface Rule {
   readonly reasons: readonly Reason[];
   readonly follows: (cause: Found, subject: string) => boolean;
-  /** What is left of the message. */
+  /** The consequence's message without its advice. */
   readonly fact: (subject: string) => string;
 }
 
@@ -74,7 +74,7 @@ const rules: readonly Rule[] = [
   },
 ];
 
-/** Gives each consequence its cause, and takes its advice away. What keeps the group without a primary keeps its advice. */
+/** Links each consequence to its cause and drops its advice. PrimaryAvailable findings keep their advice. */
 export const withCauses = (found: readonly Found[]): Found[] =>
   found.map((one) => {
     const { reason, subject, condition } = one;

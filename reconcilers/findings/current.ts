@@ -5,13 +5,13 @@ import { agreedWall, instantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { inOrder, isSameFinding } from './reported.ts';
 
-/** The expiry of a past event is not worth a status write, so readers of the record filter. */
+/** The recorded findings that have not expired. An expiry is not worth a status write, so readers filter. */
 export const recordedFindings = ({ findings = [] }: Status, now: number, wall: Wall): ReportedFinding[] =>
   findings.filter(({ until }) => until === undefined || instantOf(wall, until) > now);
 
 /**
  * The running controller's record, as a command shows it. A single probe has no memory and may have another view of the
- * network, so it counts only while the record is behind, and then only for the worse.
+ * network, so it counts only while the record is behind, and then only for new problems.
  */
 export function currentStatus(recorded: Status, probed: Status, now: number): Status {
   if (recorded.conditions === undefined) return probed;
@@ -53,7 +53,7 @@ const isNewConfigFault = ({ findings = [] }: Status, seen: ReportedFinding): boo
 function hasChanged({ nodes = [] }: Status, seen: NodeStatus): boolean {
   const known = nodes.find(({ name }) => name === seen.name);
   if (known?.role !== seen.role || known.linkStatus !== seen.linkStatus) return true;
-  // One probe finds a crash loop in any state.
+  // A single probe can catch a crash-looping unit in any state, so such units are not compared.
   return (known.units ?? []).some(
     ({ name, state }) =>
       state !== 'crashLooping' && state !== seen.units?.find((unit) => unit.name === name)?.state,

@@ -73,7 +73,7 @@ export const failingSinks = (group: GroupFacts): Finding[] =>
 /** Second primaries, except during a change of primary, which demotes them. */
 export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary?.primary === undefined || status.transition !== undefined) return [];
-  // A closed start is the normal way back for an old primary.
+  // An old primary normally restarts closed to writes, which is no split brain.
   const isOfRestore = (name: string): boolean =>
     isSidelined(status, name) || activeRestore(status) !== undefined;
   const extra = extraPrimaries(nodes, primary.name).filter(

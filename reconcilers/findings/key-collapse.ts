@@ -14,10 +14,10 @@ import { Reason } from '../reasons.ts';
 import { type Found, isAcknowledged } from './reported.ts';
 
 const longestMs = 86_400_000;
-/** Clients may write new keys at once, so it stays this long (ms) beyond the delay of the slowest sink. */
+/** Clients may write new keys at once, so the finding stays this long (ms) beyond the delay of the slowest sink. */
 const shortestMs = 120_000;
 
-/** Memory keeps a collapse until status has it, since only one probe shows it and that pass may write nothing. */
+/** Memory keeps a sudden loss of keys until status has it: only one probe shows it and that pass may write nothing. */
 export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): KeyMemory {
   const { name, primary, memory } = node;
   const pending = status.keyCollapse === undefined ? memory.keyCollapse : undefined;

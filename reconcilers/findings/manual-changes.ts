@@ -62,7 +62,7 @@ function unitChanges(group: GroupFacts, node: NodeFacts): ManualChange[] {
     .map(({ name }) => ({ kind: 'stop', name }));
 }
 
-/** What to do instead, if this pass undoes the change. */
+/** What the operator should do instead, if this pass undoes the manual change. */
 function advice(
   group: GroupFacts,
   node: string,

@@ -8,9 +8,9 @@ import { chartPodOf, domainIn, isDataCarriedOn, podNamedBy } from '../facts/pods
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Found, Pass } from './reported.ts';
 
-/** For a pod with an address. It is longer than the 30 s for which DNS may return the address of its predecessor. */
+/** How long (ms) a pod with an address may be unreachable. DNS may return its predecessor's address for 30 s. */
 const silentMs = 60_000;
-/** For a pod without one. A restart may have to wait for a new node, a volume and an image. */
+/** The same for a pod without an address. A restart may have to wait for a new node, a volume and an image. */
 const absentMs = 300_000;
 
 export const podFindings = (pass: Pass): Finding[] =>
@@ -65,7 +65,7 @@ function doubtfulDomain({ nodes, reports, now }: GroupFacts, isOnRecord: boolean
   return say`The pod ${pod.name} has an address, but neither ${host} nor another pod's name resolves. The controller must use the cluster's DNS, and ${whereToSet}, must be the cluster's domain. It follows "svc." in the output of: ${kubectl('-n', pod.namespace, 'exec', pod.name, '--', 'cat', '/etc/resolv.conf')}`;
 }
 
-/** undefined: the node's pod is not lost. Without a machine, it has no address. */
+/** undefined: the node's pod is not lost. A result without `machine` means that the pod has no address. */
 export function podLoss(group: GroupFacts, node: NodeFacts): Pick<Fault, 'machine'> | undefined {
   const since = node.memory.podAbsence?.silentSince;
   if (since === undefined || node.isDrained) return undefined;

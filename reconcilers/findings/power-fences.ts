@@ -7,7 +7,7 @@ import { slowFence } from '../fencing/fence-speed.ts';
 import { powerOnAdvice, powerOnText, switchedOffBy } from '../plan/switched-off.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** What is wrong with each fence, and what its orders have done or may still do. */
+/** What is wrong with each fence, and what its commands have done or may still do. */
 export const fenceFindings = (group: GroupFacts): Finding[] =>
   group.nodes.flatMap((node) =>
     node.powerFence === undefined

@@ -88,7 +88,7 @@ export function noPersistence(
 ): Finding | undefined {
   const { name, data } = node;
   const reason = Reason.NoPersistence;
-  // An outage does not resolve it.
+  // An unreachable node keeps the finding.
   const isOff = data === undefined ? wasListed(status, reason, name) : !isPersistent(data);
   if (!isOff) return undefined;
   const remedy = Object.hasOwn(spec.redis.config, 'save')

@@ -78,7 +78,7 @@ export function reported(spec: Acknowledging, found: Found): ReportedFinding {
 export const isSameFinding = (one: Identity, other: Identity): boolean =>
   one.reason === other.reason && (one.subject ?? wholeGroup) === (other.subject ?? wholeGroup);
 
-/** A fault on record that this pass cannot check, in its listed words or else as `fact`. Earlier releases only listed it. */
+/** A recorded fault that this pass cannot check, with its listed message or else `fact`. Earlier releases only listed it. */
 export function carriedOver(
   status: Status,
   subject: string,
@@ -107,7 +107,7 @@ export const causeIn = <T extends Identity>(
   { cause }: Pick<ReportedFinding, 'cause'>,
 ): T | undefined => (cause === undefined ? undefined : findings.find((one) => findingId(one) === cause));
 
-/** The order for people: each cause, then its consequences. It takes the place of the first of them. */
+/** Sorts for display: each cause, then its consequences, at the position of the first of them. */
 export const underCauses = (findings: readonly ReportedFinding[]): ReportedFinding[] =>
   [...Map.groupBy(findings, (one) => causeIn(findings, one) ?? one)].flatMap(([cause, all]) => [
     cause,

@@ -43,6 +43,6 @@ function failingResync(
   return [{ ...found, ...advice }];
 }
 
-/** Nodes that keep starting over. */
+/** Findings for nodes whose Redis keeps crashing or whose full resync keeps failing. */
 export const setbackFindings = (group: GroupFacts): Found[] =>
   group.nodes.flatMap((node) => [...crashLoop(group, node), ...failingResync(group, node)]);

@@ -49,7 +49,7 @@ export function withheldSettings(group: GroupFacts): Finding[] {
   const { spec, status, nodes } = group;
   const reason = Reason.SettingWithheld;
   return nodes.flatMap((node): Finding[] => {
-    // An outage does not resolve it.
+    // An unreachable node keeps its findings.
     if (node.data === undefined)
       return (status.findings ?? [])
         .filter((one) => one.reason === reason && one.subject?.startsWith(`${node.name}/`))

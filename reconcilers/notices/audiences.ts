@@ -1,4 +1,4 @@
-/** People and webhooks are notified of a trouble at different times, so each audience has its own entry in status. */
+/** People and webhooks are notified of an alert at different times, so each audience has its own entry in status. */
 import type { Trouble } from '../../crd/notice-status.ts';
 import { type Context, type Draft, troublesAfter } from './trouble-record.ts';
 import { separateTroublesIn } from './troubles.ts';
@@ -9,8 +9,8 @@ export interface Alerts {
 }
 
 /**
- * The context as if the group had only webhooks, or none. `told` shows whose an entry is: that of the webhooks is empty
- * until one is notified, and that of people is absent. An earlier release's entry may belong to both.
+ * The context as if the group had only webhooks, or none. `told` (the notified sinks) shows an entry's audience: before the
+ * first notification it is empty for webhooks, and absent for people. An earlier release's entry may belong to both.
  */
 function narrowed(context: Context, isWebhook: boolean): Context {
   const { status, recipients } = context;
@@ -38,7 +38,7 @@ export function webhookAlerts(context: Context): Alerts {
   return { troubles: troubles.map(({ summarised: _none, ...one }) => ({ told: [], ...one })), drafts };
 }
 
-/** In a group with only webhooks, a trouble needs no second entry. */
+/** In a group with only webhooks, an alert needs no second entry. */
 export function joined(people: Alerts, webhooks: Alerts, { recipients }: Context): Alerts {
   const hasOnlyWebhooks = recipients.length > 0 && recipients.every(({ isWebhook }) => isWebhook);
   return {

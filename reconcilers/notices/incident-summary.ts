@@ -10,7 +10,7 @@ import { isWatchStop } from '../transition/history.ts';
 import { allClear, type Context, orderOf, otherProblems } from './trouble-record.ts';
 import { isAftermath, isAlarming } from './troubles.ts';
 
-/** The last notification of an incident: what happened, the downtime, the loss, and what is left to do. `remaining` outlast it. */
+/** An incident's last notification: what happened, the downtime, the loss, and the next steps. `remaining`: open alerts. */
 export function summaryOf(
   incident: Incident,
   context: Context,
@@ -39,7 +39,7 @@ export function summaryOf(
     ...(isLost && !left.some((one) => isAftermath(one) && !isOverlap(one))
       ? ['No snapshot has the lost writes. Check whether your programs must repeat them.']
       : []),
-    // A long text is truncated.
+    // These come early, because a long text is truncated.
     ...(others === undefined ? [] : [others]),
     ...left.map(({ message }) => message),
   ];
@@ -91,7 +91,7 @@ function storyOf(incident: Incident, context: Context, changes: readonly Transit
   return `${[`${lengthOf(incident, context)}${why}`, ...happened].join('. ')}.`;
 }
 
-/** A change of primary, or an outage without one, in words. */
+/** A change of primary, or an outage without one, as text. */
 interface IncidentEvent {
   readonly time: string;
   readonly title: string;

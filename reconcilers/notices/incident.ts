@@ -1,4 +1,4 @@
-/** A failure is one story: its beginning, what people must know meanwhile, and a summary (docs/design/status.md#incidents). */
+/** Merges a failure's notifications into an incident: its start, updates and a summary (docs/design/status.md#incidents). */
 
 import type { Incident } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
@@ -16,7 +16,7 @@ interface Notified extends Alerts {
 }
 
 interface Happening {
-  /** The same for its repetitions. */
+  /** Repetitions of an event have the same ID. */
   readonly id: string;
   readonly title: string;
   readonly isChange: boolean;
@@ -106,7 +106,7 @@ function isOver({ wellSince }: Incident, { status, now, wall }: Context): boolea
   );
 }
 
-/** It began with the outage or the change that has led to its first notification. */
+/** Opens an incident, dated from the outage or change that led to its first notification. */
 function begun(
   { status: { outage, lastTransition: last }, now, wall }: Context,
   since = stamp(wall, now),
@@ -125,7 +125,7 @@ function begun(
   };
 }
 
-/** What is not sent is left to the summary. */
+/** Whether this sink gets the event now. Otherwise it is left to the summary. */
 function isSent(
   { part, id }: Pick<News, 'part'> & Pick<Happening, 'id'>,
   name: string,

@@ -1,7 +1,7 @@
 import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
 import { kindOf, type NoticeKind, sinkNames, wantedKinds, wordless } from '../../crd/spec/notify-spec.ts';
 
-/** A sink that gets messages, as far as it matters when and for whom one is written. */
+/** The options of a sink that decide which notifications it gets, and when. */
 export interface Recipient {
   readonly name: string;
   readonly kinds: readonly NoticeKind[];

@@ -1,4 +1,4 @@
-/** Reminds people of the problems that stand, with one message for each sink (docs/design/status.md#reminders). */
+/** Reminds people of unresolved problems, with one message for each sink (docs/design/status.md#reminders). */
 
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Trouble } from '../../crd/notice-status.ts';
@@ -37,7 +37,7 @@ interface Reminded {
   readonly drafts: readonly Draft[];
 }
 
-/** `troubles`: the record after this pass. */
+/** `troubles`: the recorded alerts after this pass. */
 export function remindersOf(troubles: readonly Trouble[], context: Context): Reminded {
   const { status, now, wall } = context;
   const recipients = context.recipients.filter(({ wantsReminders }) => wantsReminders);
@@ -74,7 +74,7 @@ function isDue({ severity, since, trouble }: Problem, remindedTime: string, cloc
   return times.every((time) => clocks.now - pastInstantOf(clocks, time) >= reminderPeriodMs[severity]);
 }
 
-/** A trouble that stays open only because its node cannot be checked has nothing to say. */
+/** An alert that stays open only because its node cannot be checked gets no reminder. */
 function alertedProblems(troubles: readonly Trouble[], { findings = [] }: Status): Problem[] {
   if (troubles.length === 0) return [];
   const standing = troublesIn(findings);
@@ -87,7 +87,7 @@ function alertedProblems(troubles: readonly Trouble[], { findings = [] }: Status
   });
 }
 
-/** What raises no alert, but must not be forgotten: a hold or drain without an end, and a warning that was only news. */
+/** What raises no alert, but must not be forgotten: an indefinite hold or drain, and a warning sent only as an event. */
 function quietProblems({ status, now, wall }: Context): Problem[] {
   const { findings = [], internal } = status;
   return findings.flatMap((finding): Problem[] => {

@@ -18,12 +18,12 @@ import {
   troublesIn,
 } from './troubles.ts';
 
-/** A message before it has a number. */
+/** A notification before it gets its ID and time. */
 export type Draft = Omit<Notice, 'id' | 'time'>;
 
-/** A trouble is resolved once it has been gone for this long (ms). If it returns sooner, it was never over. */
+/** An alert is resolved once its findings have been gone for this long (ms). If they return sooner, it stays open. */
 export const calmMs = 30_000;
-/** One that was not notified is remembered for this long (ms), so that recurrences add up. */
+/** An alert that was never sent is remembered for this long (ms), so that recurrences add up. */
 const rememberedMs = 300_000;
 /** One that lasted less than this (ms) is not remembered. */
 const shortestMs = 3_000;
@@ -50,7 +50,7 @@ interface Step {
   readonly draft?: Draft;
 }
 
-/** The troubles after this pass, and the notifications that are due. */
+/** The alerts after this pass, and the notifications that are due. */
 export function troublesAfter(
   context: Context,
   grouped: (findings: readonly ReportedFinding[]) => Standing = troublesIn,
@@ -72,7 +72,7 @@ export function troublesAfter(
   };
 }
 
-/** Gone before any sink was notified. One that comes and goes for hours must be notified at some point. */
+/** Resolved before any sink was notified. It is remembered, so that an alert that flaps for hours is eventually sent. */
 function unnotified(known: Trouble | undefined, { now, wall }: Clocks): Step {
   if (known === undefined) return {};
   const wellSince = known.wellSince ?? stamp(wall, now);
@@ -99,7 +99,7 @@ function resumed(
   return { ...trouble, reason, since, reasonSince: later(known.reasonSince) };
 }
 
-/** Notes when a notified trouble began to differ from its notification. Until then, reasonSince equals since. */
+/** Notes when a sent alert began to differ from its notification. Until then, reasonSince equals since. */
 const differing = (trouble: Trouble, { now, wall }: Clocks): Trouble =>
   trouble.reasonSince === trouble.since ? { ...trouble, reasonSince: stamp(wall, now) } : trouble;
 
@@ -225,7 +225,7 @@ const hidesOthers: readonly string[] = [
   Reason.OldPrimaryHostSilent,
 ];
 
-/** Whether a finding continues a trouble whose own findings are gone: it hides them, replaces them, or is worse. */
+/** Whether a finding continues an alert whose own findings are gone: it hides them, replaces them, or is worse. */
 function continues(
   finding: ReportedFinding,
   trouble: Trouble,
@@ -254,7 +254,7 @@ function continues(
   return isRelated && subject !== undefined && isNew;
 }
 
-/** Resolves a notified trouble, once neither its findings nor any that continue it have stood for a while. */
+/** Resolves a sent alert once its findings, and any that continue it, have been gone for a while. */
 function ending(
   known: Trouble,
   sent: NonNullable<Trouble['as']>,
@@ -290,7 +290,7 @@ function ending(
 export const hasOutage = ({ outage }: Status): boolean =>
   outage !== undefined && outage.endTime === undefined;
 
-/** Nobody is reassured during an outage, or while one of the `remaining` troubles has an open alert. */
+/** The all-clear sentence. It is omitted during an outage, and while one of the `remaining` alerts is firing. */
 export const allClear = (status: Status, remaining: readonly Trouble[]): string | undefined =>
   hasOutage(status) || remaining.some(({ as }) => as !== undefined) ? undefined : 'You need not do anything.';
 

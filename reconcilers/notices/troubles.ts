@@ -8,12 +8,12 @@ export interface Topic {
   /** It takes the findings that have one of these reasons, or this condition. */
   readonly reasons?: readonly string[];
   readonly condition?: ConditionType;
-  /** Its findings are one trouble with this subject, which is public. Absent: each is a trouble, REASON/SUBJECT. */
+  /** Its findings form one alert with this subject, which is public. Absent: each is an alert, REASON/SUBJECT. */
   readonly subject?: string;
-  /** While one of these troubles stands, its findings are consequences, and are sent with that one. */
+  /** While one of these alerts is open, its findings are consequences, and are sent with that one. */
   readonly partOf?: readonly string[];
   readonly kind: NoticeKind;
-  /** How long (ms) a trouble must last. Default: by its severity. */
+  /** How long (ms) an alert is pending before it fires. The default depends on its severity. */
   readonly graceMs?: number;
   /** For a cause whose reason has no title. */
   readonly title: string;
@@ -225,11 +225,11 @@ export const isAftermath = ({ reason }: Pick<ReportedFinding, 'reason'>): boolea
 
 type Troubles = Map<string, ReportedFinding[]>;
 
-/** The findings of each trouble that stands, by its subject. The cause comes first, and its consequences last. */
+/** Groups the findings by the subject of their alert. The cause comes first, and its consequences last. */
 export const troublesIn = (findings: readonly ReportedFinding[]): Troubles =>
   grouped(findings, troubleOfCause);
 
-/** The same, and a finding that is listed under its cause is also the trouble that it would be alone. */
+/** The same, but a finding that is listed under its cause also gets the alert that it would have alone. */
 export const separateTroublesIn = (findings: readonly ReportedFinding[]): Troubles =>
   new Map([...grouped(findings), ...troublesIn(findings)]);
 

@@ -15,14 +15,14 @@ import { recipientsOf } from './recipients.ts';
 import { remindersOf } from './reminders.ts';
 import type { Draft } from './trouble-record.ts';
 
-/** More than this many messages do not wait: the oldest go first. They are in status, which has to stay small. */
+/** Upper limit for queued notifications, because status has to stay small. The oldest are dropped first. */
 export const longestOutbox = 100;
 /** Longer texts are cut. */
 const longestText = 2_000;
 
 /**
- * Status with the messages that people should get because of it. They are written in the same record as what they report:
- * none is lost when the controller ends, and the next one sends them. `before`: what is on record.
+ * Status with the messages that people should get because of it. They are written in the same record as what they
+ * report: none is lost when the controller exits, and the next one sends them. `before`: what is on record.
  */
 export function withNotices(
   situation: Target & Pick<Situation, 'status' | 'now' | 'wall'>,
@@ -65,7 +65,7 @@ export const changeNotices = (
     .flatMap((list) => list.flatMap(({ notice }) => notice ?? []))
     .map(({ advice, ...news }) => (advice ? { ...news, text: `${news.text} ${advice(target)}` } : news));
 
-/** Whoever reads that a sink fails also learns how many messages it will never get. */
+/** Adds the dropped notifications to each failing sink's count, so that its finding can report them. */
 const withDropped = (failing: readonly FailingSink[], dropped: readonly Notice[]): FailingSink[] =>
   failing.map((sink) => {
     const count = dropped.filter(({ to }) => to.includes(sink.name)).length;
@@ -86,7 +86,7 @@ function numbered(drafts: readonly Draft[], last: number, time: string, { source
 /** A message that a sink still refuses after this long (ms) is given up. */
 export const longestTryMs = 86_400_000;
 
-/** Takes into the record which messages have arrived, and which sinks take none. */
+/** Records which notifications were delivered, and which sinks are failing. */
 export function afterDeliveries(
   { spec, status, now, wall }: Pick<Situation, 'spec' | 'status' | 'now' | 'wall'>,
   sinks: Readonly<Record<string, SinkReport>> = {},
@@ -121,7 +121,7 @@ export function afterDeliveries(
   return { ...status, notices: withFields(record, { outbox, failing }) };
 }
 
-/** What waited for a sink without a name waits for it under the name that it got. The messages of a removed sink go with it. */
+/** Redirects queued notifications when an unnamed sink has been given a name. Those for a removed sink are dropped. */
 function presentNames(to: readonly string[], sinks: readonly SinkSpec[]): string[] {
   const names = sinkNames(sinks);
   const present = to.flatMap((name) => {

@@ -22,7 +22,7 @@ interface Rule {
 /** The node's data is preserved, and it has its role. Otherwise a config rewrite, for example, would record the wrong one. */
 const role: readonly Kind[] = ['preserve', 'repoint'];
 
-/** A drill injects its fault, and a working link is closed, only in a group that is as it should be. */
+/** A drill injects its fault, and a working link is closed, only if all of these actions succeeded. */
 const intact: readonly Kind[] = [...role, 'admitReplicas', 'setGuard', 'applyConfig'];
 
 /**

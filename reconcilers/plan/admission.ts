@@ -145,7 +145,7 @@ export function admitForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
   return group.nodes.some(isGuarded) ? admitOnly(to, admissibleInFailover(group, to)) : [];
 }
 
-/** Before the other replicas follow `to`. */
+/** Revokes admissions before the other replicas are repointed to `to`. */
 export function revokeForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
   const allowed = admissibleInFailover(group, to);
   return othersThan(group.nodes, to).flatMap((node) => revokeOthers(node, allowed));

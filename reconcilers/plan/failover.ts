@@ -28,9 +28,9 @@ interface Terms {
 }
 
 /**
- * The primary is down: make sure that it takes no more writes, promote the standby, and start the
- * programs there. Writes come back first: the old node's units are stopped after the promotion, and before any start.
- * The finding says why the old primary is not fenced yet.
+ * The primary is down: make sure that it accepts no more writes, promote the standby, and start the programs there.
+ * Writes come back first: the old node's units are stopped after the promotion, and before any start. The finding says
+ * why the old primary is not fenced yet.
  */
 export function failover(group: GroupFacts, { from, to, analysis }: Terms): Plan | Finding {
   const fence = fenceOldPrimary(group, from, analysis);
@@ -39,7 +39,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: Terms): Plan
   const start = placed(programs, to);
   const lead = address === undefined ? undefined : addressMove(address, { from, to });
   const found = start.blocked ?? lead?.blocked;
-  // The end of its lease can be told only once its replicas have left it, so the next pass reports that.
+  // The expiry of the old primary's lease is known only once its replicas have left it, so the next pass reports it.
   const blocked = found?.reason === Reason.UnitsNotProvedStopped && isWatched(from) ? undefined : found;
   const moved = moveFollowers(group, { from, to, how: 'promote' });
   // If the old primary only refuses writes because it has no replica, it accepts them as soon as one connects. So its
@@ -53,7 +53,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: Terms): Plan
       ...admitForFailover(group, to),
       ...(isBefore ? moved.map((action) => ({ ...action, beforePromotion: true })) : []),
       promotion(group, from, to),
-      // Clients are led to the new primary before programs have stopped on the old one.
+      // The virtual IP moves without waiting for the programs to stop on the old primary.
       ...(lead?.actions ?? []),
       ...start.actions,
       ...revokeForFailover(group, to),
@@ -91,9 +91,9 @@ function addressMove(address: GroupFacts, { from, to }: Pick<Terms, 'from' | 'to
 }
 
 /**
- * Units that a planned move has started there, which take the address as soon as that Redis is the primary. After a failure the
- * old host must have removed it first. That is done where the unit there has stopped, and happens by itself where the old Redis
- * is a replica.
+ * Units that a switchover has started on `to`, which take the virtual IP as soon as that Redis is the primary. After a
+ * failure the old host must have removed it first. That is done where the unit there has stopped, and happens by itself
+ * where the old Redis is a replica.
  */
 function expectingAddress(address: GroupFacts, { from, to }: Pick<Terms, 'from' | 'to'>): readonly string[] {
   const isRemoved = nodeOf(address, from.name).activeUnits?.length === 0;

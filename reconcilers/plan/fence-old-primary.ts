@@ -21,14 +21,14 @@ import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { powerSteps } from './power-off.ts';
 
-/** How the old primary is kept from taking writes. A power fence works beside this, and whichever proves it first counts. */
+/** How the old primary is kept from accepting writes. A power fence works beside this, and the first proof counts. */
 export interface Fencing {
   readonly actions: readonly Effect[];
   /** What the power fence is to do meanwhile. Nothing in the same plan depends on it. */
   readonly power: readonly Effect[];
   /** The old primary may still run, but refuses writes until a replica connects to it. */
   readonly byRefusal: boolean;
-  /** What to wait for before another node may take writes. */
+  /** What to wait for before another node may accept writes. */
   readonly waitsFor?: Finding;
 }
 
@@ -51,9 +51,9 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
     return { actions: [stop], power: isStuck ? power : [], byRefusal };
   }
   if (isFenced(group, from, need)) return nothing;
-  // If its Redis is dead, writes may move at once. The units wait for the end of its lease.
+  // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
   const isOnlyUnits = need === 'units' && isWatched(from);
-  // The end of its lease proves that its units have ended; its Redis may still take writes.
+  // An expired lease proves that its units have stopped; its Redis may still accept writes.
   const isClosedInTime = !isKeptWriting(from) && closingOf(from) === undefined;
   const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && isClosedInTime;
   // BestEffort counts on the write fence, which a replica on the far side of a partition keeps open.
@@ -66,7 +66,7 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   return { ...nothing, power, waitsFor };
 }
 
-/** If this many orders to stop Redis have failed, its machine is switched off, if there is a fence. */
+/** If this many commands to stop Redis have failed, its machine is switched off, if there is a fence. */
 const toleratedFailures = 2;
 
 function isFenced({ spec }: GroupFacts, from: NodeFacts, need: 'units' | 'everything'): boolean {
@@ -99,15 +99,15 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
 const refusalMs = (maxLagSeconds + 2) * 1000;
 
 /**
- * Time (ms) until a silent, watched primary certainly refuses writes, by its own min-replicas-to-write or by its watch. At 0
- * another node may accept them. This says nothing about its units, which wait for the lease.
+ * Time (ms) until an unreachable primary with a lease certainly refuses writes, by its own min-replicas-to-write or by
+ * its watchdog. At 0 another node may accept them. This says nothing about its units, which wait for the lease.
  */
 function refusalByLease(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   from: NodeFacts,
 ): number | undefined {
   const byWatch = refusesWritesInMs(from, now);
-  // Another silent node may still be its replica, and keep it accepting writes forever.
+  // Another unreachable node may still be its replica, and keep it accepting writes forever.
   if (!isFencedInIsolation(from) || missingNode(othersThan(nodes, from)) !== undefined) return undefined;
   const { redisDownSince } = from.memory;
   // safeguard: refuses-alone

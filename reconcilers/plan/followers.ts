@@ -18,7 +18,7 @@ interface Takeover {
   readonly how: 'handOver' | 'promote';
 }
 
-/** Has the replicas of the old primary follow the new one, and the old primary itself where it was demoted already. */
+/** Repoints the old primary's replicas to the new one, and the old primary itself if it is already demoted. */
 export function moveFollowers(group: GroupFacts, { from, to, how }: Takeover): EffectOf<'repoint'>[] {
   const { nodes, status } = group;
   return othersThan(nodes, to).flatMap(({ name: node, replica, follows }): EffectOf<'repoint'>[] => {
@@ -26,7 +26,7 @@ export function moveFollowers(group: GroupFacts, { from, to, how }: Takeover): E
     const wasPrimary = node === from.name;
     const order = { kind: 'repoint', node, to: to.name, wasPrimary } as const;
     if (follows === to.name) return wasPrimary && mayHavePaused(status, node) ? [order] : [];
-    // A replica with data of its own is not repointed yet. Once the new node is primary, that data is copied first.
+    // A replica with data of its own is not repointed yet. Once the new node is primary, that data is preserved first.
     if (to.data !== undefined && mayLoseData(ledgerOf(group), replica, to.data)) return [];
     // In a switchover the replica may get more data until then. In a failover, more data means that the old primary is back.
     return [how === 'promote' ? { ...order, expectedOffset: replica.offset } : order];
@@ -45,7 +45,7 @@ export interface Followers {
   readonly retryInMs?: number;
 }
 
-/** Makes every other node that answers a replica of the primary. Data that only such a node has is copied first. */
+/** Makes every other node that answers a replica of the primary. Data that only such a node has is preserved first. */
 export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
   const { nodes, status } = group;
   const actions: Effect[] = [];
@@ -57,7 +57,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
     if (retryInMs !== undefined) waits.push(retryInMs);
   };
   const extra = extraPrimaries(nodes, primary.name);
-  // Extra primaries come first, since they accept writes. Copying a replica's data can take long.
+  // Extra primaries come first, since they accept writes. Preserving a replica's data can take long.
   const inOrder = [...extra, ...othersThan(nodes, primary).filter((node) => !extra.includes(node))];
   for (const node of inOrder) {
     const { name, data, follows } = node;
@@ -75,7 +75,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
     }
     const source = extra.find((other) => isCopyOf(node, other));
     const waitsFor = source === undefined ? undefined : notFollowing[source.name];
-    // The node has the same data as the extra primary that it follows, so one copy is enough for both.
+    // The node has the same data as the extra primary that it replicates from, so one snapshot is enough for both.
     if (waitsFor?.reason === Reason.PreservingData) {
       notFollowing[name] = waitsFor;
       continue;
@@ -83,7 +83,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
     const hasOwnData = mayLoseData(ledgerOf(group), data, primary.primary);
     // safeguard: preserve-diverged
     const keep = hasOwnData ? whatKeeps(group, node, primary.name) : undefined;
-    // The place of the copy is recorded first: once the node is a replica, nothing else shows it.
+    // The snapshot's location is recorded first: once the node is a replica, nothing else shows it.
     if (keep !== undefined) {
       preserveFirst(name, keep);
       continue;
@@ -109,7 +109,7 @@ export function restoreGuards(group: GroupFacts, primary: NodeFacts): Effect[] {
     if (data.role === 'replica') return follows !== undefined && hasOnlyItsDisk(data) ? [guard] : [];
     const isUnused = data.replicas.length === 0 && memory.run?.hasChanged !== true;
     const wasStandby = recorded?.inSync !== undefined;
-    // A silent primary may be alive, and still admit the node.
+    // An unreachable primary may be alive, and still admit the node.
     if (primary.redis.state !== 'refused' || !wasStandby || !isUnused || wasPromoted(data)) return [];
     const expected = { expectedOffset: data.offset, expectedChanges: changesOf(data) };
     return [
@@ -119,7 +119,7 @@ export function restoreGuards(group: GroupFacts, primary: NodeFacts): Effect[] {
   });
 }
 
-/** A server that starts from an RDB has a previous history too, but its backlog begins exactly where that ends. */
+/** A server that starts from an RDB has a previous replication ID too, but its backlog begins exactly where that ends. */
 function wasPromoted({ tookOver, previousEndOffset, backlog, hasNoBacklog }: PrimaryView): boolean {
   if (tookOver !== undefined) return true;
   if (previousEndOffset === undefined) return false;
@@ -159,7 +159,7 @@ function isHalfDemoted(status: Status, { name, memory }: NodeFacts, primary: str
 }
 
 /**
- * Why the node's Redis refused the last order to change its role, if only a person can fix that: our ACL user lacks
+ * Why the node's Redis refused the last command to change its role, if only a person can fix that: our ACL user lacks
  * `+replicaof`, or redis.conf renames the command.
  */
 export function refusedRole({ name, memory }: NodeFacts): Finding | undefined {

@@ -6,9 +6,9 @@ import { pingBytes } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 
 /**
- * handOver as a pure machine: the driver runs one command, feeds the reply back, and gets the next command or
- * the end. The old primary is demoted BEFORE the new one is promoted, so that a crash in between leaves no primary
- * and never two. docs/design/switchover.md says why the steps are in this order, and why CONFIG REWRITE is none of them.
+ * handOver as a pure state machine: the driver runs one command, feeds the reply back, and gets the next command or the
+ * end. The old primary is demoted BEFORE the new one is promoted, so that a crash in between leaves no primary and
+ * never two. docs/design/switchover.md says why the steps are in this order, and why CONFIG REWRITE is none of them.
  */
 export type HandOverCommand =
   | { readonly run: 'pauseWrites'; readonly node: 'from'; readonly milliseconds: number }
@@ -21,7 +21,7 @@ export type HandOverCommand =
   | { readonly run: 'resumeWrites'; readonly node: 'from' }
   | { readonly run: 'dropClients'; readonly node: 'from' };
 
-/** Where a node stands in a replication history. */
+/** A node's role, replication ID and offset. */
 export interface Position
   extends Pick<RedisData, 'replicationId' | 'offset' | 'errorReplies' | 'evictedKeys'> {
   readonly role: 'primary' | 'replica';
@@ -43,9 +43,9 @@ export type HandOverReply =
 export type HandOverEnd =
   /** The roles are swapped. `writeGapMs`: from the pause's answer to the promotion's. */
   | { readonly kind: 'done'; readonly writeGapMs: number; readonly polls: number }
-  /** Nothing changed: the old primary takes writes again. */
+  /** Nothing changed: the old primary accepts writes again. */
   | { readonly kind: 'refused'; readonly reason: string; readonly message: string }
-  /** How far the handover came is unknown: look again. The recorded transition finishes it. */
+  /** How far the handover got is unknown: probe again. The recorded transition finishes it. */
   | { readonly kind: 'unknown'; readonly reason: string; readonly message: string };
 
 type Stage =
@@ -68,7 +68,7 @@ export interface HandOverState {
   readonly budgetMs: number;
   /** No command may begin when less than this (ms) is left of the pause, since it could take effect after the pause. */
   readonly reserveMs: number;
-  /** The replication id of the old primary at the last look. If it has restarted since, it has another one. */
+  /** The replication id of the old primary at the last probe. If it has restarted since, it has another one. */
   readonly history?: string | undefined;
   /** A replica with more `errorReplies` has rejected a write since the last probe. */
   readonly knownErrorReplies?: number | undefined;
@@ -79,7 +79,7 @@ export interface HandOverState {
   readonly promotedAt?: number;
   readonly polls: number;
   readonly promotions: number;
-  /** The end that a rollback in progress leads to. */
+  /** The result to return once the rollback in progress is complete. */
   readonly end?: HandOverEnd;
 }
 
@@ -113,7 +113,7 @@ export function isEnd(next: HandOverCommand | HandOverEnd): next is HandOverEnd 
 
 /**
  * `reserveMs` must be at least as long as one command can take (the adapter's command timeout). `history` is the old
- * primary's replication id at the last look.
+ * primary's replication id at the last probe.
  */
 export function beginHandOver(
   now: number,
@@ -282,8 +282,8 @@ const afterRollBack: Advance = (state, reply) => {
 };
 
 /**
- * The roles are swapped. Clients are sent away before their pause ends: a write that waits there would be refused. If one of
- * the remaining steps fails, the recorded transition finishes it.
+ * The roles are swapped. Clients are disconnected before their pause ends: a write that waits there would be refused.
+ * If one of the remaining steps fails, the recorded transition finishes it.
  */
 const afterDrop: Advance = (state, reply) =>
   reply.kind === 'done'

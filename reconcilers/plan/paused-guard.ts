@@ -24,7 +24,7 @@ export function guardWhilePaused(group: GroupFacts): Plan {
   return held[0] === undefined ? { actions } : { actions, notFollowing, blocked: held[0] };
 }
 
-/** Each primary decides for itself and its replicas. A sole primary also decides for the nodes that follow another server. */
+/** Each primary decides for itself and its replicas. A sole primary also decides for replicas of another server. */
 function admissions(group: GroupFacts): Effect[] {
   const primaries = group.nodes.filter(({ primary }) => primary !== undefined);
   return primaries.flatMap((primary) => {

@@ -52,7 +52,7 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   ];
   const actions = [...withSharedRewrites(plan.actions), ...last];
   if (lift === undefined) return { ...plan, actions };
-  // Only the record tells the next controller that the config file lacks the lift.
+  // Only status shows the next controller that the config file still has the write fence.
   const isUrgent = !canLiftWait(group, nodeOf(group, lift.node));
   return { ...plan, actions: [lift, ...actions], ...(isUrgent && { lift }) };
 }
@@ -73,7 +73,7 @@ function fenceLift(
   return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));
 }
 
-/** Somebody else has made it the only primary. Its host does not open it while a controller is connected. */
+/** The only primary, if somebody else chose it. Its host does not open it to writes while a controller is connected. */
 function startedAlone({ nodes }: GroupFacts): string | undefined {
   const [only, second] = nodes.filter(({ primary }) => primary !== undefined);
   if (only?.primary === undefined || second !== undefined || !isClosedSinceStart(only.primary))
@@ -103,7 +103,7 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | unde
     return { ...plan, actions: [...others, ...plan.actions, ...(remedy === undefined ? [] : [remedy])] };
   }
   if (remedy !== undefined) return { actions: [...others, remedy] };
-  // The choice of a first primary waits for every node. A silent one may follow the crashed one, and would copy its old data.
+  // The first choice of primary waits for every node. An unreachable one might resync old data from the crashed one.
   const isFirstChoice = current === undefined && nodes.filter(({ data }) => data === undefined).length <= 1;
   // A primary that has restarted waits for its standby.
   if (!isFirstChoice && analysis?.reason !== Reason.PrimaryUnverified) return { actions: others };
@@ -150,7 +150,7 @@ function withoutRescue(group: GroupFacts, primary: NodeFacts, refusal: Finding):
   return { actions, blocked, ...(retryInMs === undefined ? {} : { retryInMs }) };
 }
 
-/** What a drill ends on purpose. The pass that records this step also strikes: the next one records another step. */
+/** Injects a drill's fault. This happens once, in the pass that records the step: the next pass records another step. */
 function strike({ status, spec }: Pick<GroupFacts, 'status' | 'spec'>): Effect[] {
   const drill = status.drills?.open;
   if (drill?.step !== 'Strike') return [];
@@ -162,7 +162,7 @@ function strike({ status, spec }: Pick<GroupFacts, 'status' | 'spec'>): Effect[]
   return [{ kind: 'kill', node, units }];
 }
 
-/** How long (ms) a standby may be away until the primary's host does not wait for it any more: longer than a reboot takes. */
+/** How long (ms) a stopping primary's host waits for an absent standby: longer than a reboot takes. */
 const mayComeBackMs = 60_000;
 
 /** Hosts on which Redis waits for another primary before it stops, and that need not wait any more. */
@@ -221,8 +221,8 @@ function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | u
     transition,
     // What the controller does by itself overrides the last request. The primary moves again only after a new request.
     ...(isUnasked(change) ? { lastRequestedPrimary: spec.primary } : {}),
-    // A demoted primary that becomes primary again continues from its present history. If that were not recorded, its next
-    // history would look as if it had come back without its data.
+    // A demoted primary that becomes primary again continues from its present replication ID. If that were not
+    // recorded, its next ID would look as if it had come back without its data.
     ...(from.name === to.name && to.data !== undefined
       ? { primaryReplicationId: to.data.replicationId }
       : {}),
@@ -233,7 +233,7 @@ function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | u
 const isUnasked = ({ kind, cause }: Change): boolean =>
   kind === 'Failover' || switchoverCause(cause).request === 'overrides';
 
-/** Copies data that only a replica of the new primary has, before the promotion: right after it, the replica would lose that data. */
+/** Preserves data that only a replica of the new primary has. The replica would lose it right after the promotion. */
 function keptBefore(group: GroupFacts, from: NodeFacts, to: NodeFacts): Plan | undefined {
   const [keep] = othersThan(group.nodes, to)
     .filter((node) => wouldBeWiped(group, node, to))

@@ -7,12 +7,12 @@ import { isSilent } from './switched-off.ts';
 /** How long (ms) a machine may take to restart. */
 const restartMs = 120_000;
 
-/** How often (ms) a fence is asked for the proof that a silent node is off. */
+/** How often (ms) a fence is asked for the proof that an unreachable node is off. */
 const askAgainMs = 10_000;
 
 /**
- * Whether a silent machine may be booting: it will come back by itself, unless a fence switches it off. Signs are that its
- * Redis was stopped cleanly just before the silence, or that Redis refused connections while sshd did not answer.
+ * Whether an unreachable machine may be booting: it will come back by itself, unless a fence switches it off. Signs are
+ * that its Redis was stopped cleanly just before, or that Redis refused connections while sshd did not answer.
  */
 function mayBeBooting({ memory }: NodeFacts, now: number): boolean {
   const { restartingAt, redisProcess, hostSilentSince } = memory;
@@ -24,7 +24,7 @@ function mayBeBooting({ memory }: NodeFacts, now: number): boolean {
 
 const powerOff = ({ name }: NodeFacts): Effect[] => [{ kind: 'fence', node: name, method: 'outOfBand' }];
 
-/** If the machine is already off, this proves it at once. If it is booting, nothing happens to it. */
+/** Queries the power state. That proves at once that a machine is off, and does not harm one that is booting. */
 const question = ({ name, memory }: NodeFacts, now: number): Effect[] =>
   now - (memory.askedIfOffAt ?? Number.NEGATIVE_INFINITY) >= askAgainMs
     ? [{ kind: 'askWhetherOff', node: name }]
@@ -39,7 +39,7 @@ export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: b
 
 const isUnproved = (node: NodeFacts): boolean => isSilent(node) && node.off === undefined && isInUse(node);
 
-/** For programs that wait for the proof that they run nowhere else: repeats the order of a failover, or else only asks. */
+/** For programs that await proof that they run nowhere else: repeats a failover's power-off, or else queries the fence. */
 export function proofsByFence(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   primary: NodeFacts,
@@ -52,7 +52,7 @@ export function proofsByFence(
     });
 }
 
-/** A machine that is on for this long (ms) without a sign of life is not taken for one that boots. */
+/** A machine that is on but unreachable for this long (ms) no longer counts as booting. */
 const bootedMs = 60_000;
 
 /** The lease has moved the programs, but a frozen machine would still run them if it resumed. So its fence is tried again. */
@@ -60,7 +60,7 @@ export function overdueOrders(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   primary: NodeFacts,
 ): Effect[] {
-  // Only a node that has been silent since the failover: one that has rejoined runs no program.
+  // Only a node that has been unreachable since the failover: one that has rejoined runs no program.
   const isOverdue = ({ powerFence, memory }: NodeFacts): boolean =>
     powerFence?.failure !== undefined &&
     memory.demotedFor === undefined &&

@@ -22,18 +22,18 @@ import { mostCompressed, pruningFor } from './snapshot-retention.ts';
 
 type Preserve = EffectOf<'preserve'>;
 
-/** Why a node cannot become a replica yet: it has data that no other node has, and that was not copied. */
+/** Why a node cannot become a replica yet: it has data that no other node has, and that was not preserved. */
 export interface Keeping {
   readonly finding: Finding;
-  /** The next step towards a copy. Absent while Redis or the host works on one, and during the pause after a failure. */
+  /** The next step towards a snapshot. Absent while Redis or the host works on one, and in backoff after a failure. */
   readonly action?: Preserve;
-  /** When (ms) to look again. */
+  /** When (ms) to probe again. */
   readonly retryInMs?: number;
 }
 
 /**
- * The next step for data that only `node` has, before `node` becomes a replica of `primary`: the data is copied, or an
- * operator gives it up. undefined: one of the two is done, or there is no such data.
+ * The next step for data that only `node` has, before `node` becomes a replica of `primary`: the data is preserved, or
+ * an operator gives it up. undefined: one of the two is done, or there is no such data.
  */
 export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): Keeping | undefined {
   const { name, data: view } = node;
@@ -62,7 +62,7 @@ export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): 
   return { finding, action: prune === undefined ? action : { ...action, prune } };
 }
 
-/** In a paused group nothing promotes a replica with the better data, so it keeps them. */
+/** Never in a paused group: nothing would promote a replica with the better data, so it keeps that data. */
 export const discardsData = ({ spec }: GroupFacts): boolean =>
   spec.divergedData?.policy === 'Discard' && !spec.paused;
 
@@ -108,7 +108,7 @@ function nextStep(
 /** Whether the node's data cannot change, so that no writes need to be paused: a replica without a link receives nothing. */
 export const isStill = (view: ServerView): boolean => view.role === 'replica' && view.link === 'down';
 
-/** A small data set is saved at once, a large one takes minutes. */
+/** The delay until the next probe grows, because a small data set is saved at once and a large one takes minutes. */
 function lookAgainInMs(now: number, under: Preserving | undefined): number {
   return under === undefined ? 1000 : Math.min(1000, Math.max(50, (now - under.at) / 4));
 }
@@ -132,8 +132,8 @@ function lacksRoom({ freeDiskBytes }: SnapshotDisk, { usedMemoryBytes }: ServerV
 }
 
 /**
- * Whether a replica of `to`, which is about to be promoted, has data that `to` lacks. Up to maxLagBytes more of the same
- * history does not count: the policy gives that up, so writers need not wait for a copy.
+ * Whether a replica of `to`, which is about to be promoted, has data that `to` lacks. Up to maxLagBytes more of the
+ * same replication stream does not count: the policy gives that up, so writers need not wait for a snapshot.
  */
 export function wouldBeWiped(group: GroupFacts, node: NodeFacts, to: NodeFacts): boolean {
   const { replica, follows } = node;

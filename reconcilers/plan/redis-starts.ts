@@ -6,13 +6,13 @@ import { isOursToStart, isRestarted } from '../primary/remedy.ts';
 
 const start = (node: string): Effect => ({ kind: 'startRedis', node });
 
-/** It may come back with less than it had: whoever still follows it would copy that over its own data. */
+/** Whether a node replicates from this one. A restart may lose data, and that replica would resync and lose it too. */
 const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
 
 /**
- * Assigns each former primary whose Redis is down or has started closed, so that its host never opens it. Without `primary`,
- * no node may accept writes.
+ * Assigns the standby role to each previous primary whose Redis is down or has started closed, so that its host never
+ * opens it. Without `primary`, no node may accept writes.
  */
 export function assignments(nodes: readonly NodeFacts[], primary?: string): Effect[] {
   return nodes

@@ -37,7 +37,7 @@ export function withoutWaiting<One extends Action>(
   for (let [next, ...rest] = planned; next !== undefined; [next, ...rest] = rest)
     if (ids.length > 0 && ids.includes(identityOf(next))) rest = withoutDependents(rest, [next]);
     else actions.push(next);
-  // The address is held ready for a handover. While that waits, every pass would repeat the step.
+  // The virtual IP is held ready for a handover. While that waits, every pass would repeat the step.
   const handsOver = actions.some(({ kind }) => kind === 'handOver');
   return actions.filter(({ kind }) => handsOver || kind !== 'expectAddress');
 }

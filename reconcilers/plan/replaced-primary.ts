@@ -1,4 +1,4 @@
-/** A replaced primary that turns the controller away cannot be closed or demoted, so it is restarted through its host. */
+/** A replaced primary that rejects the controller cannot be closed or demoted, so it is restarted through its host. */
 import type { Effect } from '../action.ts';
 import { mayBeAboutToListen } from '../facts/clients/open-port.ts';
 import { turnsControllerAway } from '../facts/clients/turned-away.ts';
@@ -54,7 +54,7 @@ export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Eff
 /** Longer (ms) than a stop waits for replicas (redis.conf: shutdown-timeout). */
 const stopWaitsMs = 15_000;
 
-/** A Redis that saves is silent. One that still replies has given up its stop because the save failed, and is killed. */
+/** Redis does not reply while it saves. One that replies has aborted its stop because the save failed, and is killed. */
 export function failedStops(group: GroupFacts, primary: NodeFacts): Effect[] {
   const hasGivenUp = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
     turnsControllerAway(redis) &&

@@ -18,7 +18,7 @@ export function isRetryDue(firstAt: number, lastAt: number, now: number): boolea
   return failingMs < retryingMs && now - lastAt >= Math.max(shortestWaitMs, failingMs);
 }
 
-/** Whether status records a retry that is newer than the backup of this time. The controller's backup watch carries it out. */
+/** Whether status records a retry that is newer than the backup of this time. The backup poller carries it out. */
 export const isBackupRetryOpen = ({ repairs = [] }: Status, lastTime: string, clocks: Clocks): boolean =>
   repairs.some(
     ({ kind, time }) =>

@@ -29,7 +29,7 @@ import { configActions, refusedSetting } from './settings/redis-config.ts';
 import { reconnectStalled } from './stalled-links.ts';
 import { switchOn } from './switched-off.ts';
 
-/** Why programs wait for a node that does not answer. */
+/** Why programs wait for an unreachable node. */
 const unproved: readonly Reason[] = [Reason.WaitingForLease, Reason.UnitsNotProvedStopped];
 
 /**
@@ -116,11 +116,11 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   };
 }
 
-/** Units that an operator holds, and hung ones: those start again once they have ended. */
+/** The units to stop: those that an operator holds, and hung ones, which start again once they have exited. */
 function toEnd(group: GroupFacts, primary: NodeFacts): string[] {
   const hung = hungPrograms(group, primary).filter(({ next }) => next === 'restart');
   const { host, memory } = primary;
-  // One that we have asked to end, and that does not.
+  // Units that we have asked to stop, and that are still stopping.
   const ending = unitsOn(host).filter(
     ({ name, state }) => state === 'stopping' && memory.unitRuns?.[name]?.isAsked === true,
   );

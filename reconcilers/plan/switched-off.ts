@@ -18,7 +18,7 @@ export const isSilent = ({ host, data }: NodeFacts): boolean =>
 const isOffByOrder = (node: NodeFacts): boolean =>
   isSilent(node) && node.powerFence?.offByOrder === true /* safeguard: only-our-power-off */;
 
-/** Our order switched the node off, and it has not answered since. */
+/** Our command switched the node off, and it has not answered since. */
 const isSwitchedOff = (node: NodeFacts): boolean => node.fence?.proof === 'PoweredOff' && isOffByOrder(node);
 
 /** How a person switches on the machine that a fence points at. */
@@ -32,7 +32,7 @@ export function powerOnAdvice({ ssh, command = [], powerOn }: FenceSpec): Advice
 
 const hasFailedOn = ({ powerFence }: NodeFacts): boolean => powerFence?.powerOnFailure !== undefined;
 
-/** What a person should know who waits for the machine that the node's fence has switched off. */
+/** Reports the controller's attempt to power a fenced machine on again. undefined if it has made none. */
 export function powerOnText({ memory, powerFence }: NodeFacts): string | undefined {
   if (powerFence?.powerOnFailure !== undefined)
     return `The controller has failed to switch it on again, so do that yourself. The reason: ${powerFence.powerOnFailure}`;
@@ -93,14 +93,14 @@ export function switchOn(
     .map(({ name: node }) => ({ kind: 'switchOn', node }));
 }
 
-/** If the order for `node` has switched another node off: the node whose fence points at that one. */
+/** If the power-off command for `node` has switched another node off: the node whose fence points at that one. */
 export function switchedOffBy({ nodes }: Pick<GroupFacts, 'nodes'>, node: NodeFacts): NodeFacts | undefined {
   const hit = node.powerFence?.hit;
   if (hit?.byOrder !== true) return undefined;
   return nodes.find(({ name, powerFence }) => name === hit.node && powerFence?.answer === 'off') ?? node;
 }
 
-/** Switches on the nodes that an order has hit by mistake, whatever else is going on. */
+/** Switches on the nodes that a power-off command has hit by mistake, whatever else is going on. */
 export function switchOnWrongNodes(group: Pick<GroupFacts, 'spec' | 'nodes' | 'now'>): Effect[] {
   if (group.spec.paused) return [];
   return group.nodes.flatMap((node): Effect[] => {

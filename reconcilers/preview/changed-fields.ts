@@ -39,7 +39,7 @@ function differences(field: string, from: unknown, to: unknown): FieldChange[] {
   return [{ field, from: from.map(({ name }) => name), to: to.map(({ name }) => name) }];
 }
 
-/** Fields whose secrets no form gives away: a Redis setting, a password's hash, and the arguments of a fence. */
+/** Fields whose secrets no pattern can detect: a Redis setting, a password's hash, and the arguments of a fence. */
 const opaque = /^spec\.redis\.config\..*(pass|auth$|secret|token|key$)|new-password$|\b(command|powerOn)$/;
 
 function masked(field: string, value: unknown): unknown {

@@ -4,20 +4,20 @@ import { unheardAfterSeconds } from '../facts/replication/replication-link.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Evidence } from './evidence.ts';
 
-/** How the old primary must be fenced before another node may take writes. */
+/** How the old primary must be fenced before another node may accept writes. */
 type FenceNeed =
   /** Its process is proved dead, or it is about to be demoted like any replica. */
   | 'none'
   /** Stop its Redis over its own host. */
   | 'stopRedis'
-  /** Its process is dead by 2 of 3, but its units may run on. */
+  /** Two of the three witnesses show that its process is dead, but its units may still run. */
   | 'units'
-  /** Nothing is proved: it may be alive and taking writes. */
+  /** Nothing is proved: it may be alive and accepting writes. */
   | 'everything';
 
 type Policy = FailoverGroupSpec['failover'];
 
-/** How long (s) evidence must last. A server that says itself why it cannot serve is waited for half as long as a silent one. */
+/** How long (s) evidence must last. A server that reports why it cannot serve gets half the time of an unresponsive one. */
 const limits = {
   unreachableAfterSeconds: (policy: Policy) => policy.unreachableAfterSeconds,
   stoppedGraceSeconds: (policy: Policy) => policy.stoppedGraceSeconds,
@@ -216,7 +216,7 @@ export const analysisTable: readonly Row[] = [
     host: noHost,
     links: ['down'],
     verdict: 'dead',
-    // No host tells a crash from a restart.
+    // Without the host's report, a crash cannot be distinguished from a restart.
     after: 'stoppedGraceSeconds' /* safeguard: restart-grace */,
     fence: 'units',
     message: 'Redis on {node} has ended: its port is closed, and its replicas have lost contact.',
@@ -290,7 +290,7 @@ export function analyse(evidence: Evidence, policy: Policy, isAsked = false): An
   return { reason, verdict: row.verdict, fence, message };
 }
 
-/** How long all evidence of the row has lasted: hours of a silent port do not count if the process stopped just now. */
+/** How long all evidence of the row has lasted: hours of timeouts do not count if the process stopped just now. */
 function heldMs({ host, links }: Row, { heldMs: held }: Evidence): number {
   // safeguard: newest-evidence
   return Math.min(

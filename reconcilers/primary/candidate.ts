@@ -67,8 +67,8 @@ const isReplicaOfIt: Check<Candidacy> = (candidacy) => {
 };
 
 /**
- * Whether the node was promoted by hand after the primary died: its history branched off the old primary's. Or the open
- * change promoted that one, and it died at once: then what it was promoted with is all that is known of it.
+ * Whether the node was promoted by hand after the primary died: its replication stream branched off the old primary's.
+ * Or the open change promoted that one, and it died at once: then what it was promoted with is all that is known of it.
  */
 function continuesFrom(group: GroupFacts, data: ServerView, { name, lastSeen }: NodeFacts): boolean {
   if (branchedOff(group.status, data, name)) return true;
@@ -94,8 +94,8 @@ const isNotSyncing: Check<Candidacy> = ({ node, data, rescues }) =>
     : undefined;
 
 /**
- * A replica may have half a data set. A primary always has a whole one, and its history shows which. A replica takes the
- * history of its primary only when it has copied all of it.
+ * A replica may have half a data set. A primary always has a whole one, and its replication ID shows which. A replica
+ * takes the ID of its primary only when it has copied all of it.
  */
 const wasInSync: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data, rescues } = candidacy;
@@ -153,7 +153,7 @@ const checks: readonly Check<Candidacy>[] = [
 export function whyNotTakeOver(succession: Succession): Finding | undefined {
   const { group, node, from, planned } = succession;
   const { name, data } = node;
-  // Where programs do not stay up on the new primary, the one before is better than none.
+  // If programs do not stay up on the new primary, the previous one is better than none.
   const isWayBack = name === from.name || group.status.failedAttempt?.back === name;
   if (node.isDrained && !isWayBack && succession.despiteDrain !== true)
     return {

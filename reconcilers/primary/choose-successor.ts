@@ -60,8 +60,8 @@ function drainedRescuers(group: GroupFacts, from: NodeFacts, eligible: readonly 
 }
 
 /**
- * The node has less of the same history than the other. If that one may be missing recent writes, so may this one: after a
- * long script, Redis says that its link was lost just now.
+ * The node has less of the same replication stream than the other. If that one may be missing recent writes, so may
+ * this one: after a long script, Redis says that its link was lost just now.
  */
 function isBehind(group: GroupFacts, node: NodeFacts, other: NodeFacts): boolean {
   return node.data?.replicationId === other.data?.replicationId && outranks(group, other, node);
@@ -88,7 +88,7 @@ export function byPreference(
     ({ data }) => data?.diskFailing === true,
     ({ name }) => name !== status.transition?.to,
     ({ name }) => name !== from?.name,
-    // Priority 0 means never, and a node that does not answer has none.
+    // Priority 0 means never, and an unreachable node has none.
     ({ data }) => data?.priority || Number.MAX_SAFE_INTEGER,
     ({ name }) => name !== spec.primary,
   ];

@@ -109,7 +109,7 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
   };
 };
 
-/** An AOF names no history, so only an estimate can show that it lacks writes. */
+/** An AOF has no replication ID, so only an estimate can show that it lacks writes. */
 function isBackWithData(group: GroupFacts, data: ServerView, sight: LastSeen): boolean {
   const { kind, by } = verdictOn(ledgerOf(group), data, sight);
   return (

@@ -78,7 +78,7 @@ type Answer = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | 'remed
 const blocking = ({ retryInMs, ...blocked }: Finding): Answer =>
   withFields<Answer>({ blocked }, { decidesInMs: retryInMs });
 
-/** The analysis with a message about this node. A host that refuses the login needs another remedy than a silent one. */
+/** The analysis with a message about this node. A refused login needs another remedy than an unreachable host. */
 function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
   const { name, host } = node;
   const isSilent = analysis.reason === Reason.PrimaryHostDown && !dropsConnections(node.redis);
@@ -107,7 +107,7 @@ function whyHostTellsNothing(host: HostView): string | undefined {
     : undefined;
 }
 
-/** How long (ms) a host's report counts that Redis answers on its own machine. After that the host is asked again. */
+/** How long (ms) to trust a host's report that Redis answers locally. After that the host is asked again. */
 const aliveThereMs = 5_000;
 
 function aliveThere({ name, memory }: NodeFacts, now: number): Answer | undefined {
@@ -146,8 +146,8 @@ function ifEnded(
 }
 
 /**
- * Another node has data, but does not follow the silent primary, so it cannot tell whether that one is alive. Example: the
- * new primary dies right after a failover, and the old one is back.
+ * Another node has data, but does not replicate from the unreachable primary, so it cannot confirm whether that one is
+ * alive. Example: the new primary dies right after a failover, and the old one is back.
  */
 function wayOn(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
   const heir = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);

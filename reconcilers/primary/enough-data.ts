@@ -62,7 +62,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   if (reference === undefined) return undefined;
   const verdict = verdictOn(ledgerOf(group), data, historyOf(reference));
   if (verdict.by !== 'history') {
-    // The old primary was demoted by hand and follows a node whose history is not recorded.
+    // The old primary was demoted by hand and replicates from a node whose replication ID is not recorded.
     if (alive !== undefined && !planned && !lacksMostOf(pastOf(group), data, alive)) return undefined;
     return orGiveUp(candidacy, {
       reason: Reason.CandidateHistoryUnknown,
@@ -109,7 +109,7 @@ function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Findin
   };
 }
 
-/** It has restarted since it followed its successor, which may have accepted writes all the while. */
+/** The node has restarted since it became a replica of its successor, which may have accepted writes all the while. */
 function hasHandedOverLongAgo(
   { status, spec, now, wall }: GroupFacts,
   name: string,

@@ -11,7 +11,7 @@ import { branchedOff, isStale, whyUnverified } from './stale-primary.ts';
 export interface Evidence {
   /** `dropped`: it closes each connection at once, and nothing suggests that this is a Redis at maxclients. */
   readonly port: ServerView['role'] | Exclude<RedisView['state'], 'answers'> | 'dropped';
-  /** `processWorks`: the process is running and uses the processor, though its port is silent. */
+  /** `processWorks`: the process is running and uses the processor, though its port times out. */
   readonly host: ProcessEvidence | 'processWorks' | 'silent';
   /** The other nodes' replication links to it; unknown when no replica of it answers, unless the node is proved off. */
   readonly links: 'up' | 'down' | 'unknown';
@@ -20,7 +20,7 @@ export interface Evidence {
   /** It has restarted, and the controller waits to learn whether a replica has newer data. */
   readonly unverified?: boolean;
   readonly diskFailing: boolean;
-  /** How long (ms) each witness has reported the same while the controller watched. For the port: how long Redis has been loading, or gave no usable answer. */
+  /** How long (ms) the probes have shown the same for each witness. For the port: time loading or with no usable reply. */
   readonly heldMs: { readonly port: number; readonly host: number; readonly links: number };
 }
 
@@ -37,7 +37,7 @@ const forever: Evidence['heldMs'] = {
 export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
   const { now } = group;
   const { data } = node;
-  // The change has begun, and then our own order has changed what the witnesses say.
+  // The change has begun, and then our own power-off has changed what the witnesses say.
   const isFenced = node.off === 'PoweredOff' && group.status.transition?.from === node.name;
   return {
     port: portEvidence(group, node),
@@ -71,8 +71,8 @@ function portEvidence(group: GroupFacts, node: NodeFacts): Evidence['port'] {
 }
 
 /**
- * Since when (ms) the port has said what it says now. The time before, when nobody reached it, counts only for silence. A
- * Redis that said just now that it loads its data is not dead after half a second of silence.
+ * Since when (ms) the port has been in its present state. Earlier timeouts do not count as time spent loading or busy.
+ * A Redis that has just reported that it is loading is not dead after half a second without a reply.
  */
 function portSince({ redis, memory }: NodeFacts, now: number): number {
   const { redisDownSince: down = now, loadingSince = down, busySince = down } = memory;
@@ -90,11 +90,11 @@ function hostEvidence({ host, memory }: NodeFacts): Evidence['host'] {
   return says === 'processThere' && (loads || memory.cpu?.works === true) ? 'processWorks' : says;
 }
 
-/** Since when (ms) the host has reported the same about the process, or has been silent. */
+/** Since when (ms) the host has reported the same about the process, or has been unreachable. */
 function hostSince({ memory }: NodeFacts, now: number): number {
   const { redisProcess, hostSilentSince, hostHeardAt, cpu } = memory;
-  // A process that has just ended its long command answers in a moment: it hangs only if it stays idle and silent. One that
-  // was idle before it began to compute was cut off then, not blocked.
+  // A process that has just ended its long command answers in a moment: it hangs only if it stays idle and
+  // unresponsive. One that was idle before it began to compute was cut off then, not blocked.
   const changedAt = cpu?.works === true ? cpu.worksSince : cpu?.idleSince;
   if (hostSilentSince === undefined)
     return Math.max(redisProcess?.since ?? now, changedAt ?? Number.NEGATIVE_INFINITY);
@@ -110,7 +110,7 @@ function linksEvidence(group: GroupFacts, node: NodeFacts): Evidence['links'] {
   return lost.includes('heard') ? 'up' : 'down';
 }
 
-/** For each replica that can tell: since when (ms) it has not heard from the node. */
+/** For each replica that is a witness: since when (ms) it has not heard from the node. */
 function lostSinces(
   { nodes, status, now }: Pick<GroupFacts, 'nodes' | 'status' | 'now'>,
   node: NodeFacts,
@@ -126,10 +126,10 @@ function lostSinces(
   });
 }
 
-/** So long (ms) before a look a replica may last have heard from its primary though the link works. */
+/** On a working link, a replica has heard from its primary at most this long (ms) before a probe. */
 const longestPauseMs = 2_000;
 
-/** Until when (ms) a replica heard its primary that was promoted by hand since the last look: perhaps until just now. */
+/** When (ms) a replica that was promoted by hand since the last probe last heard from its primary: perhaps just now. */
 function heardUntil({ heard, redisHeardAt = 0 }: NodeMemory, now: number): number {
   if (heard === undefined) return 0;
   const heardItThen = redisHeardAt - heard.at <= longestPauseMs && redisHeardAt > 0;
@@ -137,14 +137,14 @@ function heardUntil({ heard, redisHeardAt = 0 }: NodeMemory, now: number): numbe
   return heardItThen ? Math.max(heard.at, now - longestUnseenMs) : heard.at;
 }
 
-/** A ping that comes up to this late (ms) is no silence. */
+/** A ping may be this late (ms) without counting as lost contact. */
 const latePingMs = 500;
 
 /** INFO subtracts whole seconds, so two pings that are just over a second apart can show 2 for a moment. */
 const idleMs = ({ lastIoSeconds = 0 }: ReplicaView): number =>
   lastIoSeconds * 1000 - (lastIoSeconds === 2 ? latePingMs : 0);
 
-/** INFO counts in whole seconds and may show 1 for a link that has just failed. An earlier look that found it up is more exact. */
+/** INFO counts whole seconds and may show 1 for a link that has just failed. An earlier probe of it is more exact. */
 function silentSince({ memory }: NodeFacts, replica: ReplicaView, now: number): number {
   if (replica.link !== 'down') return now - idleMs(replica);
   const { heard } = memory;
@@ -153,9 +153,9 @@ function silentSince({ memory }: NodeFacts, replica: ReplicaView, now: number): 
 }
 
 /**
- * Since when (ms) no replica has heard the node; undefined while one hears it, or when none answers. The time is kept in
- * memory, since the replicas' own count starts again whenever a link flaps. A replica that has just fallen silent may have
- * heard the node until then.
+ * Since when (ms) no replica has heard the node; undefined while one hears it, or when none answers. The time is kept
+ * in memory, since the replicas' own count starts again whenever a link flaps. A replica that has just become
+ * unreachable may have heard the node until then.
  */
 export function lostSince(group: GroupFacts, node: NodeFacts): number | undefined {
   if (node.data !== undefined) return undefined;
@@ -170,9 +170,9 @@ export function lostSince(group: GroupFacts, node: NodeFacts): number | undefine
 }
 
 /**
- * The part of a replica's silence (ms) that may only be the wait for a full copy. A primary delays that copy, and the
- * replica's link counts as down until it begins: the delay, a second until the replica connects, and two until the copy
- * begins.
+ * The part of a replica's link downtime (ms) that may only be the wait for a full resync. A primary delays that resync,
+ * and the replica's link counts as down until it begins: the delay, a second until the replica connects, and two until
+ * the transfer begins.
  */
 export function copyWaitMs(nodes: readonly NodeFacts[], primary: string): number {
   const waits = nodes.flatMap(({ replica, follows }) =>

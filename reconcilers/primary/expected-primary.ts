@@ -79,8 +79,8 @@ function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undef
     const remembered = rememberedPrimary(group, assigned);
     if (remembered !== undefined) return remembered;
   }
-  // The start records do not tell, but the hosts have seen a newer epoch, so the primary has changed since. If the
-  // recorded one is silent, it is the only node that answers as a primary, with a replica or the group's units.
+  // The start records are inconclusive, but the hosts have seen a newer epoch, so the primary has changed since. If the
+  // recorded one is unreachable, choose the only node that answers as a primary, with a replica or the group's units.
   if (recorded.data !== undefined) return undefined;
   const [only, ...others] = group.nodes.filter(({ primary }) => primary !== undefined);
   if (only?.primary === undefined || others.length > 0 || isClosedToWrites(only.primary)) return undefined;
@@ -99,14 +99,14 @@ function isFulfilled(group: GroupFacts, transition: Transition): boolean {
   if (to.primary !== undefined) return !(planned && oldRemains);
   // safeguard: handed-over
   if (planned) return !oldRemains && progress?.handedOver === true;
-  // This process promoted the new primary, and it does not answer just now. Clients may have written to it already, so the
-  // old primary must not be primary again, even if it is back.
+  // This process promoted the new primary, and it is unreachable just now. Clients may have written to it already, so
+  // the old primary must not be primary again, even if it is back.
   return progress?.promotedAt !== undefined && to.data === undefined;
 }
 
 /**
- * The recorded primary answers as a replica. The node that it follows may be the primary, even if it does not answer us. Only
- * a node that answers as a replica too is certainly not.
+ * The recorded primary answers as a replica. The node that it replicates from may be the primary, even if it is
+ * unreachable. Only a node that answers as a replica too is certainly not.
  */
 function followed(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): Expected {
   // It replicates from itself, as a pod does after a restart, so no other node can be its primary.
@@ -118,20 +118,20 @@ function followed(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView):
   if (leader.primary !== undefined) return { kind: 'node', node: leader.name, adopted: 'byHand' };
   const mayLead = leader.data === undefined && !followsByOldConfig(leader, demoted);
   if (mayLead) return { kind: 'node', node: leader.name };
-  // Nobody leads the recorded one, and yet another node leads. The record is from an older backup, and does not know why
-  // (seed 400873).
+  // The recorded primary has no live source, yet another node is a primary. So the record is from an older backup,
+  // which predates that change (seed 400873).
   const hasPrimary = group.nodes.some(({ primary }) => primary !== undefined);
   return hasPrimary ? firstPrimary(group) : { kind: 'node', node: recorded.name };
 }
 
 /**
- * The recorded primary restarted, and its config file still had an old role: it has never had a link to the node that it
- * follows, and no Redis runs there. That one has only older data.
+ * The recorded primary restarted, and its config file still had an old role: it has never had a link to the node that
+ * it replicates from, and no Redis runs there. That one has only older data.
  */
 const followsByOldConfig = ({ redis }: NodeFacts, { link, linkDownSeconds }: ReplicaView): boolean =>
   redis.state === 'refused' && link === 'down' && linkDownSeconds === undefined;
 
-/** The node of the group that a replica follows. Found by its address or, if that is spelled differently, by their common history. */
+/** The node that a replica replicates from. Found by its address or, if that is spelled differently, by replication ID. */
 function primaryOf(
   nodes: readonly NodeFacts[],
   node: NodeFacts,
@@ -144,14 +144,14 @@ function primaryOf(
   );
 }
 
-/** The node that a replica follows. If that is only a replica of the primary, the primary itself. */
+/** The node that a replica replicates from. If that is only a replica of the primary, the primary itself. */
 function leaderOf(nodes: readonly NodeFacts[], node: NodeFacts, replica: ReplicaView): NodeFacts | undefined {
   const source = primaryOf(nodes, node, replica);
   const next = source?.replica === undefined ? undefined : primaryOf(nodes, source, source.replica);
   return next?.primary === undefined ? source : next;
 }
 
-/** The node follows a server that is no node of the group: promoting a node here would cut the group off from that server. */
+/** The node replicates from a server outside the group: promoting a node here would cut the group off from that server. */
 function followsUnknownServer(group: GroupFacts, name: string, replica: ReplicaView): Finding {
   const { host, port } = replica.of;
   const fact = `${name} replicates from ${host}:${port}, which is not in spec.nodes, so no node here is promoted.`;
@@ -159,7 +159,7 @@ function followsUnknownServer(group: GroupFacts, name: string, replica: ReplicaV
   return { reason: Reason.FollowsUnknownServer, ...advice, asksForData: true };
 }
 
-/** A copy of another group's disk follows that group's primary, which must be neither stopped nor taken over. */
+/** A copy of another group's disk replicates from that group's primary, which must be neither stopped nor taken over. */
 function waysFrom({ name, spec }: NodeFacts, { of, link }: ReplicaView): string {
   const detach = `leave that server alone. To detach ${name} and continue with the data that it has, run`;
   const [own, other] = [podNamedBy(spec?.redis.host ?? ''), podNamedBy(of.host)];
@@ -176,7 +176,7 @@ function waysFrom({ name, spec }: NodeFacts, { of, link }: ReplicaView): string 
   return `If that server belongs to another group, leave it alone: the command below only detaches ${name}. ${move} To give it up instead, first stop the programs and Redis there, then run`;
 }
 
-/** The operator's own answer, for the present epoch. */
+/** The node whose data the operator has accepted for the present epoch. */
 function accepted(group: GroupFacts): Expected | undefined {
   const answer = group.overrides.acceptDataOf;
   const asked = { ...group.status, epoch: askedEpoch(group) };
@@ -187,8 +187,8 @@ function accepted(group: GroupFacts): Expected | undefined {
 }
 
 /**
- * The named node copies a primary that has everybody's data, so there is nothing to choose. Such an answer is a leftover: only
- * the lost record knew that it had expired.
+ * The named node replicates from a primary that has everybody's data, so there is nothing to choose. Such an answer is
+ * a leftover: only the lost record knew that it had expired.
  */
 function isAnswerNeedless(group: GroupFacts): boolean {
   const { follows, replica } = nodeOf(group, group.overrides.acceptDataOf?.node ?? '');
@@ -225,8 +225,8 @@ function fullest(group: GroupFacts): NodeFacts | undefined {
 }
 
 /**
- * The one node that follows itself, as a pod does that was saved as the primary. It decides where no history does, as after a
- * start from an AOF. The guard holds the others back until their data is compared or preserved.
+ * The one node that replicates from itself, as a pod does that was saved as the primary. It decides where no replication ID
+ * does, as after a start from an AOF. The guard holds the others back until their data is compared or preserved.
  */
 function restartedPod(group: GroupFacts): NodeFacts | undefined {
   const [pod, second] = group.nodes.filter(({ name, follows }) => follows === name);
@@ -246,7 +246,7 @@ function rememberedPrimary(group: GroupFacts, assigned: NodeFacts): NodeFacts | 
   const isUsed = isInUse(group, assigned);
   const mayBeBetter = (node: NodeFacts): boolean => {
     const { data } = node;
-    // A node that does not answer may have replaced the assigned one, or have what that has lost in a restart.
+    // An unreachable node may have replaced the assigned one, or have what that has lost in a restart.
     if (data === undefined)
       return own.keys === 0 || !(isUsed || (assignmentOf(node) !== undefined && hasKeptItsData(assigned)));
     return lacksMostOf(pastOf(group), own, data) || (isAheadOf(pastOf(group), data, own) && !isUsed);
@@ -292,7 +292,7 @@ function undecided(group: GroupFacts): Finding {
   return { reason: Reason.SplitBrainUndecided, ...advice, asksForData: true };
 }
 
-/** Every other node is empty, copies this one, or has a history that is a part of this one's. */
+/** Every other node is empty, replicates from this one, or has only a part of this one's replication stream. */
 function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
   const { data } = node;
   if (data === undefined) return false;

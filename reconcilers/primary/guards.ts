@@ -202,8 +202,8 @@ function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined
 }
 
 /**
- * The finding while a host is only briefly silent. A switchover that waits for a slow program looks at the hosts a hundred
- * times, and one look without an answer is no reason to roll it back. undefined: all hosts answer, or one has been silent
+ * The finding while a host is only briefly unreachable. A switchover that waits for a slow program probes the hosts a
+ * hundred times, and one timeout is no reason to roll it back. undefined: all hosts answer, or one has been unreachable
  * for too long.
  */
 export function briefSilence(

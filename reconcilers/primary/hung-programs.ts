@@ -18,13 +18,13 @@ import { whyNotSwitchOver } from './guards.ts';
 import { type Trouble, wouldMoveHelp } from './node-trouble.ts';
 import { begunRequest, type Request } from './request.ts';
 
-/** A program that runs beside the primary and has given no sign of life for too long. */
+/** A program that runs beside the primary and has written no heartbeat for too long. */
 export interface HungProgram {
   readonly name: string;
-  /** Its last sign of life (ms). */
+  /** The time of its last heartbeat (ms). */
   readonly since: number;
   readonly record: HungUnit | undefined;
-  /** What is done about it now. tell: nothing more helps. stay: nothing ties it to the node. doubt: its heartbeat has never worked, so it may be wrong. */
+  /** The next step. tell: only report it. stay: nothing ties it to the node. doubt: no heartbeat yet, so maybe no hang. */
   readonly next: 'restart' | 'move' | 'wait' | 'tell' | 'stay' | 'doubt';
 }
 
@@ -37,7 +37,7 @@ interface Watched {
   readonly known: HeartbeatMemory;
 }
 
-/** The programs on the node that have started up or had the time to, and whose sources answer. */
+/** The programs on the node that have started up or had the time to, and whose heartbeat sources answer. */
 function watched(group: GroupFacts, primary: NodeFacts): Watched[] {
   const { spec, memory, now } = group;
   const { host, memory: node } = primary;
@@ -56,8 +56,8 @@ function watched(group: GroupFacts, primary: NodeFacts): Watched[] {
 }
 
 /**
- * Judged by the last answer of its source: what came since, nobody knows. A program that writes less often than the spec has
- * it is given its usual pause, and half of that.
+ * Whether the heartbeat was stale at the last successful read of its source; anything later is unknown. A program that
+ * writes less often than the spec says gets 1.5 times its usual interval.
  */
 const isSilent = ({ known, spec }: Watched, times = 1): boolean =>
   known.goodAt - (known.lagMs ?? 0) - known.movedAt >
@@ -74,7 +74,7 @@ export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram
       const recorded = group.status.hungUnits?.find((unit) => unit.name === name);
       const isOfHere = recorded?.moved === true || recorded?.node === primary.name;
       const record = isOfHere ? recorded : undefined;
-      // It has worked since: this is another silence.
+      // A heartbeat since the recorded hang makes this a new hang.
       const isSame = record !== undefined && (known.beatenAt ?? 0) <= instantOf(group.wall, record.since);
       const since = isSame ? instantOf(group.wall, record.since) : known.movedAt;
       const hung = { name, since, record, next: nextStep({ group, primary, all }, program, record) };
@@ -100,16 +100,16 @@ function nextStep(
   const isProven = group.status.heartbeats?.some((one) => one.name === name && one.source === sourceOf(spec));
   if (isProven !== true) return 'doubt';
   if (record?.moved === true && record.restarts >= mostRestarts) return 'tell';
-  // If all programs of a source fall silent at once, it may be at fault: a database that takes no more writes, for example.
+  // If all heartbeats of a source go stale at once, the source may be at fault, such as a database that refuses writes.
   const shared = all.filter((one) => sharedSource(one.name, one.spec) === sharedSource(name, spec));
   const isDoubtful = shared.length > 1 && shared.every((one) => isSilent(one));
   if (isDoubtful && !isSilent(program, 2)) return 'wait';
   const { restarts = 0, lastStep } = record ?? {};
-  // The pauses grow: the second restart comes at once when its time to start is over, the next step later.
+  // Backoff: the second restart comes as soon as the startup time is over, and the next step later.
   const pause = (startupSeconds + restarts * staleAfterSeconds) * 1000;
   if (lastStep !== undefined && watchedMs(group, pastInstantOf(group, lastStep)) < pause) return 'wait';
   if (restarts < mostRestarts)
-    // It could not start again before that is proved.
+    // The program could not start again until it is proved stopped on every other node.
     return proofsElsewhere(group, primary, []).unproved.length === 0 ? 'restart' : 'wait';
   return group.spec.failover.mode === 'Automatic' && !isDoubtful ? 'move' : 'tell';
 }
@@ -165,7 +165,7 @@ function hang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungP
 const betterNodes = (group: GroupFacts, from: NodeFacts, trouble: Trouble): NodeFacts[] =>
   successorsOf(group, from).filter((to) => wouldMoveHelp({ group, from, to, trouble }));
 
-/** Since when (ms) restarts have not helped a program. Its check is then due on every node, to tell them apart. */
+/** Since when (ms) restarts have not helped a program. Its check is then due on every node, to compare the nodes. */
 export function troubleSince(group: GroupFacts, primary: NodeFacts, unit: string): number | undefined {
   const stuck = [...failedPrograms(group, primary), ...hungPrograms(group, primary)];
   return stuck.find(({ name, next }) => name === unit && next === 'stay')?.since;

@@ -47,7 +47,7 @@ function filesDiffer(comparison: Comparison): boolean {
   });
 }
 
-/** A failover has no trial. The program had not been in trouble on the node that it came from. */
+/** Whether the problem began right after a failover from `to`, where the program worked. A failover has no trial. */
 function beganWithFailover({ group, to, trouble }: Comparison): boolean {
   const last = group.status.lastTransition;
   if (last?.kind !== 'Failover' || last.from !== to.name) return false;
@@ -63,8 +63,8 @@ const evidence: readonly ((comparison: Comparison) => boolean)[] = [
 ];
 
 /**
- * Whether a program's trouble is a reason to move the primary to that node. A bad deployment, a poison job or a dead third
- * party would follow it there, so something must tell the two nodes apart.
+ * Whether a program's problem is a reason to move the primary to that node. A bad deployment, a poison job or a dead
+ * third party would follow it there, so something must tell the two nodes apart.
  */
 export const wouldMoveHelp = (comparison: Comparison): boolean =>
   comparison.trouble.isNothingWorking || evidence.some((shows) => shows(comparison));

@@ -15,7 +15,7 @@ import { lossByRestart, lossFound, restartRecord } from '../transition/restart-l
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import type { PrimaryVerdict } from './decide-primary.ts';
 
-/** The record, updated with everything that this look settles: the primary, fulfilled requests, and finished changes. */
+/** The record, updated with everything that this probe settles: the primary, fulfilled requests, and finished changes. */
 export function recordVerdict(
   group: GroupFacts,
   verdict: PrimaryVerdict,
@@ -30,7 +30,7 @@ export function recordVerdict(
   return isOvertaken(recorded, verdict) ? withStatus(recorded, closeTransition(recorded)) : recorded;
 }
 
-/** Nodes whose roles may have changed without us: that we wrote their config files before says nothing about the new roles. */
+/** Forgets our earlier config file writes on nodes whose roles may have changed without us. */
 function withoutOldWrites(group: GroupFacts, before: Status): GroupFacts {
   if (group.status.configNotSaved === before.configNotSaved) return group;
   const { memory, status } = group;
@@ -62,9 +62,9 @@ const unsettled = (group: GroupFacts, { change }: PrimaryVerdict): Status =>
   group.spec.paused || change !== undefined ? group.status : withSeenEpoch(group, group.status);
 
 /**
- * The record with the highest epoch that the hosts know. A record from a restored backup may be older than they are, and
- * they would refuse every order under its epoch. Such a record also does not show which nodes have changed roles since, or
- * whether the new roles are in their config files.
+ * The record with the highest epoch that the hosts know. A record from a restored backup may be older than they are,
+ * and they would refuse every command under its epoch. Such a record also does not show which nodes have changed roles
+ * since, or whether the new roles are in their config files.
  */
 function withSeenEpoch(group: GroupFacts, status: Status): Status {
   const highest = highestEpoch(group);
@@ -77,11 +77,11 @@ interface Settled {
   readonly current: NodeFacts;
 }
 
-/** `before`: the facts with the record as it was before this look. */
+/** `before`: the facts with the record as it was before this probe. */
 function settle(before: GroupFacts, judged: GroupFacts, { verdict, current }: Settled): Status {
   const { spec } = before;
   const { name } = current;
-  // The primary's history is recorded even while paused: after a second restart, nothing would link it to the old one.
+  // The replication ID is recorded even while paused: after a second restart, nothing would link it to the old one.
   if (spec.paused)
     return judged.status.currentPrimary === name
       ? withHistory(withRestart(judged, current), current)
@@ -108,7 +108,7 @@ function settle(before: GroupFacts, judged: GroupFacts, { verdict, current }: Se
 const withRequested = (status: Status, primary: string): Status =>
   status.lastRequestedPrimary === primary ? status : { ...status, lastRequestedPrimary: primary };
 
-/** Adds the loss of a restart. Call it before the primary's present history is recorded. */
+/** Adds the loss of a restart. Call it before the primary's present replication ID is recorded. */
 function withRestart(group: GroupFacts, current: NodeFacts, dropped?: Transition): Status {
   const { status } = group;
   const loss = lossByRestart(group, current, dropped);
@@ -116,8 +116,8 @@ function withRestart(group: GroupFacts, current: NodeFacts, dropped?: Transition
 }
 
 /**
- * A restart begins a history after the primary's own one. One after somebody else's means that it was a replica for a while
- * when nobody looked: unless we promoted it, its config file may still say so.
+ * Records the primary's replication ID. After a restart, its previous ID is its own. Any other means that it was a
+ * replica between two probes: unless we promoted it, its config file may still say so.
  */
 function withHistory(status: Status, { name, primary }: NodeFacts): Status {
   const { replicationId, previousReplicationId } = primary ?? {};
@@ -130,12 +130,12 @@ function withHistory(status: Status, { name, primary }: NodeFacts): Status {
     : changed;
 }
 
-/** Without a change that is no longer wanted (cancelled, or its dead primary is alive again) or no longer possible. */
+/** Drops a change that is no longer wanted (cancelled, or its dead primary is alive again) or no longer possible. */
 function withoutChange(group: GroupFacts, { blocked }: PrimaryVerdict): Status {
   const { transition, ...rest } = group.status;
   const isImpossible = transition !== undefined && isPlanned(transition) && blocked !== undefined;
   const left = isImpossible ? withFailedAttempt(group, blocked, 'later') : rest;
-  // The process that began the change may be frozen. The new epoch makes its late orders void when it wakes up.
+  // The process that began the change may be frozen. The new epoch makes its late commands void when it wakes up.
   return group.progress === undefined ? { ...left, epoch: highestEpoch(group) + 1 } : left;
 }
 
@@ -164,7 +164,7 @@ function withPrimary(group: GroupFacts, status: Status, { verdict, current }: Se
     completionTime: time,
     ...lossFound(group, current) /* safeguard: report-found-loss */,
   };
-  // Whoever changed the roles has left the clients of the former primary there.
+  // Whoever changed the roles has left the clients of the previous primary there.
   const demoting = verdict.adopted === 'byHand' && {
     demoting: [...new Set([...(status.demoting ?? []), from])],
   };

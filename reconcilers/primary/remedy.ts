@@ -16,13 +16,13 @@ export interface Remedy {
   readonly node: string;
 }
 
-/** A script that wrote nothing can be ended, and the primary goes on. undefined: none runs, or it did not end. */
+/** A script that wrote nothing can be killed, and the primary goes on. undefined: none runs, or the kill has failed. */
 export function scriptToEnd({ name, redis, memory }: NodeFacts): Remedy | undefined {
   const canEnd = redis.state === 'busy' && memory.scriptStays !== true;
   return canEnd ? { kind: 'endScript', node: name } : undefined;
 }
 
-/** A full primary that has fenced itself stays so until the controller or a replica gets a connection. */
+/** A primary at maxclients that has fenced itself stays so until the controller or a replica gets a connection. */
 export function roomToMake({ name, redis, host }: NodeFacts): Remedy | undefined {
   // safeguard: make-room
   const isStranded =
@@ -67,7 +67,7 @@ function hasCrashed(group: Pick<GroupFacts, 'status' | 'now' | 'wall'>, node: No
 export const isRestarted = (group: GroupFacts, node: NodeFacts): boolean =>
   isRepairOn(group.spec, 'crashedRedis') && !node.isDrained && hasCrashed(group, node);
 
-/** The next step for a standby whose Redis has ended, by the controller or by a person. */
+/** The next step for a standby whose Redis has exited, by the controller or by a person. */
 export function standbyWayBack(group: GroupFacts, node: NodeFacts): Advice | undefined {
   if (group.whyIdle !== undefined || !isRestarted(group, node)) return leftStopped(group, node);
   if (failedRepairs(group, { kind: 'crashedRedis', node: node.name }) < 2)
@@ -75,7 +75,7 @@ export function standbyWayBack(group: GroupFacts, node: NodeFacts): Advice | und
   return say`It does not stay up, and the controller keeps starting it. ${redisLog(group.spec, node)}`;
 }
 
-/** A standby's Redis that has ended, and that the controller does not start as a repair. */
+/** A standby's Redis that has exited, and that the controller does not start as a repair. */
 function leftStopped({ spec, status }: GroupFacts, node: NodeFacts): Advice | undefined {
   if (node.spec?.local === undefined) return howToStart(node);
   if (status.stoppedRedis?.includes(node.name)) return undefined;
@@ -89,7 +89,7 @@ function leftStopped({ spec, status }: GroupFacts, node: NodeFacts): Advice | un
 /** Whether its Redis is down, and its unit did not stop cleanly. */
 function hasFailed({ redis, host }: NodeFacts): boolean {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
-  // Its port may be out of reach, and its host still tells that it has crashed.
+  // Its host can report a crash even while its port is unreachable.
   const isEnded = redis.state === 'refused' || (redis.state === 'silent' && unit?.state === 'failed');
   if (!isEnded || unit === undefined) return false;
   return unit.state === 'failed' || (unit.state === 'stopped' && unit.result !== 'success');
@@ -110,9 +110,9 @@ export function firstStart({ nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): R
 const isPausing = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs(memory.redisStarts, now) > 0;
 
 /**
- * Whether starting the primary could destroy newer data on a replica. Without an append-only file the primary comes back
- * with its last snapshot, and its replicas then replace their newer data with that, unless the resync guard holds them
- * back. A replica that does not answer the controller may still follow the primary.
+ * Whether starting the primary could destroy newer data on a replica. Without an append-only file the primary comes
+ * back with its last snapshot, and its replicas then replace their newer data with that, unless the resync guard holds
+ * them back. An unreachable replica may still replicate from the primary.
  */
 function mayWipe(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
   if (primary.lastSeen?.aofBytes !== undefined) return false;
@@ -145,7 +145,7 @@ export function wayBack(
   return start && say`\n${risk}${start}`;
 }
 
-/** The command by which a person starts a Redis that has ended, or nothing. It may come back with an old copy of the data. */
+/** The command with which a person starts a Redis that has exited, or nothing. It may come back with old data. */
 export function howToStart(node: NodeFacts): Advice | undefined {
   const { name, spec } = node;
   const unit = endedUnit(node);

@@ -22,7 +22,7 @@ import {
 import { verdictOn } from '../lineage/verdict.ts';
 import { type Advice, Reason } from '../reasons.ts';
 
-/** The server was a replica of the recorded primary `name` and is a primary now: its history continues the recorded one. */
+/** The server was a replica of the recorded primary `name` and is a primary now: its stream continues the recorded one. */
 export const branchedOff = (status: Status, view: ServerView, name: string): boolean =>
   status.currentPrimary === name && hasBranchedOff(view, status.primaryReplicationId);
 
@@ -71,9 +71,9 @@ function isChosenInstead(group: GroupFacts, { name, replica }: NodeFacts): boole
 }
 
 /**
- * Whether the recorded primary is about to resync from a primary that lacks some of its data, as when both restart from old
- * config files. Roles that a person swapped differ from that: the other node continues the recorded history or admits this
- * one, and the resync guard is still on wherever it can be.
+ * Whether the recorded primary is about to resync from a primary that lacks some of its data, as when both restart from
+ * old config files. Roles that a person swapped differ from that: the other node continues the recorded stream or
+ * admits this one, and the resync guard is still on wherever it can be.
  */
 export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
   const { name, replica, follows } = node;
@@ -85,7 +85,7 @@ export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
   return outranksSource(pastOf(group), replica, source.primary);
 }
 
-/** After a failover, another node may have more of the old history than the new primary. That is no loss by a restart. */
+/** After a failover, another node may have more of the old stream than the new primary. That is no loss by a restart. */
 function isLeftBehind(group: GroupFacts, view: ServerView, primary: PrimaryView): boolean {
   const { transition: open, primaryReplicationId: old } = group.status;
   return open?.kind === 'Failover' && view.replicationId === old && primary.previousReplicationId === old;
@@ -104,7 +104,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (status.transition !== undefined || isDataAccepted(group, name)) return undefined;
   const waitedMs = watchedMs(group, memory.run.since);
   const others = othersThan(group.nodes, node);
-  // A pod starts so. A standby without a running Redis has only its disk, too.
+  // A pod starts as a replica of itself. A standby without a running Redis has only its disk, too.
   if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica)) {
     const silent = others.find(
       (other) => other.redis.state !== 'refused' && isAwaited(group, other, replica),
@@ -153,7 +153,7 @@ function isAwaited(group: GroupFacts, node: NodeFacts, primary: ServerView): boo
   return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
 }
 
-/** The record may be hours old, so only a clean stop, or a controller that saw the history end, can show that nothing is missing. */
+/** The record may be hours old, so only a clean stop, or a probe at the stream's end, can show that nothing is missing. */
 function verdictAtRestart(
   group: GroupFacts,
   name: string,

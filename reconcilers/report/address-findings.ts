@@ -9,11 +9,11 @@ import { lastingRedisCommand } from '../facts/redis-command.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Place } from './fencing-readiness.ts';
 
-/** What `bind` has for every address of a kind: neither stands for those of the other. */
+/** The wildcards of `bind`. Each covers only its own IP version. */
 const everywhere = { ipv4: ['*', '0.0.0.0'], ipv6: ['::*', '::'] } as const;
 const wordsFor = (ip: string): readonly string[] => [ip, ...everywhere[ip.includes(':') ? 'ipv6' : 'ipv4']];
 
-/** The addresses that Redis there does not listen on: one that comes after its start is none of them. */
+/** The virtual IPs that the node's `bind` does not cover. Without a wildcard, Redis ignores an IP added to its host. */
 function unserved({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string[] {
   const bind = data?.config.bind;
   if (bind === undefined || bind === '') return [];
@@ -21,7 +21,7 @@ function unserved({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string
   return ipsOf(spec.address).filter((ip) => !wordsFor(ip).some((word) => listens.includes(word)));
 }
 
-/** For every node at once: each needs the same. */
+/** The commands that fix `bind`, for all nodes at once, since each needs the same IPs. */
 function howToListen({ spec, nodes }: GroupFacts): readonly Advice[] {
   return nodes.flatMap((node) => {
     const missing = unserved(node, spec);
@@ -41,11 +41,11 @@ export const doesNotListen: Check<{ readonly group: GroupFacts }> = ({ group }) 
   return { reason: Reason.AddressNotServed, ...advice };
 };
 
-/** What a host was told of the address, as `node install` writes it down. */
+/** The virtual IP settings in the form in which `node install` saves them on a host. */
 const setUp = ({ address }: FailoverGroupSpec): string =>
   address === undefined ? '' : [address.interface, address.ip, ...(address.also ?? [])].join();
 
-/** The spec has changed since, and hosts go on with what they know. The primary's is told last, and finds all prepared. */
+/** Finds hosts that still use an earlier spec.address. The primary's is updated last, when the others are ready. */
 export const isSetUpOtherwise: Check<{ readonly group: GroupFacts }> = ({ group }) => {
   const { spec, nodes, status } = group;
   const untold = nodes.filter(
@@ -64,7 +64,7 @@ export const isSetUpOtherwise: Check<{ readonly group: GroupFacts }> = ({ group 
   return { reason: Reason.AddressNotServed, ...advice };
 };
 
-/** Two machines with one address: some clients find the one, some the other. */
+/** Finds an IP conflict: another machine answers for the virtual IP, so some clients reach that one. */
 export const isTaken: Check<Place> = ({ node: { name, host } }) => {
   if (host.state !== 'answers' || host.addressTaken === undefined) return undefined;
   const [ip, machine] = host.addressTaken.split(' ');
@@ -72,7 +72,7 @@ export const isTaken: Check<Place> = ({ node: { name, host } }) => {
   return { reason: Reason.AddressTaken, subject: name, message };
 };
 
-/** Clients outside do not reach the primary at its address, though it is well. */
+/** Why external clients cannot reach a healthy primary at the virtual IP. */
 export function whyNotReached(group: GroupFacts, primary: NodeFacts): Finding | undefined {
   const isDeaf = unserved(primary, group.spec).length > 0;
   return (

@@ -13,7 +13,7 @@ import { formatBytes, formatCount, formatSeconds, formatTime } from './quantitie
 
 type Move = Pick<Transition, 'kind' | 'from' | 'to' | 'cause'>;
 
-/** Causes whose words name the node that was primary. The others have a title in ./reasons. */
+/** Causes whose text names the node that was primary. The others have a title in ./reasons. */
 const causes: Readonly<Record<string, (node: string) => string>> = {
   // Without a host's report, a clean stop has this cause too.
   [Reason.PrimaryProcessDead]: (node) => `Redis on ${node} had exited`,
@@ -67,7 +67,7 @@ interface ChangeText {
   readonly timeline: readonly { readonly name: string; readonly seconds: number }[];
 }
 
-/** A finished change in words, for status, commands, notifications, events and the web UI. */
+/** A finished change as text, for status, commands, notifications, events and the web UI. */
 export function describeChange(record: TransitionRecord): ChangeText {
   const title = titleOf(record);
   return {
@@ -134,7 +134,7 @@ export function outageDowntime(status: Status): string[] {
   return downtimeTexts(outage, gaps.length === 0 ? undefined : gaps.reduce((sum, gap) => sum + gap));
 }
 
-/** The last outage in words; undefined while it lasts, or if it was brief. */
+/** The last outage as text; undefined while it lasts, or if it was brief. */
 export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> | undefined {
   const { outage, currentPrimary } = status;
   const seconds = secondsInto(outage, outage?.endTime);

@@ -143,7 +143,7 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
 
 const viewTypes = Object.keys(views) as (keyof typeof views)[];
 
-/** The findings of one condition, each in the words that status lists it with. A condition is read alone, so it names the cause. */
+/** The findings of one condition, with their messages as in status. A condition is read alone, so it names the cause. */
 const ownOf = (found: readonly Found[], type: ConditionType): Found[] =>
   found
     .filter(({ condition }) => condition === type)

@@ -51,7 +51,7 @@ interface Check {
   readonly find: (pass: Pass, earlier: readonly Found[]) => Found | readonly Found[] | undefined;
 }
 
-/** Every check, the most important first. Where several report the same fault, the first one words it. */
+/** Every check, the most important first. Where several report the same fault, the first one gives the message. */
 const checks: readonly Check[] = [
   { find: ({ group }) => operatorRequests(group) },
   { find: ({ group }) => unresolvedNames(group) ?? silentDns(group) },

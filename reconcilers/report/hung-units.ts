@@ -79,7 +79,7 @@ const leavesFailures = ({ status: { transition }, now, wall }: GroupFacts, { nam
   transition.from === name &&
   transition.startTime === stamp(wall, now);
 
-/** It has been well for a while: time alone proves nothing. If it hangs or fails again before that, the next step is due. */
+/** Whether the program has worked for a while; time alone proves nothing. A relapse before that triggers the next step. */
 function isOver(
   { spec, memory, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,
@@ -120,10 +120,10 @@ function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: Hu
   return { reason: Reason.ProgramHung, subject: name, ...say`${fact} ${step} ${unitLog(primary, name)}` };
 }
 
-/** A program that was restarted, or moved, because it hung: whether that helped shows with its next sign of life. */
+/** A program that was restarted, or moved, because it hung: whether that helped shows with its next heartbeat. */
 function notYetBack(group: GroupFacts, primary: NodeFacts): Finding[] {
   const { status, memory, wall } = group;
-  // It was well before: this process has only not seen it yet.
+  // If ProgramsAlive was True, this controller process has merely not seen a heartbeat yet.
   const wasWell = isTrue(status, 'ProgramsAlive');
   const waits = (status.hungUnits ?? []).filter(
     ({ name, lastStep, restarts }) =>
@@ -139,7 +139,7 @@ function notYetBack(group: GroupFacts, primary: NodeFacts): Finding[] {
   }));
 }
 
-/** Signs of life from another node: somebody runs a second copy there, outside of what Understudy starts and sees. */
+/** Heartbeats from another node: somebody runs a second copy there, outside of what Understudy starts and sees. */
 function secondCopies(
   { spec, memory, now }: GroupFacts,
   { name: primary, memory: node }: NodeFacts,
@@ -148,7 +148,7 @@ function secondCopies(
     const { elsewhere } = memory.heartbeats?.[name] ?? {};
     if (heartbeat === undefined || elsewhere === undefined || elsewhere.node === primary) return [];
     const staleMs = heartbeat.staleAfterSeconds * 1000;
-    // The last word from before a change of primary is no second copy.
+    // The last heartbeat from before a change of primary is no second copy.
     const startedAt = node.unitRuns?.[name]?.upSince ?? now;
     if (elsewhere.at < startedAt + staleMs || now - elsewhere.at > 2 * staleMs) return [];
     const isLocal = spec.nodes.some((one) => one.name === elsewhere.node && one.local !== undefined);
@@ -179,7 +179,7 @@ function unreadable(group: GroupFacts): Finding[] {
 /** A crash loop is reported on its own, so exits of one program are recorded at most this often. */
 const quietMs = 600_000;
 
-/** The last exit of each program that is watched for hangs. systemd's watchdog may end a hang before the heartbeat is stale. */
+/** The last exit of each program that is checked for hangs. systemd's watchdog may kill it before the heartbeat is stale. */
 export function unitExits(
   { spec, status, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,

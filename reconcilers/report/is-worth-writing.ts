@@ -8,8 +8,8 @@ import { Reason } from '../reasons.ts';
 import { isSightDue } from './primary-sight.ts';
 
 /**
- * Whether a reader of status cares about the difference. Values that change all the time (a node's lag, memory, seconds since
- * the last sign of life) are written together with other changes, never alone. So in steady state nothing is written.
+ * Whether a reader of status cares about the difference. Values that change all the time (a node's lag, memory, seconds
+ * since its last I/O) are written together with other changes, never alone. So in steady state nothing is written.
  */
 export function isWorthWriting(before: Status, after: Status, wall: Wall): boolean {
   return (
@@ -49,9 +49,9 @@ function sameFindings({ findings: before = [] }: Status, { findings: after = [] 
   return isSame(kept, after);
 }
 
-/** How long (ms) status waits after a node fell silent. At first the cause is unclear, and every write costs a sync to disk. */
+/** How long (ms) status waits after a node times out. At first the cause is unclear, and every write costs an fsync. */
 const deathMs = 300;
-/** When (ms) to look again, if something was not written yet. */
+/** When (ms) to probe again if a status write was postponed. */
 export const momentaryLookMs = 1_000;
 /** A standby that is out of sync for less than this (ms) is not reported. Otherwise status would show it gone and back at once. */
 const hiccupMs = 3_000;
@@ -84,7 +84,7 @@ function isCalm(
   return !isChanging && before.observedGeneration === generation;
 }
 
-/** Whether a standby that was in sync has just fallen silent or behind. If its process has ended, that is no stall. */
+/** Whether a standby that was in sync has just timed out or fallen behind. If its process has exited, that is no stall. */
 function hasStalledStandby(before: Status, { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): boolean {
   return nodes.some(({ name, memory, redis, replica }) => {
     const { inSyncSince, lostSyncAt: lostAt } = memory;

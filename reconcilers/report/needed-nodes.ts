@@ -5,8 +5,8 @@ import { memberOnRecord } from '../facts/members.ts';
 import { proofsElsewhere } from '../fencing/proofs.ts';
 
 /**
- * Records the nodes that the group cannot do without, so that no edit takes them away (facts/members.ts): the primary, both
- * ends of a change, and a former primary until it is demoted and its programs have stopped.
+ * Records the nodes that the group cannot do without, so that no edit takes them away (facts/members.ts): the primary,
+ * both ends of a change, and a previous primary until it is demoted and its programs have stopped.
  */
 export function neededMembers(group: GroupFacts, demoting: readonly string[]): Internal['members'] {
   const { currentPrimary, transition, failedAttempt, internal } = group.status;

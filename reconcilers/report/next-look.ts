@@ -8,7 +8,7 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
 import { momentaryLookMs } from './is-worth-writing.ts';
 
-/** When (ms) to look again if no event comes before; undefined: at the usual probe. */
+/** When (ms) to probe again if no event comes before; undefined: at the usual interval. */
 export function nextLook(
   group: GroupFacts,
   verdict: PrimaryVerdict,
@@ -36,8 +36,8 @@ function isMoving(node: NodeFacts): boolean {
 }
 
 /**
- * A former primary that crashed comes back as a primary and takes writes until it is demoted: these are lost. So the
- * controller looks for it often at first, and less often the longer it is away.
+ * A previous primary that crashed comes back as a primary and accepts writes until it is demoted: these are lost. So
+ * the controller probes it often at first, and less often the longer it is away.
  */
 function returnOfFormer(
   { status, now }: Pick<GroupFacts, 'status' | 'now'>,
@@ -52,8 +52,8 @@ function returnOfFormer(
 }
 
 /**
- * When a primary dies, its port closes a few ms before the host and the replicas notice. So the controller looks often at
- * first, and less often the longer this lasts: otherwise many failures at once would delay each other.
+ * When a primary dies, its port closes a few ms before the host and the replicas notice. So the controller probes often
+ * at first, and less often the longer this lasts: otherwise many failures at once would delay each other.
  */
 function unsettledLook(
   { memory, now }: Pick<GroupFacts, 'memory' | 'now'>,

@@ -42,7 +42,7 @@ export type Target = Pick<Situation, 'spec' | 'commandOptions'>;
 export interface News extends Pick<Notice, 'kind' | 'subject' | 'severity' | 'title' | 'text'> {
   /** What people may do now. It follows the text, and may end with a command. */
   readonly advice?: (target: Target) => string;
-  /** Tells the faults of one subject apart. An incident sends each only once. */
+  /** Distinguishes the faults of one subject. An incident sends each only once. */
   readonly variant?: string | undefined;
   /** Its place in an incident, which decides whether it is sent or left to the summary. Absent: it stands alone. */
   readonly part?: 'change' | 'fault' | 'consequence' | 'loss' | 'aftermath' | 'recovery' | undefined;
@@ -238,7 +238,7 @@ function recountNews(known: TransitionRecord, last: TransitionRecord): News | un
   const common = { kind: 'PrimaryChanged', subject: `epoch-${last.epoch}` } as const;
   const isFirstLoss = last.lostBytesKnown === true && !known.lostBytes && (last.lostBytes ?? 0) > 0;
   if (last.lostBytes === undefined || (last.lostBytesExact === false && !isFirstLoss)) {
-    // Still not exact. That is only worth a message when there is a copy to look into.
+    // Still not exact. That is only worth a message when there is a snapshot to inspect.
     if (last.preserved === undefined || last.preserved === known.preserved) return undefined;
     const title = `The data that only ${from} had is kept`;
     return { ...common, severity: 'info', title, text: sentences(texts), part: 'aftermath' };
@@ -317,7 +317,7 @@ const pruned = ({ node, message }: { readonly node: string; readonly message: st
 const logOf = ({ spec }: Target, node: string | undefined, unit: string): string =>
   unitLog({ spec: spec.nodes.find(({ name }) => name === node) }, unit).message;
 
-/** A program that hung and works again after a restart: it may hang again, and stood still until now. */
+/** Reports each restart of a hung program: it has caused downtime, and may hang again. */
 function restarted(
   { hungUnits: known = [] }: Status,
   { hungUnits = [], currentPrimary }: Status,

@@ -3,7 +3,7 @@ import type { Status } from '../../crd/status.ts';
 import { isInUse } from '../facts/power-fence.ts';
 import type { Situation } from '../facts/situation.ts';
 
-/** What the fence of a former primary has done, as sentences that end with a space or a line break. Empty if it had no part. */
+/** What the fence of a previous primary has done, as sentences that end with a space or newline. Empty if it had no part. */
 export function powerText(name: string, status: Status, { spec }: Pick<Situation, 'spec'>): string {
   const fence = spec.nodes.find((node) => node.name === name)?.fence;
   const powerFence = status.powerFences?.find(({ node }) => node === name);

@@ -27,7 +27,7 @@ export function primarySight(
   return { primaryLastSeen: withSyncedOffset(seen, before, isSynced) };
 }
 
-/** Adds the last offset of this history at which a replica was in sync. */
+/** Adds the last offset of this replication ID at which a replica was in sync. */
 function withSyncedOffset(seen: LastSeen, before: Sight | undefined, isSynced: boolean): Sight {
   const known = before?.replicationId === seen.replicationId ? before.syncedOffset : undefined;
   const syncedOffset = isSynced ? seen.offset : known;
@@ -56,7 +56,7 @@ const longestMs = 3_600_000;
  */
 export function isSightDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
-  // An API server with an older CRD drops the field, so without this check it would be written with every look.
+  // An API server with an older CRD drops the field, so without this check it would be written with every probe.
   if (known === undefined || seen === undefined || known.offset === seen.offset) return false;
   const synced = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
   if (synced?.status !== 'False' || synced.reason !== Reason.NoReplica) return false;

@@ -3,7 +3,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { understudy } from '../facts/operator-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** Why a standby could not run the group's programs, as their checks there have it. */
+/** Why a standby could not run the group's programs, according to their checks there. */
 export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { rehearsal } = node.memory;
   if (rehearsal === undefined) return undefined;
@@ -32,7 +32,7 @@ export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | u
   return undefined;
 }
 
-/** A deployment reaches the nodes one after the other: a difference counts after so long (ms). */
+/** A deployment reaches the nodes one after the other: a difference counts after this long (ms). */
 const deploymentMs = 600_000;
 
 /** The files that should be the same on every node and have not been for a while. */

@@ -22,7 +22,7 @@ export function withBackup(group: GroupFacts): Status {
   return { ...status, backups: withFields(backups ?? {}, { open }) };
 }
 
-/** Why there is no good backup of late. */
+/** Why there is no recent good backup. */
 export function whyNoBackup(group: GroupFacts): Finding | undefined {
   const { last, lastGoodTime, since } = group.status.backups ?? {};
   const again = understudy(group, 'backup');

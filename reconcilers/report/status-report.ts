@@ -117,10 +117,10 @@ function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
   return isAsked ? withoutReturn(attempt) : undefined;
 }
 
-/** How long (ms) an answer waits for a node that fell silent. */
+/** How long (ms) an operator's answer stays valid while a node is unreachable. */
 const answerWaitsMs = 60_000;
 
-/** An answer is being carried out, or may be needed yet: after a pause, when a copy fails, or when a node is back. */
+/** An operator's answer is being applied, or may yet be needed: after a pause, a failed snapshot or a node's return. */
 function mayNeedAnswer({ spec, nodes, now }: GroupFacts, { actions, notFollowing = {} }: Plan): boolean {
   if (spec.paused || actions.length > 0 || Object.keys(notFollowing).length > 0) return true;
   return nodes.some(
@@ -178,7 +178,7 @@ function lagOf({ name, replica, recorded }: NodeFacts, primary: NodeFacts | unde
   return view && replica?.replicationId === view.replicationId ? lagBytes(replica, view) : undefined;
 }
 
-/** The last report of its watch: while the host is silent, the end of the lease is counted from it. */
+/** The last report of the node's watchdog. While the host is unreachable, the lease's expiry is calculated from it. */
 function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   const { host, data, memory, recorded } = node;
   if (host.state !== 'answers') return recorded?.lease;
@@ -187,7 +187,7 @@ function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   const { state, refusesAll, killAfterSeconds } = lease;
   const leaseSeconds = leaseSecondsOf(group.spec);
   const last = state === 'absent' ? 0 : (recorded?.lease?.seconds ?? 0);
-  // Until a look has announced a shorter lease to the node, the longer one lasts there.
+  // Until a probe has announced a shorter lease to the node, the longer one lasts there.
   const announced = memory.leaseTold === leaseSeconds ? leaseSeconds : Math.max(leaseSeconds, last);
   const refusal = refusesAll === true ? { refusesAll } : {};
   const kill = killAfterSeconds === undefined ? {} : { killAfterSeconds };
@@ -209,7 +209,7 @@ function unitStates(node: NodeFacts): NodeStatus['units'] {
   }));
 }
 
-/** Nodes whose Redis this plan ends, or an earlier one or the watchdog stopped, if they have not answered since. */
+/** Nodes whose Redis this plan stops, or an earlier one or the watchdog stopped, if they have not answered since. */
 function stoppedRedis(
   { nodes, status, spec }: Pick<GroupFacts, 'nodes' | 'status' | 'spec'>,
   planned: readonly Effect[],
@@ -230,7 +230,7 @@ function stoppedRedis(
   return [...new Set([...before, ...begun, ...byWatchdog])].filter((name) => !givenUp.includes(name)).sort();
 }
 
-/** Former primaries whose demotion is planned or not known to be complete. They stay recorded until it is. */
+/** Previous primaries whose demotion is planned or not known to be complete. They stay recorded until it is. */
 function demotionsUnderWay(
   { nodes, status }: Pick<GroupFacts, 'nodes' | 'status'>,
   planned: readonly Effect[],

@@ -5,7 +5,7 @@ import type { Situation } from '../facts/situation.ts';
 import { type Clocks, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** Only the record counts, so the reconciler, the watches and the commands all get the same answer. */
+/** Only the record counts, so the reconciler, the pollers and the commands all get the same answer. */
 export type Recorded = Pick<Situation, 'status' | 'now' | 'wall'> & {
   readonly commandOptions?: readonly string[] | undefined;
 };

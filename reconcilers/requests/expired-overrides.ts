@@ -46,7 +46,7 @@ interface Need {
   readonly isAtWork: boolean;
 }
 
-/** The overrides that have expired. `status` is the one after this look. */
+/** The overrides that have expired. `status` is the one after this probe. */
 export function expiredOverrides(
   { acceptDataOf, confirmedFenced }: Overrides,
   nodes: readonly Pick<NodeFacts, 'name' | 'host' | 'data'>[],
@@ -54,10 +54,10 @@ export function expiredOverrides(
   { asksForData, isAtWork }: Need,
 ): string[] {
   const { conditions = [], expiredOverrides: before = [], currentPrimary, transition } = status;
-  // a was to become primary without b's last writes, and b came back with them, even if only its replicas hear it.
+  // Example: a was to become primary without b's last writes, and b came back with them, even if only its replicas hear it.
   const isHeard = conditions.some(({ reason }) => reason === Reason.PrimaryIsolatedFromController);
   const isBack = (isTrue(status, 'PrimaryAvailable') || isHeard) && transition === undefined;
-  // An answer that stayed would hours later give up data that nobody was asked about (seed 330163).
+  // An answer that did not expire could, hours later, give up data that nobody was asked about (seed 330163).
   const isNeedless = isBack && (acceptDataOf?.node !== currentPrimary || !isAtWork);
   const expired: string[] = [];
   if (acceptDataOf !== undefined) {

@@ -41,7 +41,7 @@ export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
   if (!isOriginal(copy)) return false;
   const { upTo } = copy;
   const { kind } = verdictOn(ledgerOf(group), data, upTo);
-  // An AOF names no history, so only its size and the keys can show a loss.
+  // An AOF has no replication ID, so only its size and the keys can show a loss.
   const hasItsAof = upTo.aofBytes !== undefined && data.aofBytes !== undefined;
   return kind === 'whole' || (kind === 'unknown' && (hasItsAof || upTo.keys === 0));
 }

@@ -85,7 +85,7 @@ function snapshotOf(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   return action === undefined ? [] : [action];
 }
 
-/** A server may start with old data. So its host is first told to keep it closed, even if the controller exits. */
+/** A server may start with old data. So its host first gets a command to keep it closed, even if the controller exits. */
 const starts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
   nodes.flatMap((node) => assignments([node])[0] ?? redisToStart(group, node, []) ?? []);
 

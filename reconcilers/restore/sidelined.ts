@@ -22,7 +22,7 @@ export function withSidelined(
   return withInternal(status, { sidelined, onlyCopy });
 }
 
-/** Releases the nodes that have resynced, and follows an operator's choice. */
+/** Releases the nodes that have resynced, and applies an operator's choice. */
 export function withReleasedNodes(group: GroupFacts): Status {
   const { status, nodes } = group;
   const { sidelined, onlyCopy } = status.internal ?? {};

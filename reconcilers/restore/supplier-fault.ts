@@ -1,4 +1,4 @@
-/** What a supplying command of an earlier release prepares without complaint, but must not carry out. */
+/** Refuses a restore that the CLI of an earlier release, which supplies the backup, has prepared but must not carry out. */
 import type { Restore, RestoreFailure, RestoreJob } from '../../crd/requests/restore-request.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { failedRestore } from './undo.ts';
@@ -9,7 +9,7 @@ export function supplierFault(
   { backup, ahead }: RestoreJob,
 ): RestoreFailure | undefined {
   if (supplied !== true) return undefined;
-  // It takes --undo for the last restore that succeeded.
+  // That CLI applies --undo to the last restore that succeeded.
   const isEarlier =
     before === undefined ? failedRestore(status.restores) !== undefined : backup?.id !== before;
   if (wanted === undefined && isEarlier) {

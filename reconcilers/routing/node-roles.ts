@@ -44,7 +44,7 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
     return {
       name,
       role: view?.role ?? recorded?.role ?? 'unknown',
-      // Behind a tunnel only the host can tell, and status has its word.
+      // Behind a tunnel only the host knows whether the port is closed, and status has its report.
       isPortClosed:
         (dropsConnections(redis) ? recorded?.reason : (redis?.state ?? recorded?.reason)) === 'refused',
       isForeign: hasForeignAddress({ spec, status, probe }, name),
@@ -53,7 +53,7 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
       recorded,
     };
   });
-  // A node that does not answer the controller is a primary while a replica is linked to it.
+  // An unreachable node counts as a primary while a replica is linked to it.
   const sources = nodes.flatMap(({ view, recorded }) => {
     if (view === undefined) return recorded?.linkStatus === 'up' ? [status.currentPrimary] : [];
     return view.role === 'replica' && view.link === 'up' ? [nodeAt(view, spec)] : [];

@@ -66,7 +66,7 @@ function hasData(replica: ReplicaView, { spec, primary, hadData }: Source): bool
   return primary === undefined || linkDownSeconds <= unheardAfterSeconds(spec.failover);
 }
 
-/** For a replica that does not answer this controller, status or the primary's own list of replicas speaks. */
+/** For a replica that this controller cannot reach, status or the primary's list of replicas decides. */
 function unseenHasData({ name, recorded }: NodeRole, { spec, primary, hadData }: Source): boolean {
   // Status has a lag only for a replica with the primary's replication ID.
   if (recorded?.linkStatus === 'up') return recorded.inSync !== false || recorded.lagBytes !== undefined;

@@ -11,7 +11,7 @@ import { isPlanned } from '../transition/change.ts';
 import { type Knowledge, type NodeRole, rolesOf } from './node-roles.ts';
 import { type Reader, readersOf } from './readers.ts';
 
-/** unconfirmed: it was just promoted. unavailable: it does not answer, or status has a fault. */
+/** unconfirmed: it was just promoted. unavailable: it is unreachable, or status has a fault. */
 export type WriteObstacle = WriteBlock | 'noPrimary' | 'unconfirmed' | 'unavailable';
 
 /** Where the clients of a group go. */
@@ -22,11 +22,11 @@ export interface Routes {
   readonly primary: string | undefined;
   /** The primary that is being replaced, while it is unreachable. Its fences protect a client that must be given a node. */
   readonly outgoing: string | undefined;
-  /** False: this controller cannot tell. Clients ask another one, and proxies keep their last answer. */
+  /** False: this controller does not know. Clients ask another one, and proxies keep their last answer. */
   readonly isKnown: boolean;
   /** Another primary may follow in a moment, so a client that asks now does well to wait for it. */
   readonly isInDoubt: boolean;
-  /** undefined: the primary accepts writes, as far as this controller knows. Only for those who ask: no route depends on it. */
+  /** undefined: the primary accepts writes, as far as this controller knows. Informational: no route depends on it. */
   readonly writeObstacle: WriteObstacle | undefined;
   /** Nodes that were primaries beside it, and so did not take over from it. */
   readonly extraPrimaries: readonly string[];
@@ -75,7 +75,7 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
   };
 }
 
-/** One that answers would serve its clients wrongly, and without an error: with old data, or with messages that stay local. */
+/** The recorded primary, if unreachable. One that answers would silently serve old data, or messages that stay local. */
 function unreachablePrimary({ status, probe }: Knowledge, roles: readonly NodeRole[]): string | undefined {
   const node = roles.find(({ name }) => name === status.currentPrimary);
   const role = (probe === undefined ? node?.recorded : node?.view)?.role ?? 'unknown';
@@ -153,7 +153,7 @@ const isFencedAlone = (roles: readonly NodeRole[], primary: string | undefined):
 const hasEnded = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
   roles.some(({ name, role, isPortClosed }) => name === primary && role === 'unknown' && isPortClosed);
 
-/** By its own answer. Without one, a linked replica or the record must show it as a primary, and status no fault. */
+/** Judged by the primary's reply. Without one, a linked replica or the record must show a primary, and status no fault. */
 function writeObstacle(primary: NodeRole | undefined, status: Status): WriteObstacle | undefined {
   if (primary === undefined || primary.view?.role === 'replica') return 'noPrimary';
   const { role, view, isFenced } = primary;

@@ -57,13 +57,13 @@ const awaitsFence = (group: GroupFacts, action: Effect): boolean =>
   action.kind === 'askWhetherOff' ||
   (isPowerOff(action) && nodeOf(group, action.node).powerFence?.failure === undefined);
 
-/** Where programs are brought back to they ran well before. */
+/** A switchover back waits only for the programs to start: they ran well on that node before, so they need no trial. */
 const areUnitsStarting = (node: NodeFacts): boolean =>
   unitsOn(node.host).some(
     ({ name, state }) => state === 'starting' && !isCrashLooping(node, name) && !isResting(node.memory, name),
   );
 
-/** Other replicas, copies and settings are upkeep, and may wait for nodes that are away. */
+/** Other replicas, snapshots and settings are upkeep, and may wait for nodes that are away. */
 function belongsToChange(action: Effect): boolean {
   if (action.kind === 'repoint') return action.wasPrimary;
   return action.kind === 'startUnits' || action.kind === 'stopUnits' || action.kind === 'persistRole';

@@ -3,10 +3,10 @@ import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
 
 /**
- * A drill tries a switchover, or ends something on purpose, and puts everything back. Its way through the code: an operator or
- * the schedule asks for one (drill/due-drill.ts), and it is recorded before its first step. Each pass decides whether the step under
- * way is done (drill/drill-progress.ts). What it wants done is a request for a primary (primary/request.ts) or a strike
- * (plan/plan-for.ts); everything else is what the controller does anyway.
+ * A drill tries a switchover, or kills something on purpose, and puts everything back. Its way through the code: an
+ * operator or the schedule asks for one (drill/due-drill.ts), and it is recorded before its first step. Each pass
+ * decides whether the step under way is done (drill/drill-progress.ts). What it wants done is a request for a primary
+ * (primary/request.ts) or an injected fault (plan/plan-for.ts); everything else is what the controller does anyway.
  */
 export const stepsOf: Readonly<Record<DrillKind, readonly DrillStep[]>> = {
   switchover: ['Watch', 'TakeOver', 'Return'],

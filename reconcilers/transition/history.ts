@@ -15,7 +15,7 @@ export function withRecord(
   return { lastTransition: record, history: [record, ...(status.history ?? [])].slice(0, historyLength) };
 }
 
-/** How long (s) ago the last change that replaced this node as primary ended. undefined: the history does not tell. */
+/** How long (s) ago the last change that replaced this node as primary ended. undefined: the history lacks that. */
 export function secondsSinceReplaced({ history }: Status, node: string, clocks: Clocks): number | undefined {
   const time = history?.find(({ from }) => from === node)?.completionTime;
   return time === undefined || isInFuture(clocks, time) ? undefined : secondsSince(clocks, time);
@@ -24,13 +24,13 @@ export function secondsSinceReplaced({ history }: Status, node: string, clocks: 
 /** Clocks of a node and of the controller may drift apart by this much (ms), and by a thousandth of the time since. */
 const driftMs = 10_000;
 
-/** Whether the record says that a node's own watch stopped the programs there. */
+/** Whether the record says that a node's watchdog stopped the programs there. */
 export const isWatchStop = ({ cause }: TransitionRecord): boolean => cause === Reason.StoppedByWatch;
 
 export const watchStopText = ({ to, startTime }: TransitionRecord): string =>
   `${to} stopped its programs at ${startTime} because it had lost contact with the controller and with every replica.`;
 
-/** The history with what the watches on the nodes did while no controller was there. */
+/** Adds to the history each stop of programs by a node's watchdog while no controller was there. */
 export function withWatchStops({
   status,
   nodes,
@@ -81,7 +81,7 @@ export function freshChanges(
   return fresh.toReversed();
 }
 
-/** What the watches on the nodes stopped between two records of status. */
+/** The stops by watchdogs that are new between two records of status. */
 export function freshWatchStops(before: Status, { history = [] }: Status): readonly TransitionRecord[] {
   const known = new Set(before.history?.filter(isWatchStop).map(({ to, startTime }) => `${to} ${startTime}`));
   return history.filter((record) => isWatchStop(record) && !known.has(`${record.to} ${record.startTime}`));

@@ -7,7 +7,7 @@ import { heardToTheEnd, unreplicatedMs, wroteUntil } from '../fencing/unreplicat
 import { Reason } from '../reasons.ts';
 import type { Change } from './change.ts';
 
-/** With these causes, the old primary had stopped extending its history before the change began. */
+/** With these causes, the old primary had stopped extending its replication stream before the change began. */
 const ended: readonly string[] = [
   Reason.PrimaryStopped,
   Reason.PrimaryDemoted,
@@ -44,7 +44,7 @@ export function unreplicatedSeconds(
   return Number.isFinite(milliseconds) ? roundedUp(Math.max(1, milliseconds)) : undefined;
 }
 
-/** A probe of a later process says nothing about the last writes of the recorded history, which the successor copied. */
+/** A probe of a later process says nothing about the last writes of the recorded stream, which the successor copied. */
 function probeOfCopied(group: GroupFacts, from: string, { data }: NodeFacts, latest: LastSeen): LastSeen {
   const recorded = sightOnRecord(group.status, from);
   if (recorded === undefined || [recorded.replicationId, data?.replicationId].includes(latest.replicationId))

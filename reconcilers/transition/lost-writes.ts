@@ -49,7 +49,7 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   const lostBytes = Math.max(
     // What it has accepted since its restart.
     nodeOf(group, from).primary === undefined ? 0 : lost(seen),
-    // The probe may be of another history, or of a replica that has lost writes itself.
+    // The probe may be of another replication ID, or of a replica that has lost writes itself.
     lost(
       recorded?.replicationId === lastSeen?.replicationId ? sightAheadOf(group.status, from, seen) : recorded,
     ),
@@ -58,7 +58,7 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
 }
 
-/** An operator may choose data that is no copy of the old primary's. An AOF names no history, so it may still be one. */
+/** An operator may choose data that is no copy of the old primary's. An AOF has no replication ID, so it may be one. */
 function givenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
   const { by, bytes } = verdictOn(ledgerOf(group), data, seen);
   if (by === 'history' || mayHaveCaughtUp(ledgerOf(group), data, seen)) return 0;

@@ -43,8 +43,8 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   const last =
     change.kind === 'Failover' && change.from !== change.to ? sightAtDemotion(old) : old.memory.lastSeen;
   const seen = latestSight(group, change.from, restarted ? endedHistories(group, old.name)[0] : last);
-  // A controller that started later has seen only the restarted primary, not the data that was lost. So the record counts.
-  // Where that does not tell either, its replicas show what it had.
+  // A controller that started later has seen only the restarted primary, not the data that was lost. So the record
+  // counts. If that lacks it too, its replicas show what it had.
   const before = earlier?.from === change.from ? earlier.lastSeen : undefined;
   const lastSeen =
     seen ?? before ?? (restarted ? ofAnotherNode(heldByReplicas(group, old.name)[0]) : undefined);
@@ -101,9 +101,9 @@ export function stepOf(actions: readonly Effect[]): TransitionStep {
 }
 
 /**
- * If another process began the open change: its record under a new epoch of this process. Otherwise undefined. Orders of the
- * other process may still arrive at the nodes, until those know the newer epoch. So the epoch is announced first, and only
- * the next look counts.
+ * If another process began the open change: its record under a new epoch of this process. Otherwise undefined. Commands
+ * of the other process may still arrive at the nodes, until those know the newer epoch. So the epoch is announced
+ * first, and only the next probe counts.
  */
 export function takenOver(group: GroupFacts): Status | undefined {
   const { status, spec } = group;

@@ -14,7 +14,7 @@ export interface Deed {
   readonly epoch: number;
 }
 
-/** Takes the outcome of one action into the progress of the open change. */
+/** Records the outcome of one action in the progress of the open change. */
 export function noteProgress(
   noted: Memory,
   action: Effect,
@@ -31,7 +31,7 @@ export function noteProgress(
   return { ...noted, progress: advance(progress, action, outcome, endedAt) };
 }
 
-/** Begins to keep the progress of a transition that is on record, unless it is kept already. */
+/** Starts tracking the progress of a recorded transition, unless it is tracked already. */
 export function takeUp(memory: Memory, open: Transition | undefined, now: number): Memory {
   if (open === undefined || memory.progress?.epoch === open.epoch) return memory;
   const detectedAt = open.from === undefined ? undefined : nodeMemory(memory, open.from).redisDownSince;
@@ -113,7 +113,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
   }
 }
 
-/** Not only the clients' address. */
+/** Whether the units include a program, and not only the virtual IP. */
 const havePrograms = ({ units }: { readonly units: readonly string[] }): boolean =>
   !units.every(isAddressUnit);
 

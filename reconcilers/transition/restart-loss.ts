@@ -41,12 +41,12 @@ export function lossFound(
   return { ...greatest, lostBytesExact: false, ...keysLost(greatest.lastSeen, view) };
 }
 
-/** What the node's replicas hold, apart from the old primary's own history, which the failover to this node counts. */
+/** What the node's replicas hold, apart from the old primary's own stream, which the failover to this node counts. */
 function uncounted(group: GroupFacts, name: string): LastSeen[] {
   const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
   const held = heldByReplicas(group, name);
   if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return held;
-  // Its own history began there too, and a restart may have cost part of that.
+  // Its own stream began there too, and a restart may have cost part of that.
   if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return held;
   const { data, recorded } = nodeOf(group, from);
   return held.filter(
@@ -85,8 +85,8 @@ function missingOf(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, kep
 }
 
 /**
- * Whether the node is back with another history, and the failover from it is dropped. Status may name that history already,
- * as it does while the group is paused.
+ * Whether the node is back with another replication ID, and the failover from it is dropped. Status may name that ID
+ * already, as it does while the group is paused.
  */
 function isBackFrom(
   { name, primary }: NodeFacts,
@@ -105,7 +105,7 @@ function keysLost(seen: LastSeen, view: PrimaryView): Pick<TransitionRecord, 'lo
   return lostKeys === undefined ? {} : { lostKeys };
 }
 
-/** The node that this change promoted took writes and died, and the old primary leads again. */
+/** The node that this change promoted accepted writes and died, and the old primary is primary again. */
 function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Transition): Loss[] {
   const { data } = nodeOf(group, to);
   if (data === undefined || data.replicationId !== group.progress?.promotedAs) return [];

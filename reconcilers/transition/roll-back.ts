@@ -105,7 +105,7 @@ export function isOnTrial({ host, memory, isLeaving }: NodeFacts, group: Wanted)
   if (host.state !== 'answers') return true;
   const { trialSeconds } = group.spec.switchover;
   return runnable(group, host.units).some((unit) => {
-    // The clients' address is there at once, and one that ends shows in `failedTrial`.
+    // The virtual IP is up at once, and `failedTrial` detects an exit of its unit.
     if (isAddressUnit(unit.name)) return false;
     const run = memory.unitRuns?.[unit.name];
     const isUp = unit.state === 'running' || isResting(memory, unit.name);

@@ -19,7 +19,7 @@ interface Cause {
   readonly request: 'answers' | 'overrides' | 'leaves';
   /** The primary works and stays, so the switchover can wait. Otherwise it ends or prevents an outage. */
   readonly canWait: boolean;
-  /** People are notified as of a fault. */
+  /** It is notified as an incident. */
   readonly isIncident: boolean;
   /** It exists to try the programs, so those that were failing already are on trial too. */
   readonly triesAllPrograms: boolean;

@@ -14,7 +14,7 @@ import { mayStart } from '../../requests/exclusions.ts';
 /** After one restart, the next waits until the files have not changed for this long (ms): some change all the time. */
 const settledMs = 60_000;
 
-/** Why a copy with old code keeps waiting. With the first three, it may be the last one that works. */
+/** Why a waiting program with old code is not restarted. With the first three, it may be the last copy that works. */
 export type WhyKept = 'rolloutFailed' | 'failsOnPrimary' | 'checkFailed' | 'turnedOff';
 
 /** A program that waits at its gate, and whose files have changed since it started. */

@@ -20,7 +20,7 @@ import { whyNotRunUnits } from '../../primary/candidate.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isOrAre, stillStopping } from './unit-stop.ts';
 
-/** Stops the group's units on every node except `keep`. A node whose units are already stopping gets no further order. */
+/** Stops the group's units on every node except `keep`. A node whose units are already stopping gets no further command. */
 export function stopElsewhere(
   { nodes, now, wall }: Pick<GroupFacts, 'nodes' | 'now' | 'wall'>,
   keep: NodeFacts,
@@ -65,8 +65,8 @@ export interface UnitStart {
 
 /**
  * Starts the units that do not run on the primary's node, once they are proved stopped on every other node: in a failover,
- * after the old primary is fenced. A unit waits while its host is silent, or it is not set up there; while nothing proves that
- * it is stopped elsewhere (fencing/proofs.ts); and for a while after a start that did not last.
+ * after the old primary is fenced. A unit waits while its host is unreachable, or it is not set up there; while nothing
+ * proves that it is stopped elsewhere (fencing/proofs.ts); and for a while after a start that did not last.
  */
 export function startBeside(
   group: GroupFacts,
@@ -164,7 +164,7 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const { name, host } = node;
   const { whyIdle } = group;
   const next = whyIdle === undefined ? 'They are being stopped.' : `Nobody stops them: ${whyIdle}.`;
-  // The target of a switchover starts the address's unit early, and takes the address only with its role.
+  // The target of a switchover starts the virtual IP's unit early, but takes the IP only once it is primary.
   const isAwaited = (other: string, unit: string): boolean =>
     isAddressUnit(unit) && group.status.transition?.to === other;
   const misplaced = othersThan(group.nodes, node).filter(({ name: other, activeUnits = [] }) =>
@@ -234,8 +234,8 @@ const stopped = (node: NodeFacts): NodeFacts => {
 };
 
 /**
- * The unit that holds the clients' address, and the programs: in a change of primary the address does not wait until programs
- * have stopped. The first is undefined where the group has no address.
+ * Splits the group into the virtual IP's unit and the programs, because in a change of primary the IP does not wait for
+ * programs to stop. The first is undefined if the group has no virtual IP.
  */
 export function addressAndPrograms(
   group: GroupFacts,

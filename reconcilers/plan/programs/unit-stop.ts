@@ -35,8 +35,8 @@ export function stillStopping(node: NodeFacts, { now, wall }: Clocks): Finding |
 }
 
 /**
- * Ends units that should not run on a node just now, though the node may run them: nothing waits for their end. A unit that
- * outlives its time to stop has left processes behind, and only `stopUnits` ends those.
+ * Stops units that should not run on a node just now, though the node may run them: nothing waits for their exit. A
+ * unit that outlives its stop timeout has left processes behind, and only `stopUnits` kills those.
  */
 export function endUnits(
   node: NodeFacts,
@@ -50,7 +50,7 @@ export function endUnits(
   return [...unitOrder('beginStop', node, begin), ...unitOrder('stopUnits', node, finish)];
 }
 
-/** One order for these units, if there are any. */
+/** One action for these units, if there are any. */
 export const unitOrder = <Kind extends Effect['kind']>(
   kind: Kind,
   { name }: NodeFacts,

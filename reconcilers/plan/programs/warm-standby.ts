@@ -15,9 +15,9 @@ import { processSince } from '../../facts/programs/unit-exit.ts';
 import { watchedMs } from '../../facts/time/watched-time.ts';
 import { unitOrder } from './unit-stop.ts';
 
-/** How long a program may load where its heartbeat does not say (s). */
+/** Default time (s) that a program may take to load, if its heartbeat options set none. */
 export const usualStartupSeconds = 120;
-/** A debugger may hold a program for a moment: then nothing shows that it waits (ms). */
+/** Tolerance (ms) for a program that is not seen at its gate, because a debugger may hold it for a moment. */
 const awayMs = 5_000;
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'held' | 'drained' | 'now'>;
@@ -57,7 +57,7 @@ export function withWaitingRestarted(
   return [...stops, ...rotation];
 }
 
-/** Behind its gate, with processes that nothing is ending yet. */
+/** Behind its gate, with processes that nothing is stopping yet. */
 const isWaiting = (unit: UnitView): boolean =>
   isBehindGate(unit) && (unit.state !== 'stopping' || unit.endedAs !== undefined);
 
@@ -74,7 +74,7 @@ const canWait = (unit: UnitView): boolean =>
   unit.runsOnce !== true &&
   isUnitDown(withoutLeftovers(unit));
 
-/** It has had time to load, and has not asked to pass. Who knows what it does. */
+/** Whether the program has had time to load but does not wait at its gate, so it may be working on a standby. */
 function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate }: UnitView): boolean {
   if (gate !== 'closed' || state !== 'running') return false;
   const { startupSeconds = usualStartupSeconds } = specOf(group, name)?.heartbeat ?? {};

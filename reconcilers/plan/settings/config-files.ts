@@ -14,7 +14,7 @@ import { hasTrait } from '../action-order.ts';
 /** Actions that set something on a node and then have its config file written. A controller may die between the two. */
 const sets = (action: Action) =>
   (hasTrait(action, 'setsConfig') && !('isTransient' in action)) ||
-  // For a former primary, the record shows the demotion as unfinished until its file is written.
+  // For a previous primary, the record shows the demotion as unfinished until its file is written.
   (action.kind === 'repoint' /* safeguard: persist-repoint */ && !action.wasPrimary);
 
 /** A setting that may soon change again is written later. */
@@ -37,8 +37,8 @@ export function withSharedRewrites(actions: readonly Effect[]): Effect[] {
 }
 
 /**
- * Nodes whose config file may lack their newest settings. They are recorded before anything is set, until the file is known
- * to be written. A look cannot tell, since CONFIG GET shows the settings in memory.
+ * Nodes whose config file may lack their newest settings. They are recorded before anything is set, until the file is
+ * known to be written. A probe cannot detect this, since CONFIG GET shows the settings in memory.
  */
 export function unsavedNodes(
   { status, nodes }: Pick<GroupFacts, 'status' | 'nodes'>,

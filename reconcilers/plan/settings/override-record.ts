@@ -21,7 +21,7 @@ export function withEarlier(status: Status, node: string, values: Record<string,
   });
 }
 
-/** Releases up to 0.3.0 write only the two views, and keep the record as it was. So a view wins. */
+/** Releases up to 0.3.0 update only `raisedBuffer` and `raisedBacklogs`, so those win over `temporarySettings`. */
 export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }: Status): TemporaryValue[] {
   const viewed = (
     name: string,

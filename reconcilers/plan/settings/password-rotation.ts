@@ -94,8 +94,8 @@ const isTakenUp = (nodes: Nodes): boolean =>
   nodes.every(({ data }) => data?.password !== undefined && data.replicationLogin === 'right');
 
 /**
- * The recorded rotation. It begins when a node is seen that accepts the previous password, and ends when every node
- * accepts only the present one. Passwords that we never had are nobody's business but the operator's. So even a controller that does not know the previous password knows that there is one.
+ * The recorded rotation, from the first node seen to accept the previous password until all accept only the present one. So
+ * even a controller without the previous password knows of it. Passwords that we never had are left to the operator.
  */
 export function passwordRotation(group: GroupFacts): Status['passwordRotation'] {
   const { status, nodes, now, wall } = group;

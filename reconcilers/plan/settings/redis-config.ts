@@ -16,7 +16,7 @@ import { lastingValues, overrides, ownSettings } from './overrides.ts';
 import { mayLogInAnew } from './password-rotation.ts';
 import { canBeReplaced, dormancyChange, wantedAlone } from './write-fence.ts';
 
-/** Settings that change what clients meet, or what survives a crash, when another node becomes the primary. */
+/** Settings that change what clients see, or what survives a crash, when another node becomes the primary. */
 export const comparedSettings: readonly string[] = [
   'maxmemory',
   'maxmemory-policy',
@@ -34,7 +34,7 @@ export function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string
   return { ...ownSettings, ...defaults, ...spec.redis.config, ...ownSettings };
 }
 
-/** The names of all settings that the controller keeps or compares: what a look must report. */
+/** The names of all settings that the controller keeps or compares: what a probe must report. */
 export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Status = {}): string[] {
   const names = [...Object.keys(wantedEverywhere(spec)), ...settings.map(({ name }) => name)];
   const listens = spec.address === undefined ? [] : ['bind'];
@@ -166,7 +166,7 @@ export function refusedSetting(group: GroupFacts): Finding | undefined {
   return found ?? recordedRefusal(group);
 }
 
-/** What the controller was told. Who has not tried itself, such as `understudy status`, sees only that the setting is not there. */
+/** The refusal that the controller recorded. Another process, such as `understudy status`, sees only a missing setting. */
 function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Finding | undefined {
   const message = status.internal?.refusedSetting;
   if (message === undefined || status.observedGeneration !== generation) return undefined;

@@ -11,7 +11,7 @@ export interface Load {
   readonly isDiskFailing: boolean;
 }
 
-/** `memory` is measured. `persistence` ends it. `margin` gives up a reserve whose use no probe can show. */
+/** `memory` is measured. `persistence` turns persistence off. `margin` gives up a reserve whose use no probe can show. */
 type Kind = 'memory' | 'persistence' | 'writes' | 'margin';
 
 export interface Cost {

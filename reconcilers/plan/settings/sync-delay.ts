@@ -1,4 +1,4 @@
-/** When Redis's wait before it sends a copy is ended. */
+/** Decides when to skip Redis's delay before a full resync. */
 import { isRepeated } from '../../facts/causes/setbacks.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { isLarge } from '../../facts/replication/restoring.ts';
@@ -6,7 +6,7 @@ import { admittedBy, isGuarded } from '../../facts/replication/resync-guard.ts';
 
 export const syncDelay = 'repl-diskless-sync-delay';
 
-/** The wait gathers further replicas, and protects unguarded ones. */
+/** Whether the delay is pointless now. It exists to gather further replicas, and to protect unguarded ones. */
 export const waitsInVain = (group: GroupFacts, source: NodeFacts): boolean =>
   !Object.hasOwn(group.spec.redis.config, syncDelay) &&
   (awaitsUndoBackup(group, source) || hasAllReplicasWaiting(group, source));

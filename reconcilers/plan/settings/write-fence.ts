@@ -87,8 +87,8 @@ export function dormancyChange(node: NodeFacts, canRefuse: boolean): Effect[] {
 }
 
 /**
- * The controller closed this node as a second primary, and somebody made it a replica before the controller could. It has to
- * accept writes as soon as somebody promotes it, even while the primary is out of the controller's sight.
+ * The controller closed this node as a second primary, and somebody made it a replica before the controller could. It
+ * has to accept writes as soon as somebody promotes it, even while the primary is unreachable.
  */
 export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
   return nodes

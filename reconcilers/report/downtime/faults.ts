@@ -93,7 +93,7 @@ function whyLost({ data, host }: NodeFacts): string {
   return says === 'stopping' || says === 'stoppedCleanly' ? Reason.PrimaryStopped : Reason.PrimaryProcessDead;
 }
 
-/** Replicas know better than a controller that was cut off from the primary, or was not probing when it failed. */
+/** When (ms) the primary was last alive. Replicas know better than a controller that was cut off or not probing. */
 export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
   const { nodes, before, now, wall } = pass;
   const { name, memory } = primary;

@@ -55,7 +55,7 @@ export function withSettling(pass: Reported): Status {
 export const withGroupSettling = (clocks: Clocks, before: Status, status: Status): Status =>
   withDeadlines(clocks, before, status, []);
 
-/** While there is no primary to follow, a standby that answers has done its part. */
+/** While there is no primary to replicate from, a standby that answers has done its part. */
 function isAwaited({ verdict }: Reported, node: NodeFacts): boolean {
   if (node.isDrained && node.name !== verdict.current) return false;
   if (node.data === undefined || node.isLeaving) return true;
