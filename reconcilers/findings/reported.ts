@@ -41,7 +41,7 @@ const vital: readonly (string | undefined)[] = ['PrimaryAvailable', 'UnitsPlaced
 export const severityOf = ({ reason, severity, condition }: Found): Severity =>
   severity ?? traitsOf(reason).severity ?? (vital.includes(condition) ? 'critical' : 'warning');
 
-/** Critical, though the group may well work: open connections outlive a certificate, and a fence matters only in a failure. */
+/** Critical, though the group may work: open connections outlive a certificate, and a fence matters only in a failure. */
 export const isLatent = ({ reason }: Identity): boolean =>
   reason === Reason.CertificateExpiring || reason === Reason.ScriptsBypassFence;
 

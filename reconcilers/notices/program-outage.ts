@@ -12,7 +12,7 @@ import { isAlarming, topicOf } from './troubles.ts';
 /** These have notifications of their own. */
 const announced: readonly string[] = [Reason.RestoreInProgress, Reason.ProgramHung, Reason.StoppedByWatch];
 
-/** Whether it is part of a switchover, a drill or a rollout, in which programs are expected to load, or another alert reports it. */
+/** Whether the outage is expected, as part of a switchover, a drill or a rollout, or another alert reports it. */
 function isAnnounced(outage: Outage, { status, wall }: Context): boolean {
   const { transition, lastTransition, drills, rollouts, notices } = status;
   const switchover = lastTransition && isPlanned(lastTransition) ? lastTransition : undefined;

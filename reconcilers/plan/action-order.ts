@@ -19,7 +19,7 @@ interface Rule {
   readonly is: readonly Trait[];
 }
 
-/** The node's data is preserved, and it has its role. Otherwise a config rewrite, for example, would record the wrong one. */
+/** The node's data is preserved, and it has its role. Otherwise a config rewrite, for example, would record a wrong one. */
 const role: readonly Kind[] = ['preserve', 'repoint'];
 
 /** A drill injects its fault, and a working link is closed, only if all of these actions succeeded. */

@@ -100,8 +100,8 @@ export function admissible(group: GroupFacts, primary: NodeFacts): NodeFacts[] {
 }
 
 /**
- * Admissions and logins around a healthy primary. A standby in sync admits the same nodes as its primary, so that roles can be
- * swapped without a further step, also by hand. No other node admits more, since a replica can resync through it.
+ * Admissions and logins around a healthy primary. A standby in sync admits the same nodes as its primary, so that roles can
+ * be swapped without a further step, also by hand. No other node admits more, since a replica can resync through it.
  */
 export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
   const { nodes } = group;
@@ -154,9 +154,9 @@ export function revokeForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
 type GuardChange = EffectOf<'admitReplicas' | 'setGuard'>;
 
 /**
- * Returns a group to ordinary replication, which needs no controller: it was deleted, or it is paused and its controller stops.
- * Unreachable nodes still log in as their guard users, so they are admitted for good; in a paused group only if they were
- * admitted before. A replica that holds the only copy of some data stays guarded.
+ * Returns a group to ordinary replication, which needs no controller: it was deleted, or it is paused and its
+ * controller stops. Unreachable nodes still log in as their guard users, so they are admitted for good; in a paused
+ * group only if they were admitted before. A replica that holds the only copy of some data stays guarded.
  */
 export function releaseGuard(group: GroupFacts, why: 'paused' | 'deleted'): GuardChange[] {
   const { nodes } = group;

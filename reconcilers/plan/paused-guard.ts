@@ -50,7 +50,7 @@ function login(group: GroupFacts, node: NodeFacts): Effect[] {
   return replica !== undefined || name === group.status.currentPrimary ? set(true) : [];
 }
 
-/** Another node has just started as a primary from a file without the guard. The primary's own old file would make it copy that one. */
+/** Another node has just started as an unguarded primary. The primary's own old file would make it resync from that one. */
 const mayHaveOldFile = ({ nodes, status, now }: GroupFacts, { name }: NodeFacts): boolean =>
   name === status.currentPrimary &&
   nodes.some((other) => other.primary !== undefined && !isGuarded(other) && other.memory.run?.since === now);

@@ -132,8 +132,8 @@ function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {
 }
 
 /**
- * The primary restarted without data that only its replicas have, and none of them may take over, as `refusal` says. Their data
- * is preserved, and then they resync.
+ * The primary restarted without data that only its replicas have, and none of them may take over, as `refusal` says.
+ * Their data is preserved, and then they resync.
  */
 function withoutRescue(group: GroupFacts, primary: NodeFacts, refusal: Finding): Plan {
   // A standby that is shutting down keeps its data, and the primary then waits for its return.

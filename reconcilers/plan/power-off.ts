@@ -55,7 +55,7 @@ export function proofsByFence(
 /** A machine that is on but unreachable for this long (ms) no longer counts as booting. */
 const bootedMs = 60_000;
 
-/** The lease has moved the programs, but a frozen machine would still run them if it resumed. So its fence is tried again. */
+/** The lease has moved the programs, but a frozen machine would still run them if it resumed. So its fence is retried. */
 export function overdueOrders(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   primary: NodeFacts,

@@ -62,7 +62,7 @@ function described(action: Effect): Pick<Repetition, 'kind' | 'node' | 'purpose'
   return { kind, node, purpose: purposeOf(action), ...(kind === 'preserve' ? { step: action.step } : {}) };
 }
 
-/** Counts an action that succeeded. A failure explains why the steps before it are repeated, and has a backoff of its own. */
+/** Counts an action that succeeded. A failure explains why the steps before it are repeated, and has its own backoff. */
 export function noteRepetition(
   memory: Memory,
   action: Effect,

@@ -10,8 +10,8 @@ const shortestWaitMs = 60_000;
 const retryingMs = 450_000;
 
 /**
- * Whether a scheduled job that has failed since `firstAt`, last at `lastAt`, runs again before its next turn. The wait doubles,
- * which gives at most four retries: after about 1, 2, 4 and 8 minutes.
+ * Whether a scheduled job that has failed since `firstAt`, last at `lastAt`, runs again before its next turn. The wait
+ * doubles, which gives at most four retries: after about 1, 2, 4 and 8 minutes.
  */
 export function isRetryDue(firstAt: number, lastAt: number, now: number): boolean {
   const failingMs = lastAt - firstAt;
@@ -25,7 +25,7 @@ export const isBackupRetryOpen = ({ repairs = [] }: Status, lastTime: string, cl
       kind === 'failedBackups' && pastInstantOf(clocks, time) > instantOf(clocks.wall, lastTime),
   );
 
-/** Repeats a scheduled backup that stored nothing. One that was stored is not repeated: its copies would displace older ones. */
+/** Repeats a scheduled backup that stored nothing. A stored one is not repeated: its copies would displace older ones. */
 export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
   const { status, now, wall } = group;
   const due = group.reports.backupDue;
@@ -59,7 +59,7 @@ function couldSaveNow({ data, host }: NodeFacts): boolean {
   return isAllowed && host.freeDiskBytes !== undefined && host.freeDiskBytes >= usedMemoryBytes;
 }
 
-/** The snapshot replaces the node's file. On a standby that is not in sync, that file may be the only copy of some writes. */
+/** The snapshot replaces the node's file. On a standby out of sync, that file may be the only copy of some writes. */
 function isSafeToSave({ now }: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean {
   if (node.name !== primary.name) return node.inSyncWith === primary.name;
   return now - (node.memory.diskFailingSince ?? now) >= switchoverFirstMs;

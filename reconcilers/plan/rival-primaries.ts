@@ -5,8 +5,8 @@ import { assignedPrimary } from '../primary/assigned-primary.ts';
 import { isManaged } from './settings/overrides.ts';
 
 /**
- * While no primary is settled, closes all open primaries but the one that is assigned or most in use. Servers that have never been a
- * group keep their clients.
+ * While no primary is settled, closes all open primaries but the one that is assigned or most in use. Servers that have
+ * never been a group keep their clients.
  */
 export function closeRivals(group: GroupFacts, expected: string | undefined): Effect[] {
   const { nodes, spec, status } = group;

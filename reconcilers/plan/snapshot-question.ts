@@ -11,7 +11,7 @@ import { epochBeforeQuestion, epochOf, isDataAccepted, type Overrides } from '..
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import type { Plan } from './plan.ts';
 
-/** The question on record, as far as it stands. A primary that has restarted may lack the data that the operator preferred. */
+/** The recorded question, if still open. A primary that has restarted may lack the data that the operator preferred. */
 function standingQuestion(group: GroupFacts, primary: string): SnapshotQuestion | undefined {
   const question = group.status.internal?.snapshotQuestion;
   if (question?.primary !== primary) return undefined;

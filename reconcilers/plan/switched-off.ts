@@ -111,12 +111,12 @@ export function switchOnWrongNodes(group: Pick<GroupFacts, 'spec' | 'nodes' | 'n
   });
 }
 
-/** How long (ms) after a drill went wrong its machine is still switched on again: later, a person may have switched it off. */
+/** How long (ms) after a drill failed its machine is still switched on again: later, a person may have switched it off. */
 const afterDrillMs = 3_600_000;
 
 /**
- * The machine that a drill switched off comes back even when nobody can take over. That is likely under a new controller, which
- * has never seen that primary.
+ * The machine that a drill switched off comes back even when nobody can take over. That is likely under a new
+ * controller, which has never seen that primary.
  */
 export function switchOnAfterDrill(
   {

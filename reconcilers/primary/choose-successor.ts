@@ -47,7 +47,7 @@ export function chooseSuccessor(
   return { name: best.name };
 }
 
-/** A drained node takes over only if another node would otherwise open on older data. The drain then moves the primary on. */
+/** A drained node takes over only if another node would otherwise serve older data. The drain then moves the primary on. */
 function drainedRescuers(group: GroupFacts, from: NodeFacts, eligible: readonly NodeFacts[]): NodeFacts[] {
   const others = from.replica === undefined ? eligible : [...eligible, from];
   if (others.length === 0 && !isStale(group, from)) return [];

@@ -1,4 +1,4 @@
-/** A primary that has stopped cleanly has saved its writes, so no standby that lacks any replaces it (docs/design/failover.md). */
+/** A cleanly stopped primary has saved its writes, so no standby that lacks any replaces it (docs/design/failover.md). */
 
 import type { CleanStop } from '../../crd/status/internal-status.ts';
 import type { LastSeen } from '../../crd/status.ts';

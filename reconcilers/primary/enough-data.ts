@@ -87,7 +87,7 @@ function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | unde
     : data;
 }
 
-/** The old primary restarted as a replica. It has the data of its last snapshot, which may be much less than it was seen with. */
+/** The old primary restarted as a replica. It has the data of its last snapshot, which may be much less than it had. */
 function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
   const own = lastSightOf(group.status, node);

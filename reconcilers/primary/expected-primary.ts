@@ -88,8 +88,8 @@ function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undef
 }
 
 /**
- * Whether the target of the recorded transition is primary already. In a planned change, both nodes can be primary only if the
- * target restarted.
+ * Whether the target of the recorded transition is primary already. In a planned change, both nodes can be primary only
+ * if the target restarted.
  */
 function isFulfilled(group: GroupFacts, transition: Transition): boolean {
   const { progress } = group;

@@ -19,8 +19,8 @@ import { askedInstead } from './request.ts';
 import { isStale } from './stale-primary.ts';
 
 /**
- * A failover that is due now. Without `to` it is checked in advance, for FailoverReady. Without `from` as well: no primary is
- * known.
+ * A failover that is due now. Without `to` it is checked in advance, for FailoverReady. Without `from` as well: no
+ * primary is known.
  */
 export interface Failover {
   readonly group: GroupFacts;
@@ -169,7 +169,7 @@ const hostReasons: readonly (Reason | undefined)[] = [
   Reason.CandidateHostSilent,
 ];
 
-/** A recorded switchover has passed all its guards. After that, only those stop it that make it impossible or would cost writes. */
+/** A recorded switchover has passed all its guards. It then stops only if it is impossible or would cost writes. */
 export function whyNotSwitchOver(switchover: Switchover): Finding | undefined {
   const { group, to } = switchover;
   const open = group.status.transition;

@@ -171,7 +171,7 @@ export function troubleSince(group: GroupFacts, primary: NodeFacts, unit: string
   return stuck.find(({ name, next }) => name === unit && next === 'stay')?.since;
 }
 
-/** Restarts did not help: a switchover to a node that is ready for it, once for each program. undefined while there is none. */
+/** Restarts did not help: a switchover to a node that is ready for it, once for each program. undefined if there is none. */
 export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request | undefined {
   const begun = begunRequest(group.status, from, 'programs');
   if (begun !== undefined) return begun;

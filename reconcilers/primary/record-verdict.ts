@@ -44,8 +44,8 @@ function withoutOldWrites(group: GroupFacts, before: Status): GroupFacts {
 }
 
 /**
- * Whether the new primary of the open change is itself replaced before the change is finished: somebody asks for another
- * node, or the new primary dies before the last step, or while its programs are on trial. The open change still belongs in the history.
+ * Whether the new primary of the open change is replaced before that ends: another node is requested, or the new
+ * primary dies before the last step, or while its programs are on trial. The open change still belongs in the history.
  */
 function isOvertaken(
   { status, spec }: Pick<GroupFacts, 'status' | 'spec'>,

@@ -108,7 +108,7 @@ export function requestForDrill(
   return { kind: 'Switchover', to, cause: Reason.Drill };
 }
 
-/** The switchover that the open rollout needs next. Running programs are stopped only while their successors wait, loaded. */
+/** The switchover that the open rollout needs next. Running programs stop only while their successors wait, loaded. */
 export function requestForRollout(group: GroupFacts, current: NodeFacts): Request | undefined {
   const cause = Reason.Rollout;
   // The old programs may have stopped already, so a recorded switchover continues even if the rollout has ended.

@@ -91,7 +91,7 @@ function isLeftBehind(group: GroupFacts, view: ServerView, primary: PrimaryView)
   return open?.kind === 'Failover' && view.replicationId === old && primary.previousReplicationId === old;
 }
 
-/** How long (ms) the choice of primary waits for a comparison. After that an estimate chooses, and the comparison goes on. */
+/** How long (ms) the choice of primary waits for a comparison. Then an estimate chooses, and the comparison goes on. */
 const comparisonWaitMs = 2_000;
 /** How long (s) it waits for a standby that was in sync: if the primary evidently has less than before, or only may have. */
 const standbyWaitSeconds = { lacksWrites: 90, unknown: 15, whole: 0 } as const;

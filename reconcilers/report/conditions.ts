@@ -204,7 +204,7 @@ export function conditionsOf(group: GroupFacts, verdict: PrimaryVerdict, plan: P
   const types = viewTypes.filter((type) => views[type].applies?.(group) ?? true);
   const found = findingList(pass, ['Ready', ...types]);
   const states = new Map(types.map((type) => [type, stateOf(views[type], ownOf(found, type), pass)]));
-  // The `pause` of 0.2.0 waits until this condition is no longer True, so a paused group shows it only if there is a problem.
+  // The `pause` of 0.2.0 waits until this condition is no longer True, so a paused group shows it only for a problem.
   if (group.spec.paused && states.get('ResyncGuarded')?.status === 'True') states.delete('ResyncGuarded');
   const all = [['Ready', ready(found, states)] as const, ...states, ['Paused', paused(group)] as const];
   return {

@@ -91,7 +91,7 @@ const otherAgent: Check<Place> = ({ node: { name, data } }) => {
   return { reason: Reason.OtherFailoverAgent, message };
 };
 
-/** A standby with a failing disk takes over only if no other has as much data, and might refuse writes then (redis.conf: stop-writes-on-bgsave-error). */
+/** A standby with a failing disk takes over only if it has the most data, and stop-writes-on-bgsave-error may block it. */
 const failingDisk: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
   if (data?.diskFailing !== true) return failedRewrite(group.spec, node);

@@ -14,8 +14,8 @@ import { type Finding, Reason } from '../reasons.ts';
 import type { Change } from '../transition/change.ts';
 
 /**
- * The record of heartbeats after this pass: which of them work, and what was done about programs that hung or failed. What the plan
- * does about them is counted before it is done.
+ * The record of heartbeats after this pass: which of them work, and what was done about programs that hung or failed.
+ * What the plan does about them is counted before it is done.
  */
 export function hungOnRecord(
   group: GroupFacts,

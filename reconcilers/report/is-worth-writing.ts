@@ -53,7 +53,7 @@ function sameFindings({ findings: before = [] }: Status, { findings: after = [] 
 const deathMs = 300;
 /** When (ms) to probe again if a status write was postponed. */
 export const momentaryLookMs = 1_000;
-/** A standby that is out of sync for less than this (ms) is not reported. Otherwise status would show it gone and back at once. */
+/** A standby that is out of sync for less than this (ms) is not reported. Otherwise status would flap. */
 const hiccupMs = 3_000;
 
 /** Whether the new state may be over in a moment. It is written to status only when it lasts. */

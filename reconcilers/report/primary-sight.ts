@@ -34,7 +34,7 @@ function withSyncedOffset(seen: LastSeen, before: Sight | undefined, isSynced: b
   return syncedOffset === undefined ? seen : { ...seen, syncedOffset };
 }
 
-/** The status that a controller leaves on exit: with the primary's last position, if there have been writes since it was recorded. */
+/** The status that a controller leaves on exit: with the primary's last position, if writes followed the recorded one. */
 export function statusAtExit(status: Status, memory: Memory): Status | undefined {
   const { currentPrimary = '', primaryLastSeen: known } = status;
   const seen = memory.nodes[currentPrimary]?.lastSeen;
@@ -50,9 +50,9 @@ const shortestMs = 1_000;
 const longestMs = 3_600_000;
 
 /**
- * Whether the position is worth a write of its own. While no replica has the primary's newest data, it is written after 1, 2,
- * 4, 8 s and so on, with pauses of at most an hour. Each pause is as long as the replicas had been away at the last write, so
- * no memory is needed.
+ * Whether the position is worth its own write. While no replica has the primary's newest data, it is written after 1,
+ * 2, 4, 8 s and so on, at most an hour apart. Each gap equals the replicas' absence at the last write, so no memory is
+ * needed.
  */
 export function isSightDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];

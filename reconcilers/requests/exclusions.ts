@@ -18,7 +18,7 @@ interface Work {
   readonly isRunning: (status: Status, clocks: Clocks) => boolean;
 }
 
-/** A password change that stalls for this long (ms) no longer holds up other work: its command or a node may be gone for good. */
+/** A password change that stalls this long (ms) stops blocking other work: its command or a node may be gone for good. */
 const stalledMs = 60_000;
 
 function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status, clocks: Clocks): boolean {
@@ -31,7 +31,7 @@ function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status,
 const hasTask = ({ tasks = [] }: Status, wanted: string): boolean =>
   tasks.some(({ kind, endTime }) => kind === wanted && endTime === undefined);
 
-/** Everything that can be running. A message names the first that applies, so work comes before the change that it causes. */
+/** Everything that can run. A message names the first that applies, so work comes before the change that it causes. */
 export const works = {
   restore: {
     name: 'A restore',
@@ -100,7 +100,7 @@ function row(...cells: Cells): Record<keyof typeof works, Cell> {
 
 const [go, ends, wait, no] = ['starts', 'ends', 'waits', 'refused'] as const;
 
-/** What happens to each row while a column is running. A failover has no row: nothing may delay it. See docs/design/requests.md. */
+/** What happens to each row while a column runs. A failover has no row: nothing may delay it (docs/design/requests.md). */
 // biome-ignore format: a table
 export const exclusions = {
   //                      restore drill rollout change password grace backup dismiss check

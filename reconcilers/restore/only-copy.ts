@@ -32,7 +32,7 @@ const upToOf = (probe: UpTo): UpTo =>
     Object.entries(probe).filter(([name, value]) => name in upToSchema.shape && value !== undefined),
   ) as UpTo;
 
-/** Whether the node answers with the data. Restored data is trusted only in its process: any disk may hold the replaced data. */
+/** Whether the node serves the data. Restored data is trusted only in its process: any disk may hold the replaced data. */
 export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
   const { data } = nodeOf(group, copy.node);
   if (data === undefined) return false;

@@ -73,8 +73,8 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
 }
 
 /**
- * The next actions for a sidelined node that still has writes which the backup may lack. undefined: it has none, they are in a
- * snapshot, or none can be taken.
+ * The next actions for a sidelined node that still has writes which the backup may lack. undefined: it has none, they
+ * are in a snapshot, or none can be taken.
  */
 function snapshotOf(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   const { status } = group;

@@ -71,7 +71,7 @@ function cancelled({ overrides, spec }: GroupFacts, { request }: Restore): Resto
   return spec.paused ? failed('The group was paused meanwhile.') : undefined;
 }
 
-/** Until the current data is saved, a restore can simply end: the ordinary plan carries on with the primary, or replaces it. */
+/** Until the current data is saved, a restore can simply end: the ordinary plan keeps the primary, or replaces it. */
 const abortable =
   (step: Step): Step =>
   (group, restore) => {
@@ -128,7 +128,7 @@ const prepare: Step = (group, asked) => {
       ...(hasPrimary && ahead !== undefined && { ahead }),
       bytes,
       backup: backup.id,
-      // A supplying command of an earlier release backs up the current data only in SaveCurrent, so the load comes after that.
+      // A supplying command of an earlier release backs up the current data only in SaveCurrent, so the load follows.
       step: hasPrimary && ahead === undefined ? 'StopPrograms' : 'Load',
     },
   };

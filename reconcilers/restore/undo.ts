@@ -1,7 +1,7 @@
 /** Which restore was the last to begin. `restore --undo` refers to that one. */
 import type { RestoreResult, Restores } from '../../crd/requests/restore-request.ts';
 
-/** Not a request that was refused at once or named no known backup, nor an undo that ended in Prepare: that may be repeated. */
+/** Excludes a request refused at once or naming no known backup, and an undo that ended in Prepare: that may be repeated. */
 const wasBegun = ({ primary, backup, failure }: RestoreResult): boolean =>
   primary !== undefined && backup !== undefined && !(failure?.kind === 'Refused' && failure.inStore === true);
 

@@ -68,8 +68,8 @@ export const isSameChange = (one: TransitionRecord, other: TransitionRecord | un
   one.epoch === other?.epoch && one.completionTime === other.completionTime;
 
 /**
- * The changes of primary that were completed between two records of status, the latest last. One record may complete several:
- * a change of primary, and a later loss on its new primary.
+ * The changes of primary that were completed between two records of status, the latest last. One record may complete
+ * several: a change of primary, and a later loss on its new primary.
  */
 export function freshChanges(
   before: Status,

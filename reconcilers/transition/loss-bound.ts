@@ -58,7 +58,7 @@ const wasIdle = (probe: LastSeen | undefined, { memory: { run } }: NodeFacts, cl
   run?.written !== undefined &&
   run.written.at <= pastInstantOf(clocks, probe.time);
 
-/** Adds the time after the change began, if the old primary may still have run then: it accepted writes until its end was proved. */
+/** Adds the time after the change began, if the old primary may have run on: it accepted writes until its end was proved. */
 export function unreplicatedInAll(
   group: GroupFacts,
   open: Transition,

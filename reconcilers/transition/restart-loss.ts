@@ -120,8 +120,8 @@ function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Tran
 }
 
 /**
- * The loss when the recorded primary restarted with older data and no other node has the rest. `dropped`: a failover to a node
- * that still had the rest, but copied the older data before it could be promoted.
+ * The loss when the recorded primary restarted with older data and no other node has the rest. `dropped`: a failover to
+ * a node that still had the rest, but copied the older data before it could be promoted.
  */
 export function lossByRestart(
   group: GroupFacts,

@@ -85,7 +85,7 @@ function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, w
     .filter((name) => isMovedFor(name) || (failures?.[name]?.at ?? 0) > startedAt - retriedWithinMs);
 }
 
-/** The group's units that a host can keep running, without those that an operator keeps stopped or that were failing already. */
+/** The group's units that a host can keep running, without those that are held or were failing already. */
 function runnable(group: Wanted, units: readonly UnitView[]): UnitView[] {
   const wanted = new Set(unitsToRun(group));
   for (const name of alreadyFailing(group)) wanted.delete(name);

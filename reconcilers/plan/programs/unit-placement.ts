@@ -32,7 +32,7 @@ export function stopElsewhere(
   });
 }
 
-/** Stops units that run on several nodes at once, so that each runs on one only. Done even while the primary is undecided. */
+/** Stops units that run on several nodes at once, so that each runs only once. Done even while the primary is undecided. */
 export function stopDuplicates(nodes: readonly NodeFacts[], keep: string): Effect[] {
   const taken = new Set(nodes.find(({ name }) => name === keep)?.activeUnits ?? []);
   return othersThan(nodes, { name: keep }).flatMap(({ name, activeUnits = [] }) => {
@@ -96,7 +96,7 @@ export function startBeside(
   return { actions, blocked: { ...(loop ?? doNotStay(node, held, starts?.refusal)), retryInMs } };
 }
 
-/** A host may refuse a whole start because of one unit. So programs that the primary has moved for start last, by themselves. */
+/** A host may refuse a whole start because of one unit. So programs that the primary has moved for start last, alone. */
 function inBatches({ status: { hungUnits = [] } }: GroupFacts, units: readonly string[]): string[][] {
   const isSuspect = (unit: string): boolean => hungUnits.some(({ name, moved }) => name === unit && moved);
   return [units.filter((unit) => !isSuspect(unit)), units.filter(isSuspect)].filter(

@@ -109,7 +109,7 @@ export function restoredSettings(
   return settings;
 }
 
-/** What replaces an earlier value that would take Redis from its clients, or open a second primary. undefined: ours stays. */
+/** What replaces an earlier value that would take Redis from clients, or open a second primary. undefined: ours stays. */
 function harmless(group: GroupFacts, node: NodeFacts, name: string, earlier: string): string | undefined {
   const { primary, replica } = node;
   if (name === ignoresDiskErrors && replica?.diskFailing === true) return undefined;

@@ -61,7 +61,7 @@ export function isUnsettled({ memory }: NodeFacts, now: number): boolean {
   return passingSetAt !== undefined && now - passingSetAt < lastingMs;
 }
 
-/** Writes config files that were not written: another process died before, or the server could not. Skips those in the plan. */
+/** Writes config files that were not written: another process died, or the server could not. Skips those in the plan. */
 export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Effect[] {
   const { nodes, now, status } = group;
   const written = planned.flatMap((action) => (writes(action) && 'node' in action ? [action.node] : []));

@@ -140,7 +140,7 @@ function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number
   return setting === fenceSetting || accepted?.wanted !== wanted || accepted.shown !== shown;
 }
 
-/** Whether the setting may soon change back: a stalled standby makes its primary accept writes alone, and may recover soon. */
+/** Whether the setting may soon change back: a stalled standby makes its primary accept writes alone, and may recover. */
 function isPassing(primary: NodeFacts, settings: Readonly<Record<string, string>>, now: number): boolean {
   if (Object.keys(settings).some((name) => name !== fenceSetting)) return false;
   return settings[fenceSetting] === fenceValues.off || isUnsettled(primary, now);

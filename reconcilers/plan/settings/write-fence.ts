@@ -36,7 +36,7 @@ export function wantedAlone(node: NodeFacts, primary: NodeFacts, canRefuse: bool
   return canRefuse && shouldRefuseAlone(node, node.primary) ? fenceValues.fenced : fenceValues.off;
 }
 
-/** Whether a failover could use the primary's write fence. One whose replica is about to stop accepts writes alone before that. */
+/** Whether a failover could use the primary's write fence. One whose replica is about to stop accepts writes alone first. */
 export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
   if (losesReplicaToResync({ nodes, spec }, primary)) return false;
   const away = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
@@ -63,8 +63,8 @@ export function canLiftWait({ nodes }: Group, node: NodeFacts): boolean {
 }
 
 /**
- * Whether the action could open a primary that is cut off together with this controller. Under BestEffort, the next
- * leader would promote beside it, and no watchdog would close it again. A write to the store shows that this side still leads.
+ * Whether the action could open a primary that is cut off together with this controller. Under BestEffort, the next leader
+ * would promote beside it, and no watchdog would close it again. A write to the store shows that this side still leads.
  */
 export function isRiskyLift(group: GroupFacts, action: Action): boolean {
   if (!opensToWrites(action) || group.spec.failover.fencing !== 'BestEffort') return false;
@@ -74,8 +74,8 @@ export function isRiskyLift(group: GroupFacts, action: Action): boolean {
 }
 
 /**
- * An awake fence refuses writes as soon as the standby's link closes, before the controller can lift it. So it is dormant for
- * as long as the primary's watchdog can wake it.
+ * An awake fence refuses writes as soon as the standby's link closes, before the controller can lift it. So it is
+ * dormant for as long as the primary's watchdog can wake it.
  */
 export function dormancyChange(node: NodeFacts, canRefuse: boolean): Effect[] {
   const { name, primary } = node;

@@ -116,7 +116,7 @@ export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
 export const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
   status.heartbeats?.some(({ name }) => name === unit) === true;
 
-/** Whether this probe found a new process of a program with a heartbeat. `systemctl restart` often fits between two probes. */
+/** Whether this probe found a new process of a program with a heartbeat. `systemctl restart` can fit between two probes. */
 function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
   const writer = pass.before.heartbeats?.find(({ name }) => name === unit)?.writer;
   const run = primary.memory.unitRuns?.[unit];

@@ -1,4 +1,4 @@
-/** Whether a group that is not at rest should settle by itself, and by when. Argo CD has no timer, so the deadlines are kept here. */
+/** Whether an unsettled group should settle by itself, and by when. Argo CD has no timer, so the deadlines are kept here. */
 import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { Settling } from '../../../crd/status/settling-status.ts';
 import type { Status } from '../../../crd/status.ts';
