@@ -30,7 +30,7 @@ export const rolloutAnnotation = 'understudy.dev/rollout';
 export const restoreAnnotation = 'understudy.dev/restore';
 /** `"sha256:<hash> <time>"`: every node is to accept this password too, before the secret changes. */
 export const newPasswordAnnotation = 'understudy.dev/new-password';
-/** `"<time>"`: the change of the password that began then ends now; the former one is no longer accepted. */
+/** `"<time>"`: ends the password rotation that began then, so the previous password is no longer accepted. */
 export const endFormerAnnotation = 'understudy.dev/end-former-password';
 /** `"off"`: in Kubernetes, the group gets no Services, and existing ones are deleted. */
 export const servicesAnnotation = 'understudy.dev/services';

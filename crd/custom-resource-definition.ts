@@ -54,7 +54,7 @@ function structural(node: Node, path: readonly string[]): Node {
   if (isRecord(additionalProperties) && Object.keys(additionalProperties).length > 0) {
     result.additionalProperties = structural(additionalProperties, path);
   }
-  // Only the controller writes status. Tracking an owner for each of its fields would cost the server a fifth of every write.
+  // Only the controller writes status. Tracking an owner for each field would cost the server a fifth of every write.
   if (path.join('.') === 'status') result['x-kubernetes-map-type'] = 'atomic';
   const key = listKeys[path.join('.')];
   if (key !== undefined && result.type === 'array') {
@@ -63,7 +63,7 @@ function structural(node: Node, path: readonly string[]): Node {
   return result;
 }
 
-/** Adds a field's former name: the server drops fields that the CRD lacks, and an older controller writes that name. */
+/** Adds a field's old name: the server drops fields that the CRD lacks, and an older controller writes that name. */
 function withFormerName(name: string, field: Node): [string, Node][] {
   const former = formerNames.get(name);
   if (former === undefined) return [[name, field]];

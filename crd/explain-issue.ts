@@ -20,10 +20,10 @@ interface Subject {
   readonly document: unknown;
 }
 
-/** More than any field of the spec takes. No message shows what comes later, so that needs no masking. */
+/** Longer than any valid value in the spec. Messages cut off the rest, so that needs no masking. */
 export const maskedCharacters = 4_200;
 
-/** How the names of secrets end, also in the settings of other programs. */
+/** The suffixes of names that hold a secret, also in the settings of other programs. */
 const secretWord = /(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|community|auth|key|_kg)/.source;
 const secretName = new RegExp(`${secretWord}(?![a-z])`, 'i');
 const namedSecret = new RegExp(`(${secretWord}["']? ?[:=] ?)(?!\\[redacted\\]).+`, 'is');
@@ -169,7 +169,7 @@ function noneOfUnion(issue: z.core.$ZodIssueInvalidUnion, subject: Subject): Exp
   };
 }
 
-/** Puts one finding of zod into words. Each unknown field gets its own explanation, since each has its own line. */
+/** Turns one zod issue into messages. Each unknown field gets its own, since each has its own line. */
 export function explainIssue(issue: z.core.$ZodIssue, subject: Subject): readonly Explanation[] {
   switch (issue.code) {
     case 'invalid_type':

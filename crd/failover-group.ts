@@ -30,7 +30,7 @@ const metadataSchema = z.strictObject({
   selfLink: z.string().optional(),
 });
 
-/** The whole resource, as it stands in a file or comes from the Kubernetes API. */
+/** The whole resource, as it is written in a file or comes from the Kubernetes API. */
 export const failoverGroupSchema = z.strictObject({
   apiVersion: z.literal(apiVersion).describe('Version of the schema of this object.'),
   kind: z.literal(kind).describe('Kind of this object.'),

@@ -56,7 +56,7 @@ export const host = checkText(
       : undefined,
 ).meta({ example: '10.92.3.27' });
 
-/** Not z.int(): after a finding of its own, zod would skip the checks over several fields. */
+/** Not z.int(): when that fails, zod skips the cross-field checks. */
 const wholeNumber = checkAcross(z.number(), (value) =>
   typeof value === 'number' && !Number.isSafeInteger(value)
     ? [{ path: [], message: `must be a whole number, but is ${value}` }]
@@ -71,7 +71,7 @@ export const absolutePath = z
   // biome-ignore lint/suspicious/noControlCharactersInRegex: refusing them is the point
   .regex(/^\/[^\x00-\x1f\x7f]*$/, 'must be an absolute path, beginning with /');
 
-/** A path that can be said to a host (controller/adapters/hosts/ssh/script-words.ts). */
+/** A path that is safe as an argument of the node script. */
 export const plainPath = z
   .string()
   .max(4096)
@@ -106,7 +106,7 @@ export const plainLineOrInteger = {
 const daySeconds = 86_400;
 /** Whole seconds. */
 export const wholeSeconds = wholeNumber.min(0).max(30 * daySeconds);
-/** Of status. */
+/** A timestamp in status. */
 export const utcTime = z.string().describe('Timestamp (RFC 3339, UTC)');
 
 /** Seconds, fractions allowed: for the waits that a person tunes below a second. */

@@ -1,6 +1,6 @@
 /**
- * Fields of status that were renamed, by their former names. Status is stored under both: the version before this one
- * reads the former names after a roll-back, and an older CRD drops the new ones. `--json` prints both, too.
+ * Fields of status that were renamed, by their old names. Status is stored under both: the version before this one
+ * reads the old names after a roll-back, and an older CRD drops the new ones. `--json` prints both, too.
  */
 const renames = {
   handledPrimary: 'lastRequestedPrimary',
@@ -20,12 +20,12 @@ type WithFormerNames<Value> = Value extends readonly (infer Item)[]
     ? { [Name in keyof Value as Name | FormerName<Name>]: WithFormerNames<Value[Name]> }
     : Value;
 
-/** The former name of a field, if it has one. */
+/** The old name of a field, if it has one. */
 export const formerNames: ReadonlyMap<string, string> = new Map(
   Object.entries(renamed).map(([former, name]) => [name, former]),
 );
 
-/** A copy of stored status with the present names only. If it has former names, they count: an older version writes only those. */
+/** A copy of stored status with the current names only. Old names take precedence: an older version writes only those. */
 export function withoutFormerNames(stored: unknown): unknown {
   const hasFormer = Object.hasOwn(Object(stored), 'handledPrimary');
   return mapNames(stored, (name) => (hasFormer && formerNames.has(name) ? [] : [renamed[name] ?? name]));

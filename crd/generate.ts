@@ -10,7 +10,7 @@ type Generated = readonly [file: string, text: string];
 const inRepository = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const notice = (source: string): string => `Generated from ${source} by \`npm run generate\`. Do not edit.`;
 
-/** Where the generated CRD lies, beside this file. */
+/** The path of the generated CRD, beside this file. */
 export const crdFile = inRepository('crd/failovergroups.understudy.dev.yaml');
 
 /** A second copy for kustomize, which reads no files outside its own folder. */
@@ -27,7 +27,7 @@ const read = (path: string): string => readFileSync(inRepository(`deploy/kuberne
 const chartValues = 'deploy/helm/understudy/values.yaml';
 const copy = (path: string): string => `# ${notice(`deploy/kubernetes/${path}`)}\n${read(path)}`;
 
-/** What the chart renders. Its templates can read neither values.yaml nor files outside it, and Flux drops symbolic links. */
+/** The chart's inputs. Its templates can read neither values.yaml nor files outside it, and Flux drops symbolic links. */
 function chartManifests(crd: string): Generated[] {
   const { resources }: { resources: string[] } = parse(read('base/kustomization.yaml'));
   const apart = ['failovergroups.understudy.dev.yaml', 'user-roles.yaml', 'deployment.yaml'];

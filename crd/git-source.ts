@@ -20,7 +20,7 @@ const revision = z.object({
   blob: z.string().describe("Git's ID of that file's content"),
 });
 
-/** The fields of the spec that commands edit. */
+/** The fields of the spec that CLI commands edit. */
 const editable = z.strictObject({
   primary: z.string().describe('spec.primary, as switchover has set it'),
   paused: z.boolean().describe('spec.paused, as pause or resume has set it'),
@@ -60,7 +60,7 @@ export function gitOriginOf({ metadata }: Group): Origin | undefined {
   );
 }
 
-/** The values that commands have set against Git. Of a group that Git has not taken over yet, only a pause counts. */
+/** The values with which CLI commands override Git. For a group that Git does not manage yet, only a pause counts. */
 export function commandEdits(live: Group, origin: Origin | undefined): Partial<Editable> {
   const { primary, paused } = live.spec;
   const committed = origin?.committed ?? { primary, paused: false };

@@ -1,4 +1,4 @@
-/* Recognizes secrets by their form, whichever field they are in. Each pattern captures the text before a secret, then the secret. */
+/** Recognizes secrets by their form, in any field. Each pattern captures the text before a secret, then the secret. */
 
 export const redacted = '[redacted]';
 
@@ -42,7 +42,7 @@ const replaced = (text: string, patterns: readonly RegExp[]): string =>
 /** Most texts have none of these, and need no further search. */
 const suspect = /[@=]|:\/|\.(?:com|sh)\/|-----|\d:[A-Z]|xox|sec_|tk_|gh._|eyJ/;
 
-/** A text without the secrets that their form gives away. Masking it again changes nothing. */
+/** Redacts the secrets that are recognizable by their form. Idempotent. */
 export const maskText = (text: string): string => (suspect.test(text) ? replaced(text, inText) : text);
 
 /** The same for one whole value. Apply it before the value is cut, split or quoted. */
@@ -58,7 +58,7 @@ export const secretsIn = (value: string): string[] =>
 export const isDistinctive = (secret: string): boolean =>
   secret.length >= 16 || (secret.length >= 6 && !/^(?:[A-Za-z ._-]+|[\d.:]+)$/.test(secret));
 
-/** Changes every string in a JSON value; `field` names the field or list that holds it. Unchanged parts keep their identity. */
+/** Maps each string in a JSON value; `field` names the field or list that holds it. Unchanged parts keep their identity. */
 export function mapStrings<T>(value: T, change: (text: string, field: string) => string, field = ''): T {
   if (typeof value === 'string') return change(value, field) as T;
   if (typeof value !== 'object' || value === null) return value;

@@ -85,7 +85,7 @@ const failingSinkSchema = z
   })
   .describe('A sink whose deliveries fail');
 
-/** The messages that are under way, and what is needed to send each once. */
+/** The pending notifications, and the state that is needed to send each only once. */
 export const noticesSchema = z
   .strictObject({
     last: z.int().min(0).describe('ID of the newest notification'),

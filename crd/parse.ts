@@ -16,7 +16,7 @@ import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
 export { formatProblem };
 
 export type ParsedGroup =
-  /** `warnings`: likely mistakes. A release has accepted them, so they refuse nothing. */
+  /** `warnings`: likely mistakes. An earlier release accepted them, so they do not make the group invalid. */
   | { readonly ok: true; readonly group: FailoverGroup; readonly warnings?: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
@@ -47,14 +47,14 @@ function check(document: unknown): Checked {
   return { ok: false, explanations: apt.flatMap((issue) => explainIssue(issue, subject)) };
 }
 
-/** The address belongs to the group like a program: under the same epoch, lease and proofs. It comes first. */
+/** Adds the virtual IP as the first unit, so that it is under the same epoch, lease and proofs as the programs. */
 function withAddressUnit(group: FailoverGroup): FailoverGroup {
   const { address, units } = group.spec;
   if (address === undefined) return group;
   return { ...group, spec: { ...group.spec, units: [{ name: addressUnit(address) }, ...units] } };
 }
 
-/** `kubectl get -o yaml` prints the status, too, with the former names of its fields. */
+/** `kubectl get -o yaml` prints the status, too, with the old names of its fields. */
 function withCurrentStatus(document: unknown): unknown {
   const status = valueAt(document, 'status');
   return status === undefined ? document : { ...(document as object), status: withoutFormerNames(status) };

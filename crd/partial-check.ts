@@ -29,7 +29,7 @@ export const checkText = (schema: z.ZodString, why: (text: string) => string | u
     return message === undefined ? [] : [{ path: [], message }];
   });
 
-/** The entries whose key an earlier one has, with the index of the first. undefined is no key. */
+/** The entries with a duplicate key, each with the index of the first occurrence. Undefined keys are ignored. */
 export const repeats = <Key>(keys: readonly Key[]): { key: Key; index: number; first: number }[] =>
   keys
     .map((key, index) => ({ key, index, first: keys.indexOf(key) }))

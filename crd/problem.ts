@@ -42,7 +42,7 @@ const brief = (problem: Problem): Problem => ({
   ),
 });
 
-/** Top to bottom, as a person goes through the file, and with only a part of any long text that they quote. */
+/** Sorts problems by their position in the file, and truncates any long text that they quote. */
 export function sortProblems(problems: readonly Problem[]): readonly Problem[] {
   return problems
     .map(brief)

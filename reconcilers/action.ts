@@ -10,23 +10,23 @@ export interface ProvedStopped {
 }
 
 /**
- * The orders that a host carries out for its node as a whole, each with its verb in deploy/understudy-node. An effect that has
- * the name of an order is sent to the host as that order.
+ * The node-wide commands that a host runs, each with its verb in deploy/understudy-node. An effect with one of these names
+ * is sent to the host as that command.
  */
 export const hostOrders = {
   /** Stops Redis's own unit so that it stays down; done only when it is proved gone. */
   stopRedis: 'stop-redis',
-  /** Begins to stop the Redis of a replaced primary in order, even if it works on its own machine. */
+  /** Begins a clean stop of a replaced primary's Redis, even if that still responds locally. */
   stopReplaced: 'stop-replaced',
   /** Starts Redis's own unit again; done when it runs. */
   startRedis: 'start-redis',
   /** Disconnects the clients of a primary at maxclients over the waker's connection, unless it accepts writes by then. */
   makeRoom: 'make-room',
-  /** Tells the host of a replaced primary that its Redis must accept no write after a start. Redis may be down. */
+  /** Records on a replaced primary's host that its Redis must start closed to writes. Redis may be down. */
   assignStandby: 'assign-standby',
-  /** Lets a Redis stop that waits there until another node is primary. */
+  /** Releases a shutdown of Redis that is being delayed until another node is primary. */
   allowStop: 'allow-stop',
-  /** Holds the clients' address ready, for the moment when Redis there becomes the primary. */
+  /** Prepares the host to take the virtual IP as soon as its Redis becomes the primary. */
   expectAddress: 'expect-address',
 } as const;
 
@@ -55,7 +55,7 @@ export type Effect =
       readonly kind: 'handOver';
       readonly from: string;
       readonly to: string;
-      /** The old primary's replication id at the last look. Another one means that its Redis has restarted. */
+      /** The old primary's replication ID at the last probe. Another one means that its Redis has restarted. */
       readonly history?: string;
       /** The new primary's `errorReplies` that a full resync has made up for. */
       readonly knownErrorReplies?: number;
@@ -75,9 +75,9 @@ export type Effect =
       readonly node: string;
       /** Promote the node even while it syncs: it is about to copy a worse data set and still has the better one. */
       readonly evenWhileSyncing: boolean;
-      /** The old primary did not answer. If the candidate hears it now, it is alive, and the candidate is not promoted. */
+      /** The old primary was unreachable. If the candidate hears it now, it is alive, and the candidate is not promoted. */
       readonly onlyIfPrimaryUnreachable?: boolean;
-      /** The data that the node is promoted for. With another history, or with less of this one, it is not promoted. */
+      /** The position that the node was chosen for. With another replication ID or a lower offset, it is not promoted. */
       readonly expectedData?: Omit<History, 'loaded'>;
       /** The replica's `errorReplies` at the last probe. With more, it has rejected a write since, and is not promoted. */
       readonly knownErrorReplies?: number;
@@ -88,20 +88,20 @@ export type Effect =
       readonly to: string;
       /** The node was a primary: its paused writers are released and its clients disconnected. */
       readonly wasPrimary: boolean;
-      /** The node's offset at the last look, in a history that is not the one of `to`. If it has more data now, it is not repointed. */
+      /** Its last probed offset, under a replication ID other than `to`'s. With more data now, it is not repointed. */
       readonly expectedOffset?: number;
       /** The node refuses writes, but its offset may have grown by the PINGs that it sends to its own replicas. */
       readonly closed?: boolean;
       /**
-       * Set when this happens before `to` is promoted, so that the silent old primary cannot get its replica back. If the
-       * replica hears the old primary now, that one is alive, and nothing is done.
+       * Set when this happens before `to` is promoted, so that the unreachable old primary cannot get its replica back. If
+       * the replica hears the old primary now, that one is alive, and nothing is done.
        */
       readonly beforePromotion?: boolean;
       /** `to` is down. The resync guard keeps the node from copying it when it is back. */
       readonly whileDown?: boolean;
-      /** The node's changes and saves at the last look. While those stay, only expiry has moved its offset. */
+      /** The node's changes and saves at the last probe. While those stay, only expiry has moved its offset. */
       readonly expectedChanges?: Changes;
-      /** The node's writes were paused to copy its data. A paused replica accepts no data from its primary (seen on Redis 7.0). */
+      /** Its writes were paused for a snapshot. A paused replica accepts no data from its primary (seen on Redis 7.0). */
       readonly unpauseFirst?: boolean;
       /** The node has replica-read-only no: as a replica it would accept writes, and drop them with its next resync. */
       readonly makeReadOnly?: boolean;
@@ -121,7 +121,7 @@ export type Effect =
       readonly kind: 'resyncReplica';
       readonly node: string;
       readonly to: string;
-      /** The history of both. If either has another one by now, nothing is done. */
+      /** The replication ID of both. If either has another one by now, nothing is done. */
       readonly replicationId: string;
     }
   | {
@@ -131,11 +131,11 @@ export type Effect =
       readonly proofs: readonly ProvedStopped[];
     }
   | { readonly kind: 'stopUnits'; readonly node: string; readonly units: readonly string[] }
-  /** The node is about to become the primary, and its host takes the clients' address then. */
+  /** The node is about to become the primary, and its host takes the virtual IP then. */
   | { readonly kind: 'expectAddress'; readonly node: string }
   /**
-   * Moves the clients' address after a handover: the new primary has it before the old one loses it, and whoever came back to the
-   * old one meanwhile is disconnected again.
+   * Moves the virtual IP after a handover. The new primary gets it before the old one loses it, and clients that reconnected
+   * to the old one meanwhile are disconnected again.
    */
   | {
       readonly kind: 'moveAddress';
@@ -145,11 +145,11 @@ export type Effect =
     }
   /** Starts units on a standby behind shut gates: their programs load, and wait there. */
   | { readonly kind: 'warmUp'; readonly node: string; readonly units: readonly string[] }
-  /** Stops units that do not wait at their gates, and starts them there no more before their turn. */
+  /** Stops warm units that ignore their gates. They are not started on the node again until it is primary. */
   | { readonly kind: 'shutOut'; readonly node: string; readonly units: readonly string[] }
-  /** Begins checks on a standby: units that try whether the group's programs could run there. */
+  /** Begins checks on a standby: units that test whether the group's programs could run there. */
   | { readonly kind: 'rehearse'; readonly node: string; readonly units: readonly string[] }
-  /** Begins to stop units and does not wait until they have ended: nothing else depends on that. */
+  /** Begins to stop units and does not wait until they have stopped: nothing else depends on that. */
   | { readonly kind: 'beginStop'; readonly node: string; readonly units: readonly string[] }
   | {
       readonly kind: 'fence';
@@ -159,7 +159,7 @@ export type Effect =
     }
   /** Ends a stuck CLIENT PAUSE or FAILOVER on the primary. */
   | { readonly kind: 'resumeWrites'; readonly node: string; readonly heldBy: 'pause' | 'failover' }
-  /** Ends a script that keeps Redis from answering (SCRIPT KILL); refused when it has written something. */
+  /** Kills a script that blocks Redis (SCRIPT KILL); refused when it has written something. */
   | { readonly kind: 'endScript'; readonly node: string }
   /** Begins a snapshot (BGSAVE) on a node whose last one failed. */
   | { readonly kind: 'saveSnapshot'; readonly node: string }
@@ -168,15 +168,15 @@ export type Effect =
   | { readonly kind: 'makeRoom'; readonly node: string }
   | { readonly kind: 'assignStandby'; readonly node: string }
   | { readonly kind: 'stopReplaced'; readonly node: string }
-  /** Redis is about to stop there, and waits for another primary: it need not wait any more. */
+  /** Releases a shutdown of Redis that is being delayed until another node is primary. */
   | { readonly kind: 'allowStop'; readonly node: string }
-  /** Of a drill: ends units without warning (SIGKILL). */
+  /** For a drill: kills units without warning (SIGKILL). */
   | { readonly kind: 'kill'; readonly node: string; readonly units: readonly string[] }
-  /** Of a drill: has its fence switch the node off. The controller has to find that out. */
+  /** For a drill: powers the node off through its fence. The controller has to detect the failure by itself. */
   | { readonly kind: 'cutPower'; readonly node: string }
   /** Asks its fence whether the node is off already; nothing is switched. */
   | { readonly kind: 'askWhetherOff'; readonly node: string }
-  /** Has its fence switch the node on again. */
+  /** Powers the node on again through its fence. */
   | {
       readonly kind: 'switchOn';
       readonly node: string;
@@ -186,15 +186,15 @@ export type Effect =
   /** Writes the role into the node's config file. Comes last, since it blocks the server for an fsync. */
   | { readonly kind: 'persistRole'; readonly node: string }
   /**
-   * One step towards a copy of the node's data. Every step also makes the node refuse writes. hold: nothing else. save: Redis
-   * begins to write its snapshot. copy: the host begins to copy that file. pull: for a node without a host, the controller
-   * begins to fetch the data through the Redis port.
+   * One step towards a preserved snapshot of the node's data. Every step also makes the node refuse writes. hold: nothing
+   * else. save: Redis begins to write its snapshot. copy: the host begins to copy that file. pull: for a node without a
+   * host, the controller begins to fetch the data through the Redis port.
    */
   | {
       readonly kind: 'preserve';
       readonly node: string;
       readonly step: 'hold' | 'save' | 'copy' | 'pull';
-      /** The data of the node when it was looked at. */
+      /** The node's position at the last probe. */
       readonly data: { readonly runId: string; readonly replicationId: string; readonly offset: number };
       /** Only for `copy` and `pull`, and only if the disk is short. */
       readonly prune?: Pruning;
@@ -203,7 +203,7 @@ export type Effect =
       readonly kind: 'applyConfig';
       readonly node: string;
       readonly settings: Readonly<Record<string, string>>;
-      /** Also the login that it uses as a replica: masterauth and masteruser, which no plan ever shows. */
+      /** Also set its replication credentials, masterauth and masteruser. No plan contains their values. */
       readonly replicationLogin: boolean;
       /** The setting may change again in a moment: the config file is written once it has lasted. */
       readonly mayPass?: boolean;
@@ -242,7 +242,7 @@ export type Effect =
     }
   /** Makes clients authenticate again at the end of the rotation that began at this time. */
   | { readonly kind: 'disconnectClients'; readonly node: string; readonly rotation: string }
-  /** accept: the node accepts the group's password beside the previous one. retire: only the group's. No action holds a password. */
+  /** accept: the group's password and the previous one both work. retire: only the group's. No action holds a password. */
   | { readonly kind: 'rotatePassword'; readonly node: string; readonly stage: 'accept' | 'retire' };
 
 export type Action = Recording | Effect;
@@ -255,9 +255,9 @@ export type Outcome =
   | {
       readonly kind: 'done';
       readonly detail?: Readonly<Record<string, string | number>>;
-      /** The history of the primary that the action has promoted. */
+      /** The replication position of the primary that the action has promoted. */
       readonly promoted?: History;
-      /** Of a power-off. true: it found the machine on and switched it off. false: it was off already. Absent: the fence cannot tell. */
+      /** For a power-off. true: the fence switched the machine off. false: it was off already. Absent: unknown. */
       readonly switchedOff?: boolean;
     }
   | {

@@ -2,7 +2,7 @@
 export const backoffMs = (failures: number, firstMs: number, maxMs: number): number =>
   Math.min(firstMs * 2 ** (failures - 1), maxMs);
 
-/** Attempts in a row that did not last, and when the latest was made (ms). */
+/** The number of consecutive attempts without lasting success, and the time (ms) of the latest. */
 export interface Attempts {
   readonly count: number;
   readonly at: number;

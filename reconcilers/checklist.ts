@@ -17,7 +17,7 @@ export function firstAmong<Input>(inputs: readonly Input[], check: Check<Input>)
   return undefined;
 }
 
-/** A finding as it is reported, and beside it when to look again. */
+/** Splits a finding into the part that is reported and the delay until the next check. */
 export function blockedBy({ retryInMs, ...blocked }: Finding): {
   readonly blocked: Finding;
   readonly retryInMs?: number;

@@ -9,7 +9,7 @@ export function withFields<T extends object>(record: T, changes: NoInfer<Changes
   return changed as T;
 }
 
-/** Gives `fresh` the values of `before` whose fields it lacks. Like `{ ...before, ...fresh }`, but faster if those are few. */
+/** Gives `fresh` the values of `before` that it lacks. Like `{ ...before, ...fresh }`, but faster if those are few. */
 export function filledFrom<T extends object>(before: T, fresh: T): T {
   for (const name in before) if (before[name] !== undefined && !(name in fresh)) fresh[name] = before[name];
   return fresh;

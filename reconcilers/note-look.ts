@@ -46,7 +46,7 @@ import { writeBlockNow } from './primary/blocked-writes.ts';
 import { lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
 
-/** Updates memory after one look: since when each state has lasted, and how each node was last seen. */
+/** Updates memory after one probe: since when each state has lasted, and how each node was last seen. */
 export function noteLook(probed: GroupFacts): Memory {
   const group = withProbedLedger(probed);
   const { memory, nodes } = group;
@@ -60,7 +60,7 @@ export function noteLook(probed: GroupFacts): Memory {
   };
 }
 
-/** What is kept of each program's signs of life. Absent in a group without heartbeats. */
+/** Updates the memory of each program's heartbeats. Absent in a group without heartbeats. */
 function heartbeatsNow(
   { spec, reports, memory, absences, nodes: all }: GroupFacts,
   primary: string | undefined,
@@ -86,7 +86,7 @@ function heartbeatsNow(
   return noted.length === 0 ? {} : { heartbeats: Object.fromEntries(noted) };
 }
 
-/** A program's silence does not grow while the controller is absent: the program may have been paused with it. */
+/** A heartbeat does not age while the controller is not running: the program may have been paused with it. */
 function withoutAbsence(
   known: HeartbeatMemory,
   readAt: number,
@@ -96,7 +96,7 @@ function withoutAbsence(
   return unwatchedMs === 0 ? known : { ...known, movedAt: known.movedAt + unwatchedMs };
 }
 
-/** Every field of a node's memory that a look changes. */
+/** Every field of a node's memory that a probe changes. */
 function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefined): NodeMemory {
   const { now, begunAt, nodes } = group;
   const { memory: before, host, data } = node;
@@ -189,7 +189,7 @@ function restartingAt({ memory, redis, host }: NodeFacts, now: number): number |
   return redis.state === 'refused' && host.state === 'silent' ? now : memory.restartingAt;
 }
 
-/** Kept while an answer about the node's data counts: what if it comes back without? */
+/** Stays true while accept-data-of names the node, to detect that it comes back empty. */
 function hadKeys({ overrides }: GroupFacts, { name, data, memory: { hadKeys: before } }: NodeFacts) {
   if (data === undefined) return before;
   return data.keys > 0 || (before === true && overrides.acceptDataOf?.node === name);
@@ -211,8 +211,8 @@ function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: numb
 }
 
 /**
- * It goes on loading while nobody reaches its port: systemd counts it as starting until it is done. If it crashes while it
- * loads and starts again, clients have waited since the first start.
+ * An unreachable Redis counts as loading while its unit is starting, which lasts until the load is done. If it crashes while
+ * it loads and starts again, clients have waited since the first start.
  */
 function loadingSince({ memory, redis, host }: NodeFacts, begunAt: number): number | undefined {
   const isStarting = host.state === 'answers' && host.redisUnit?.state === 'starting';
@@ -226,7 +226,7 @@ function loadingSince({ memory, redis, host }: NodeFacts, begunAt: number): numb
 /** Redis says BUSY once a script has run for this long (ms; redis.conf: busy-reply-threshold). */
 const busyAfterMs = 5_000;
 
-/** That nobody reached its port before says nothing of how long the script has run. */
+/** When the blocking script began. Redis may have been unreachable for longer, which says nothing about the script. */
 function busySince({ memory, redis }: NodeFacts, begunAt: number): number | undefined {
   if (redis.state !== 'busy') return undefined;
   return memory.busySince ?? Math.max(memory.redisDownSince ?? begunAt, begunAt - busyAfterMs);
@@ -237,7 +237,7 @@ function toldOfWorkAt({ memory, redis, data }: NodeFacts, begunAt: number): numb
   return data === undefined ? memory.toldOfWorkAt : undefined;
 }
 
-/** Silence counts from the last answer. A long pause between two looks does not count as silence. */
+/** Redis counts as unreachable from its last reply, but a long pause between two probes is left out. */
 function downSince({ memory: { redisHeardAt }, redis, redisAt }: NodeFacts, begunAt: number): number {
   // Only the controller's own delay makes a probe last over 2.5 s, and its login may have reached Redis meanwhile.
   const askedAt = Math.max(begunAt, (redisAt ?? begunAt) - 2_500);
@@ -268,8 +268,8 @@ function programsNow(group: GroupFacts, node: NodeFacts): ProgramMemory {
 }
 
 /**
- * Programs that end with their machine have not failed, however often it is rebooted or loses power. And the backoff of a
- * former primary must not delay the programs when they return, perhaps with a fix.
+ * Programs that stop with their machine have not failed, however often it is rebooted or loses power. And the backoff of a
+ * previous primary must not delay the programs when they return, perhaps with a fix.
  */
 function unitStartsNow(
   { memory, isLeaving, replica }: NodeFacts,
@@ -297,7 +297,7 @@ function heardNow({ memory, replica }: NodeFacts, begunAt: number): NodeMemory['
   return { of: addressOf(replica), at: begunAt - replica.lastIoSeconds * 1000 };
 }
 
-/** Redis may show a setting in another form than it was set. The first value that it shows counts as the one that was set. */
+/** Redis may show a setting in another form than it was set. The first value shown counts as the one that was set. */
 function shown(
   accepted: NodeMemory['acceptedConfig'],
   config: Readonly<Record<string, string>>,

@@ -26,7 +26,7 @@ const invalidSetting = 'InvalidSetting';
 /** The same for a snapshot that is still being written. */
 const saveBusy = 'SaveBusy';
 
-/** Takes the outcome of one executed action into memory. */
+/** Updates memory with the outcome of one executed action. */
 export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, deed: Deed): Memory {
   const { endedAt } = deed;
   if (action.kind === 'record') {
@@ -52,14 +52,14 @@ function notePromotion(memory: Memory, action: Effect, outcome: Outcome): Memory
   return { ...memory, ledger: withPromotion(memory.ledger ?? [], node, outcome.promoted) };
 }
 
-/** Takes into memory what an action may have done, whatever its outcome will be. */
+/** Records in memory what an action may have done, whatever its outcome will be. */
 export function noteSent(memory: Memory, action: Action): Memory {
   if (action.kind === 'record' && action.opens === true) return { ...memory, isChangeInDoubt: true };
   if (isPowerOff(action)) return noteOrderSent(memory, action.node);
   return opensToWrites(action) ? maybeOpened(memory, action.node) : memory;
 }
 
-/** A setting was sent that may let the node accept writes alone. Until the next look, it no longer counts as refusing them. */
+/** A setting was sent that may let the node accept writes alone. Assume that it does, until the next probe. */
 function maybeOpened(memory: Memory, node: string): Memory {
   const { lastSeen } = nodeMemory(memory, node);
   if (lastSeen === undefined) return memory;
@@ -237,8 +237,8 @@ const nextStart = (before: Attempts | undefined, now: number, withinMs: number):
 });
 
 /**
- * Notes a newer epoch that another controller has claimed at the node, even if that controller is gone. Without hosts nothing
- * else shows it.
+ * Notes a newer epoch that another controller has claimed at the node, even if that controller is gone. Without hosts
+ * nothing else shows it.
  */
 function noteNewerEpoch(memory: Memory, action: Effect, outcome: Outcome): Memory {
   if (outcome.kind !== 'refused' || outcome.newerEpoch === undefined) return memory;

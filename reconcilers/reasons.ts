@@ -13,7 +13,7 @@ interface Traits {
   readonly title?: string;
   /** Of its findings, unless the check sets one. */
   readonly severity?: Severity;
-  /** Its findings advise commands. safe: they end the finding and lose no write. judgement: a person must decide or diagnose. */
+  /** Its findings advise commands. safe: they resolve it and lose no write. judgement: a person must decide or diagnose. */
   readonly advice?: 'safe' | 'judgement';
   /** It follows from a node's configuration alone, parts of which the controller reads only now and then. */
   readonly configFault?: true;
@@ -24,8 +24,8 @@ interface Traits {
   /** This check of `doctor` knows more about that fault. It replaces the group's finding, and takes its reason. */
   readonly sameFault?: Reason;
   /**
-   * What ends it, for `status.settling`. start, data: work that ends by itself, as slowly as a start or a copy of the data.
-   * person: waiting does not help. Any other fault is found out by its deadline.
+   * What resolves it, for `status.settling`. start, data: it resolves itself, in the time of a start or of a data transfer.
+   * person: waiting does not help. Any other fault counts as stuck only after its deadline.
    */
   readonly waitsFor?: 'start' | 'data' | 'person';
   /** What `setup` does about this obstacle. Default: it stops. */
@@ -53,11 +53,11 @@ export interface Finding extends Advice {
   readonly asksForData?: boolean;
   /** The node whose data the operator is asked to give up without a snapshot. */
   readonly uncopied?: string;
-  /** When (ms) to look again, where the mere passing of time may change it. */
+  /** The delay (ms) until the next check, if time alone may change the finding. */
   readonly retryInMs?: number;
 }
 
-/** What `status.conditions` tells, in this order. A new one also needs its view in report/conditions.ts. */
+/** The types of `status.conditions`, in this order. A new one also needs its view in report/conditions.ts. */
 export type ConditionType =
   | 'Ready'
   | 'PrimaryAvailable'

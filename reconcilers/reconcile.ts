@@ -46,7 +46,7 @@ export interface Decision {
   /** Status as it should read now. */
   readonly status: Status;
   readonly memory: Memory;
-  /** When (ms) to look again though nothing reports a change; undefined: at the usual probe. */
+  /** The delay (ms) until the next probe, even if nothing reports a change. undefined: the usual interval. */
   readonly lookAgainInMs?: number;
 }
 
@@ -143,7 +143,7 @@ function decision(
 }
 
 /**
- * Whether the record names the same primary before and after this pass, and no change of primary. Then lifting its write fence
+ * Whether status names the same primary before and after this pass, and no change of primary. Then lifting its write fence
  * need not wait for the store: only the record of a change makes another controller rely on that fence.
  */
 const hasStablePrimary = ({ status: before, memory }: Situation, after: Status): boolean =>
@@ -154,7 +154,7 @@ const hasStablePrimary = ({ status: before, memory }: Situation, after: Status):
 
 /**
  * Replaces `reconcile` for one pass when another process began the open change: it only gives that change a newer epoch, and
- * decides nothing from this look. undefined when there is no such change.
+ * decides nothing from this probe. undefined when there is no such change.
  */
 export function takeOver(situation: Situation): Decision | undefined {
   if (situation.status.transition === undefined) return undefined;
@@ -187,7 +187,7 @@ function recording(before: Status, status: Status): Action {
   return { kind: 'record', status, ...(opens ? { opens } : {}) };
 }
 
-/** Another process began this change, and its new node is already primary. From now on this process tracks the remaining steps. */
+/** Another process began this change, and its new node is already primary. This process now tracks the remaining steps. */
 function followed(
   { status, memory, now }: Pick<GroupFacts, 'status' | 'memory' | 'now'>,
   verdict: PrimaryVerdict,

@@ -154,7 +154,7 @@ const sidelinedSchema = z
   })
   .describe('One node');
 
-/** What a restore leaves to the ordinary plan. It may outlast the restore. */
+/** The state that a restore leaves for the normal planner. It may outlast the restore. */
 export const restoreBookkeeping = {
   sidelined: z
     .array(sidelinedSchema)

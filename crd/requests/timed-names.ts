@@ -1,21 +1,21 @@
-/** A name that an operator's word is about, such as a unit that is held. */
+/** The subject of an operator's request, such as a held unit or a drained node. */
 export interface TimedName {
   readonly name: string;
-  /** Until then (RFC 3339); absent: until it is taken back. */
+  /** When the request expires (RFC 3339). Absent: it lasts until it is withdrawn. */
   readonly until?: string;
 }
 
 interface ParsedNames {
   readonly names: readonly TimedName[];
-  /** What is wrong with the others, a sentence each. */
+  /** One message for each invalid entry. */
   readonly problems: readonly string[];
 }
 
 const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/;
 
 /**
- * Reads names, separated by commas, each with a time if it has an end: `a until 2026-12-24T18:00:00Z, b`. One mistake does not
- * drop the others, and a name whose time cannot be read counts until it is taken back.
+ * Parses comma-separated names, each with an optional expiry: `a until 2026-12-24T18:00:00Z, b`. One invalid entry does not
+ * drop the others, and a name with an invalid time counts until it is withdrawn.
  */
 function parseTimedNames(value: string, isName: RegExp, complaint: string): ParsedNames {
   const names: TimedName[] = [];
@@ -40,7 +40,7 @@ export function parseHolds(value: string): ParsedNames {
   return parseTimedNames(value, /\.(service|timer)$/, complaint);
 }
 
-/** Reads the value of `understudy.dev/drain`: nodes that an operator wants to switch off, each until a time if it has one. */
+/** Reads the value of `understudy.dev/drain`: nodes that an operator wants to switch off, each with an optional expiry. */
 export function parseDrains(value: string): ParsedNames {
   const complaint = 'must list nodes, such as "ct100, ct101 until 2026-12-24T18:00:00Z"';
   return parseTimedNames(value, /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, complaint);

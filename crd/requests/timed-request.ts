@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** A request for work that begins soon after its time, or never. */
+/** A request that expires unless the work begins soon after it was made. */
 export interface TimedRequest {
   /** Identifies the request in status. */
   readonly request: string;

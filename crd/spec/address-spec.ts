@@ -4,7 +4,7 @@ import { checkText } from '../partial-check.ts';
 const isNetworkAddress = (text: string): boolean =>
   [z.cidrv4(), z.cidrv6()].some((format) => format.safeParse(text).success);
 
-/** An address that leads to no single machine in a network. */
+/** Why the address cannot be a virtual IP: it is a loopback, multicast or network address. undefined: it can. */
 function strayReason(text: string): string | undefined {
   const [ip = '', length] = text.split('/');
   if (/^(0\.|127\.|::1?$)/.test(ip)) return 'leads to the machine itself';
@@ -31,7 +31,7 @@ const networkAddress = checkText(
   },
 );
 
-/** An address that only the primary's host has. */
+/** The virtual IP, which only the primary's host has. */
 export const addressSpec = z.strictObject({
   ip: networkAddress
     .describe('The virtual IP in CIDR notation. With /32 (IPv6: /128), no route is added.')
@@ -51,13 +51,13 @@ export const addressSpec = z.strictObject({
 
 export type AddressSpec = z.infer<typeof addressSpec>;
 
-/** All addresses of the group, without the lengths of their networks. */
+/** All virtual IPs of the group, without their prefix lengths. */
 export const ipsOf = (address: AddressSpec | undefined): string[] =>
   address === undefined ? [] : [address.ip, ...(address.also ?? [])].map((ip) => ip.replace(/\/.*/, ''));
 
 const prefix = 'understudy-address-';
 
-/** The unit that holds the address on a host. It belongs to the group like a program. */
+/** The unit that holds the virtual IP on a host. It belongs to the group like a program. */
 export const addressUnit = ({ ip }: Pick<AddressSpec, 'ip'>): string =>
   `${prefix}${ip.slice(0, ip.indexOf('/')).toLowerCase()}.service`;
 

@@ -77,7 +77,7 @@ export const drillsStatus = z
   .describe('Drills: deliberate failures and switchovers');
 
 export type Drills = z.infer<typeof drillsStatus>;
-/** One that is under way. */
+/** A drill in progress. */
 export type Drill = NonNullable<Drills['open']>;
-/** One that is over. */
+/** A finished drill. */
 export type DrillRecord = NonNullable<Drills['last']>;

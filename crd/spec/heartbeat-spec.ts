@@ -66,7 +66,7 @@ const fields = z.strictObject({
     .describe("Time allowed from the program's start to its first heartbeat."),
 });
 
-/** How a program shows that it works, and does not only run. */
+/** A program's liveness check, which shows that its process is not hung. */
 export const heartbeatSpec = checkAcross(fields, (value) =>
   isRecord(value) ? exactlyOneFaults(value, sources) : [],
 ).meta({ 'x-kubernetes-validations': [exactlyOneRule(sources)] });

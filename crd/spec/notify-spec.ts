@@ -12,12 +12,12 @@ import {
 } from '../partial-check.ts';
 import { secretSource } from './secret-source.ts';
 
-/** What a message is about. */
+/** The kinds of notification. */
 export const noticeKinds = ['PrimaryChanged', 'ProtectionLost', 'ProgramTrouble', 'ActionNeeded'] as const;
 
 const urlFrom = (what: string) => secretSource.describe(`Source of the URL: ${what}`);
 
-/** Where another server speaks the same protocol: a region of its own, or one in your network. */
+/** The base URL of a sink's API, which can be changed to a regional or self-hosted server. */
 const service = (url: string) =>
   z
     .string()
@@ -91,11 +91,11 @@ const webhooks = {
 /** The names that a statement may use; what each stands for is in docs/monitoring.md. */
 const statementNames = ['unit', 'node', 'role', 'epoch', 'group'] as const;
 
-/** What PostgreSQL takes for text or a comment, or else a `$name`. */
+/** Matches an SQL comment, a quoted string or identifier, or else a `$name`. */
 const sqlPart =
   /--[^\n]*|\/\*[\s\S]*?\*\/|\$(\w*)\$[\s\S]*?\$\1\$|\b[eE]'(?:\\[\s\S]|''|[^'\\])*'|"[^"]*"|'(?:''|[^'])*'|\$([A-Za-z_]\w*)/g;
 
-/** Gives each `$name` of an SQL text another text; what is within quotes or a comment stays. */
+/** Replaces each `$name` in an SQL statement, except inside quotes and comments. */
 export const replaceNames = (statement: string, by: (name: string) => string): string =>
   statement.replace(sqlPart, (found, _tag: unknown, name?: string) =>
     name === undefined ? found : by(name),
@@ -170,7 +170,7 @@ const others = {
 const presets = { ...webhooks, ...others };
 export type SinkKind = keyof typeof presets;
 export const sinkKinds = Object.keys(presets) as readonly SinkKind[];
-/** These get no messages, so nothing can be chosen for them. */
+/** These sinks get no notifications, so `on`, `afterSeconds` and `remind` do not apply to them. */
 export const wordless: readonly SinkKind[] = ['postgres', 'ping'];
 
 const kinds = z.array(z.enum(noticeKinds)).min(1).max(noticeKinds.length).optional();
@@ -216,7 +216,7 @@ function faults(value: unknown): readonly Fault[] {
     : [];
 }
 
-/** Where one part of the news about a group goes. */
+/** One destination for a group's notifications. */
 export const sinkSpec = checkAcross(fields, faults).meta({
   'x-kubernetes-validations': [exactlyOneRule(sinkKinds)],
 });
@@ -228,7 +228,7 @@ export type NoticeKind = (typeof noticeKinds)[number];
 export const sinkNames = (sinks: readonly SinkSpec[]): readonly string[] =>
   sinks.map((sink) => sink.name ?? kindOf(sink));
 
-/** Messages wait for a sink by its name. So two must not share one, nor may a name depend on the place in the list. */
+/** Notifications are queued by sink name. So names must be unique, and must not depend on the position in the list. */
 export function sinkFaults(sinks: readonly unknown[]): readonly Fault[] {
   const names = sinks.map(
     (sink) => valueAt(sink, 'name') ?? sinkKinds.find((kind) => valueAt(sink, kind) !== undefined),
@@ -246,6 +246,6 @@ export function sinkFaults(sinks: readonly unknown[]): readonly Fault[] {
 export const kindOf = (sink: SinkSpec): SinkKind =>
   sinkKinds.find((kind) => sink[kind] !== undefined) ?? 'webhook';
 
-/** Which messages a sink wants. */
+/** The kinds of notification that a sink subscribes to. */
 export const wantedKinds = ({ on, true: unquoted }: SinkSpec): readonly NoticeKind[] =>
   on ?? unquoted ?? noticeKinds;

@@ -3,14 +3,14 @@ import { z } from 'zod';
 import { attempt } from '../attempt.ts';
 import { checkText, type Fault, valueAt } from '../partial-check.ts';
 
-/** When something is done by itself. */
+/** A cron schedule. */
 export interface Schedule {
   /** Five fields, as in a crontab. */
   readonly schedule: string;
   readonly timeZone: string;
 }
 
-/** null: never. undefined: the library refuses it. */
+/** The first run of a cron expression. null: it never runs. undefined: parsing fails. */
 function firstRun(words: string, timeZone = 'UTC'): Date | null | undefined {
   return attempt(() => new Cron(words, { mode: '5-part', timezone: timeZone }).nextRun(new Date(0)));
 }
@@ -89,13 +89,13 @@ const ambiguousZones = (spec: unknown): readonly Fault[] =>
     return { path: ['spec', ...section, 'timeZone'], message };
   });
 
-/** The times of a valid spec that do not mean what they seem to. */
+/** Warnings for schedules and time zones that are valid, but probably do not mean what was intended. */
 export const misleadingTimes = (spec: unknown): readonly Fault[] => [
   ...datedSchedules(spec),
   ...ambiguousZones(spec),
 ];
 
-/** The last time that it was due, the time before that, and the next one (ms). */
+/** A schedule's latest due time, the one before that, and the next one (ms). */
 export interface Due {
   readonly at: number;
   readonly before: number;
@@ -105,7 +105,7 @@ export interface Due {
 /** undefined: it has never been due, or never will be again. */
 export function dueAt({ schedule, timeZone }: Schedule, now: number): Due | undefined {
   const cron = new Cron(schedule, { mode: '5-part', timezone: timeZone });
-  // The library leaves out the moment itself.
+  // The library excludes the given time itself, hence the extra millisecond.
   const [at, before] = cron.previousRuns(2, new Date(now + 1));
   const next = cron.nextRun(new Date(now));
   if (at === undefined || before === undefined || next === null) return undefined;

@@ -5,7 +5,7 @@ import type { Path } from '../problem.ts';
 export interface SchemaField {
   readonly description?: string;
   readonly example?: unknown;
-  /** Names that may stand inside, when it is a map with fixed fields. */
+  /** The names of its fields, if it is a map with fixed fields. */
   readonly names: readonly string[];
   /** The names that a person would write; the others are Kubernetes's own. */
   readonly namesToShow: readonly string[];
@@ -50,7 +50,7 @@ function exampleOf(schema: Schema): unknown {
 function namesOf(schema: Schema): Pick<SchemaField, 'names' | 'namesToShow'> {
   if (!(schema instanceof z.ZodObject)) return { names: [], namesToShow: [] };
   const names = Object.keys(schema.shape);
-  // Nobody writes true for a name: kubectl makes it of on (notify-spec.ts).
+  // Hide the field `true`. It exists only because kubectl reads an unquoted `on` as true (notify-spec.ts).
   const described = names.filter(
     (name) => name !== 'true' && metaOf(schema.shape[name], 'description') !== undefined,
   );
@@ -70,7 +70,7 @@ export function schemaFieldAt(root: Schema, path: Path): SchemaField | undefined
   };
 }
 
-/** No name of a field, and no word that stands for a number or a choice, is as long. */
+/** Longer than any field name, quoted number or enum value. */
 const longestWord = 1_024;
 
 /** The longest text that a field may take. */
@@ -80,7 +80,7 @@ function roomOf(schema: Schema | undefined): number {
   return inner instanceof z.ZodUnion ? Math.max(...inner.options.map(roomOf)) : longestWord;
 }
 
-/** Cuts each text that its field refuses anyway down to one character too many, so that no other check sees all of it. */
+/** Truncates each overlong string to its limit plus one character. It still fails, but no other check sees all of it. */
 export function withinBounds(value: unknown, schema: Schema | undefined): unknown {
   if (schema instanceof z.ZodUnknown) return value;
   if (typeof value === 'string') return value.slice(0, roomOf(schema) + 1);

@@ -31,7 +31,7 @@ const fields = z.strictObject({
     .describe('Name of an environment variable of the controller.'),
 });
 
-/** Where a secret comes from. The value itself never stands in the resource. */
+/** Where a secret comes from. The value itself is never in the resource. */
 export const secretSource = checkAcross(fields, (value) =>
   isRecord(value) ? exactlyOneFaults(value, kinds, listed) : [],
 ).meta({
@@ -41,7 +41,7 @@ export const secretSource = checkAcross(fields, (value) =>
 
 export type SecretSource = z.infer<typeof secretSource>;
 
-/** Every secret source below a value, by field. Such fields are named `…From`, so a new one is found without a change here. */
+/** Every secret source below a value, by field. Such fields are named `…From`, so a new one is found automatically. */
 export function secretSourcesIn(
   value: unknown,
   field = 'spec',

@@ -102,7 +102,7 @@ function sshFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] {
   return [{ path: ['ssh'], message }];
 }
 
-/** An address that a node has anyway leads to that node for ever. */
+/** The virtual IP must differ from each node's own address, which never moves. Every node needs ssh to receive it. */
 function addressFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] {
   const ip = valueAt(spec, 'address', 'ip');
   if (typeof ip !== 'string') return [];

@@ -49,7 +49,7 @@ const dayMs = 24 * 60 * minuteMs;
 const sinceMidnightMs = (time: string): number =>
   (Number(time.slice(0, 2)) * 60 + Number(time.slice(3))) * minuteMs;
 
-/** How long (ms) until the window is open, on a clock that is never changed. `local` is that clock's reading, as if in UTC. */
+/** How long (ms) until the window is open, on a clock that never shifts. `local` is that clock's reading, as if in UTC. */
 function waitMs({ days = [...weekdays], from, to }: Window, local: number): number {
   const [opens, closes] = [sinceMidnightMs(from), sinceMidnightMs(to)];
   // Yesterday's window may reach over midnight.

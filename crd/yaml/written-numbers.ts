@@ -5,7 +5,7 @@ import { isRecord, listAt, valueAt } from '../partial-check.ts';
 import type { Path } from '../problem.ts';
 import { isQuantity, plainParameters, valuePattern } from '../spec/fence-agent-rules.ts';
 
-/** The places in a group of the agents' parameters that are names, and were read as numbers. */
+/** The paths of the fence agent parameters that are names, but were parsed as numbers. */
 export function numbersForNames(group: unknown): Path[] {
   return listAt(group, 'spec', 'nodes').flatMap((_node, index) => {
     const path = ['spec', 'nodes', index, 'fence', 'agent', 'parameters'];
@@ -18,7 +18,7 @@ export function numbersForNames(group: unknown): Path[] {
   });
 }
 
-/** Puts the text of those numbers into `group`, where it differs, and returns their places. Spoils the document's numbers. */
+/** Restores those numbers in `group` to their source text, where it differs, and returns their paths. Mutates `document`. */
 export function restoreWrittenNumbers(group: unknown, document: Document.Parsed, root: Path): Path[] {
   const paths = numbersForNames(group);
   if (paths.length === 0) return [];

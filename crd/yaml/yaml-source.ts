@@ -31,7 +31,7 @@ interface YamlFault extends Position {
 /** One YAML document. `locate` finds the place of a path in the text. */
 interface YamlSource {
   readonly value: unknown;
-  /** The places where `value` has a text as it is written, and YAML has a number. */
+  /** The paths where YAML parses a number, but `value` has the source text instead. */
   readonly unquoted: readonly Path[];
   /** The place of a field's name or list entry. If it is missing: the place of its nearest existing parent. */
   locate(path: Path): Position;

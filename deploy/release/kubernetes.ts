@@ -21,7 +21,7 @@ export function installManifest({ out, image }: Build): string {
   return file;
 }
 
-/** The controller's chart has its released name. By the same rule, the Redis chart would get the npm package's. */
+/** The controller's chart keeps its released file name. The Redis chart's suffix avoids a clash with the npm tarball. */
 export function helmCharts(build: Build): string[] {
   return [
     chartArchive('understudy', 'understudy', build),

@@ -56,7 +56,7 @@ function filesOf(name: string, build: (typeof builders)[string]): string[] {
   } catch (error) {
     if (!(error instanceof NotBuilt)) throw error;
     console.error(`${name} not built: ${error.message}`);
-    // It was asked for by name.
+    // Fail only if the artifact was requested with --only.
     if (options.only !== undefined) process.exitCode = 1;
     return [];
   }

@@ -2,7 +2,7 @@ import type { Remedy } from '../../crd/finding-status.ts';
 import type { Advice } from '../reasons.ts';
 import { commandLine } from './shell-word.ts';
 
-/** The place of a command that needs no node. No node can have this name. */
+/** `Remedy.on` for a command that is not run on a node. No node can have this name. */
 export const theController = 'the controller';
 
 export const runOn = (on: string, ...args: string[]): Remedy => ({ on, args });

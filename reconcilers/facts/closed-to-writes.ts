@@ -10,8 +10,8 @@ export const awakeFence = { 'min-replicas-max-lag': String(maxLagSeconds) } as c
 export const fenceSetting = 'min-replicas-to-write';
 
 /**
- * The values of the write fence (docs/design/fencing.md#write-fencing). A closed primary requires more replicas than any
- * node has, so it refuses all writes. The value says who closed it. The node script has the same table (deploy/node/start/fence.sh).
+ * The write fence's values (docs/design/fencing.md#write-fencing). A closed primary requires more replicas than any node
+ * has, so it refuses all writes. The value says who closed it. deploy/node/start/fence.sh has the same table.
  */
 export const fenceValues = {
   off: '0',

@@ -28,7 +28,7 @@ export function lacksOnly(status: Report, reasons: readonly string[]): boolean {
   );
 }
 
-/** A group that asks for a lease is not meant to live without its watchdog. */
+/** The reasons that matter only if a whole machine is lost. A missing watchdog is not excused if the spec requires one. */
 const ofLostMachine = (spec: Policy): readonly string[] => [
   ...(leaseSecondsOf(spec) > 0 && spec.failover.fencing === 'Required' ? [] : [Reason.FencingMissing]),
   Reason.ControllerBesidePrimary,
@@ -36,8 +36,8 @@ const ofLostMachine = (spec: Policy): readonly string[] => [
 ];
 
 /**
- * FailoverReady, for whatever waits for it. A group that needs no such proof may be set up to survive only a crash of Redis,
- * and would wait forever.
+ * FailoverReady, as a precondition for other work. A group without `needsStopProof` may be set up to survive only a crash of
+ * Redis. It would wait forever, so `ofLostMachine` is ignored for it.
  */
 export const isStandbyReady = (spec: Policy, status: Report): boolean =>
   isTrue(status, 'FailoverReady') || (!needsStopProof(spec) && lacksOnly(status, ofLostMachine(spec)));

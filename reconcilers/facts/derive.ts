@@ -24,7 +24,7 @@ import { hears, isIdle, isInSync } from './replication/replication-link.ts';
 import { serverOf } from './replication/server-abilities.ts';
 import { isCurrentOverride, type Situation } from './situation.ts';
 
-/** A node that no look reached. */
+/** A node that no probe reached. */
 const unseen = (name: string): NodeObservation => ({
   name,
   redis: { state: 'silent' },
@@ -87,17 +87,17 @@ function whyIdle({ spec, isUnattended }: Situation): string | undefined {
   return spec.paused ? 'the group is paused' : undefined;
 }
 
-/** The same look with another record. Only the facts that depend on the record are derived again. */
+/** The same observation with another status. Only the facts that depend on status are derived again. */
 export function withStatus(group: GroupFacts, status: Status): GroupFacts {
   return status === group.status ? group : recalled({ ...group, status });
 }
 
-/** The same look with another memory. */
+/** The same observation with another memory. */
 export function withMemory(group: GroupFacts, memory: Memory): GroupFacts {
   return memory === group.memory ? group : recalled({ ...group, memory });
 }
 
-/** The facts of a node by its name. One that the spec does not name any more answers nothing. */
+/** The facts of a node by its name. A node that is no longer in the spec counts as unreachable. */
 export function nodeOf(group: GroupFacts, name: string): NodeFacts {
   return (
     group.nodes.find((node) => node.name === name) ??
@@ -110,7 +110,7 @@ interface Surroundings extends Pick<GroupFacts, 'spec' | 'drained'> {
   readonly comparisons?: Observation['comparisons'];
 }
 
-/** The facts that follow from the look alone. */
+/** The facts that follow from the probe alone. */
 function looked(
   {
     name,
@@ -177,7 +177,7 @@ function looked(
   };
 }
 
-/** The unit of a Redis that something else runs says nothing about that Redis. */
+/** Drops the state of Redis's unit if Redis runs outside that unit, since it then says nothing about Redis. */
 function withoutIdleUnit(
   node: NodeFacts,
   { status, memory }: Pick<Situation, 'status' | 'memory'>,
@@ -218,7 +218,7 @@ export function nodeAt({ of }: Pick<ReplicaView, 'of'>, { nodes }: FailoverGroup
   return nodes.find(({ redis }) => redis.host === of.host && redis.port === of.port)?.name;
 }
 
-/** A unit of ours that does its work, or may be about to, or may not have ended yet. */
+/** Whether the unit is running, starting or stopping. One that is behind its gate or not set up does not count. */
 function isActive(unit: UnitView): boolean {
   const { notSetUp, state } = unit;
   // safeguard: open-gate-is-active
@@ -241,7 +241,7 @@ function recalled(group: GroupFacts): GroupFacts {
   };
 }
 
-/** The facts about a node that come from memory and from the record. Both change within a pass. */
+/** The facts about a node that come from memory and from status. Both change within a pass. */
 function remembered(node: NodeFacts, group: GroupFacts): NodeFacts {
   const { name, data, primary } = node;
   const { status } = group;
@@ -277,11 +277,11 @@ function proofOfPowerOff(
   const known = status.fences?.find((one) => one.node === name)?.proof;
   // safeguard: life-after-power-off
   if (known === 'PoweredOff' && (showsLife(node) || fence?.state === 'Wrong')) return undefined;
-  // An expired lease has to be proved again at each look: its Redis may have come back since.
+  // An expired lease has to be proved again at each probe: its Redis may have come back since.
   return known === 'LeaseExpired' ? undefined : known;
 }
 
-/** A replica that was silent for longer than this (s) is probably an old connection of one that has since reconnected. */
+/** A replica that has not acknowledged for longer than this (s) is probably an old connection that has been replaced. */
 const longestQuietSeconds = 10;
 
 /**
@@ -294,7 +294,7 @@ function hasMoreReplicas(view: PrimaryView, primary: NodeFacts, nodes: readonly 
   return acknowledging(view, longestQuietSeconds) > explained.length;
 }
 
-/** A node may be attached even if it does not answer the controller, or follows the primary under another address. */
+/** A node may be attached even if it is unreachable, or replicates from the primary under another address. */
 function mayBeAttached({ name, data, follows }: NodeFacts, primary: NodeFacts): boolean {
   if (data === undefined) return true;
   if (data.role === 'primary' || data.link === 'down') return false;

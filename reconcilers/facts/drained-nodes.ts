@@ -29,8 +29,8 @@ export const drainedNodes = ({
   });
 
 /**
- * Whether the node has been a standby during its drain. Its programs may then be half installed, so none starts there, even if
- * it is promoted for its data. Until a drained primary has handed over, its programs are kept running.
+ * Whether the node has been a standby during its drain. Its programs may then be half installed, so none starts there, even
+ * if it is promoted for its data. Until a drained primary has handed over, its programs are kept running.
  */
 export function isVacated(group: Pick<GroupFacts, 'status'>, { name, isDrained }: NodeFacts): boolean {
   if (!isDrained) return false;
@@ -41,8 +41,8 @@ export function isVacated(group: Pick<GroupFacts, 'status'>, { name, isDrained }
 }
 
 /**
- * Whether no other node may take over from this one. Then it must go on by itself, whatever becomes of the others and of a
- * controller beside them: it neither refuses writes nor ends its programs when it is left alone.
+ * Whether all other nodes are drained, so that none may take over. This node must then survive the loss of the others and of
+ * a controller on them: it neither refuses writes nor stops its programs when it is isolated.
  */
 export const hasNoHeir = (
   nodes: readonly { readonly name: string }[],
@@ -50,7 +50,7 @@ export const hasNoHeir = (
   node: string,
 ): boolean => nodes.every(({ name }) => name === node || drained.some((one) => one.name === name));
 
-/** How its drain ends, as a sentence. */
+/** Advice on how to undrain the node. */
 export function howToUndrain(group: GroupFacts, node: string): Advice {
   const isNode = ({ name }: { readonly name: string }): boolean => name === node;
   if (isRemoved(group.spec.nodes.find(isNode))) return say`To keep ${node}, put it back into spec.nodes.`;

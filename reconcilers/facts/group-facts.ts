@@ -22,12 +22,12 @@ import type { Absence } from './time/watched-time.ts';
 /** Everything that a pass knows about one node, looked up once. */
 export interface NodeFacts {
   readonly name: string;
-  /** undefined: the node was taken out of the spec, and the record still names it. */
+  /** undefined: the node was taken out of the spec, and status still names it. */
   readonly spec: NodeSpec | undefined;
   readonly redis: RedisView;
-  /** When (ms) that answer had arrived; undefined: by the end of the look. */
+  /** When (ms) the reply of Redis arrived. undefined: by the end of the probe. */
   readonly redisAt: number | undefined;
-  /** Without Redis's unit where that does not run it. */
+  /** Has no `redisUnit` if Redis runs outside that unit. */
   readonly host: HostView;
   /** The snapshots of it that the controller keeps. undefined: there is no place for them. */
   readonly pulled: SnapshotDisk | undefined;
@@ -41,13 +41,13 @@ export interface NodeFacts {
   readonly isNeverPromoted: boolean;
   /** The controller runs on this node's machine. */
   readonly hasController: boolean;
-  /** The answers of its Redis, and the same by its role; undefined where it does not answer. */
+  /** `redis` if it is usable, and the same narrowed to each role. Otherwise undefined. */
   readonly data: ServerView | undefined;
   readonly primary: PrimaryView | undefined;
   readonly replica: ReplicaView | undefined;
   /** The node of the group that it is set to replicate from, by the address. */
   readonly follows: string | undefined;
-  /** Whether it heard its primary a moment ago. The link's state is no proof: it stays up for a minute after a power loss. */
+  /** Whether it heard its primary just now. The link's state is no proof: it stays up for a minute after a power loss. */
   readonly hearsPrimary: boolean;
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary: boolean;
@@ -55,7 +55,7 @@ export interface NodeFacts {
   readonly isDnsSilent: boolean;
   /** The primary that it hears and whose data it holds, up to the lag that is tolerated. */
   readonly inSyncWith: string | undefined;
-  /** The comparison of its keys with those of the primary that it follows, if there is one. */
+  /** The comparison of its keys with those of the primary that it replicates from, if there is one. */
   readonly content: ContentComparison | undefined;
   /** Whether it applied every write up to its offset. */
   readonly integrity: KnownIntegrity | undefined;
@@ -82,11 +82,11 @@ export interface NodeFacts {
 /** Everything that a pass knows about its group. */
 export interface GroupFacts
   extends Pick<Situation, 'spec' | 'generation' | 'overrides' | 'status' | 'memory' | 'now' | 'wall'> {
-  /** When the look began (ms). */
+  /** When the probe began (ms). */
   readonly begunAt: number;
-  /** By when (ms) it had asked every host. */
+  /** By when (ms) the probe had been sent to every host. */
   readonly askedAt: number;
-  /** When the controller was not watching: see `watchedMs`. */
+  /** When the controller was not running: see `watchedMs`. */
   readonly absences?: readonly Absence[] | undefined;
   /** The group's units that an operator keeps stopped. */
   readonly held: readonly InForce[];
@@ -122,8 +122,8 @@ const epochOn = (host: HostView): number =>
   host.state === 'answers' ? Math.max(host.epoch, host.assignment?.epoch ?? 0) : 0;
 
 /**
- * The highest epoch known anywhere: a lost status file must not restart the count. A host shows its epoch at each look,
- * a Redis server only when it refuses an order.
+ * The highest epoch known anywhere: a lost status file must not restart the count. A host shows its epoch at each probe,
+ * a Redis server only when it refuses a command.
  */
 export function highestEpoch({ nodes, status }: Pick<GroupFacts, 'nodes' | 'status'>): number {
   // safeguard: newer-epoch

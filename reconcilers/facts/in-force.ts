@@ -2,32 +2,32 @@ import type { Status } from '../../crd/status.ts';
 import { wholeSecond } from './iso-time.ts';
 import { type Clocks, instantOf, offWall } from './time/wall-clock.ts';
 
-/** What an operator keeps so for a while: a program that is stopped, a node that is drained. */
+/** An operator's hold on a program, or drain of a node, that is in effect. */
 export interface InForce {
   readonly name: string;
-  /** Until then (ms); absent: until it is taken back. */
+  /** When it expires (ms). Absent: it lasts until it is withdrawn. */
   readonly until?: number;
-  /** That end as it was requested. */
+  /** The expiry time as it was requested. */
   readonly untilTime?: string;
-  /** By a field of the spec, not by a command. */
+  /** It comes from a field of the spec, not from a CLI command. */
   readonly bySpec: boolean;
 }
 
 interface Subject {
   readonly name: string;
   readonly bySpec: boolean;
-  /** The annotation of its commands, and what status has in force for that. */
+  /** The annotation that CLI commands write, and the holds or drains that status has recorded. */
   readonly annotation: string;
   readonly recorded: Status['heldUnits'];
 }
 
-/** How `status.expiredOverrides` names a command that has ended. `until`: ms of the wall clock. */
+/** How `status.expiredOverrides` names a command that has expired. `until`: ms of the wall clock. */
 export const endedCommand = (annotation: string, name: string, until: number): string =>
   `${annotation}=${name} until ${wholeSecond(until)}`;
 
 /**
- * Whether it is so now: by the spec, or by the command that lasts longest. That ends when the wall clock says so. A step
- * back neither lengthens it nor brings it back.
+ * The subject's current hold or drain, if any: from the spec, or else from the command that lasts longest. It expires by the
+ * wall clock. Setting that clock back neither extends nor revives it.
  */
 export function inForce(
   { name, bySpec, annotation, recorded = [] }: Subject,

@@ -17,11 +17,11 @@ export function sightOnRecord(status: Status, node: string): LastSeen | undefine
   return currentPrimary === node && seen?.replicationId === primaryReplicationId ? seen : undefined;
 }
 
-/** What is known of the node as a primary, by this process or by the one before it. */
+/** The last observation of the node as a primary: from memory, or else from status. */
 export const lastSightOf = (status: Status, { name, lastSeen }: Pick<NodeFacts, 'name' | 'lastSeen'>) =>
   lastSeen ?? sightOnRecord(status, name);
 
-/** The recorded position of the primary `node`, if this copy has not got that far: in that history, or in an earlier one. */
+/** The recorded position of the primary `node`, if `copy` is behind it, under the same or an earlier replication ID. */
 export function sightAheadOf(status: Status, node: string, copy: History): LastSeen | undefined {
   const sight = sightOnRecord(status, node);
   if (sight === undefined) return undefined;
@@ -30,7 +30,7 @@ export function sightAheadOf(status: Status, node: string, copy: History): LastS
   return isBehind ? sight : undefined;
 }
 
-/** The last probe of a primary, with the writes until its demotion. Only that node shows them, and its resync may be near. */
+/** A primary's last probe, with the writes until its demotion. Only that node shows them, and its resync may be near. */
 export function sightAtDemotion({ memory: { lastSeen }, replica }: NodeFacts): LastSeen | undefined {
   if (lastSeen === undefined || replica === undefined || !isShortOf(lastSeen, replica)) return lastSeen;
   return { ...lastSeen, offset: replica.offset };
@@ -47,7 +47,7 @@ const latestFirst =
   (one: LastSeen, other: LastSeen): number =>
     instantOf(wall, other.time) - instantOf(wall, one.time);
 
-/** The last probes of the node's ended histories that status has not accounted for, latest first. */
+/** The last probes of the node's ended replication IDs that status has not accounted for, latest first. */
 export function endedHistories(group: Recorded, name: string): LastSeen[] {
   const { status } = group;
   return ledgerOf(group)
@@ -56,7 +56,7 @@ export function endedHistories(group: Recorded, name: string): LastSeen[] {
     .sort(latestFirst(group));
 }
 
-/** The same for data that its replicas had while the node was down or lacked it, unless that was older data from their disks. */
+/** The same for data that its replicas had while the node was down or lacked it, unless it was older data from disk. */
 export function heldByReplicas(group: Recorded, name: string): LastSeen[] {
   return ledgerOf(group)
     .filter(({ restart }) => (restart?.lostBytes ?? 0) === 0)
@@ -75,8 +75,8 @@ export const pastOf = (group: GroupFacts): Past => ({
 });
 
 /**
- * The memory of a primary that answers. It ends when the node has copied another primary, unless the node is still on record
- * as the primary: a promotion by hand is compared with it.
+ * Updates the last observation of a primary. It is dropped once the node has synced from another primary, unless status
+ * still names the node as the primary: a manual promotion is compared with it.
  */
 export function sightsNow(
   { status, now, wall, nodes }: Pick<GroupFacts, 'status' | 'now' | 'wall' | 'nodes'>,
@@ -146,10 +146,10 @@ export function probeOf(view: ServerView, run: Run | undefined, { now, wall }: C
   };
 }
 
-/** How long (ms) a measured speed counts. The newest one may be too low: clients often pause, and servers hang, before a failure. */
+/** How long (ms) a peak write rate counts. The latest may be too low: clients pause and servers hang before a failure. */
 const paceCountsMs = 60_000;
 
-/** Speed is not measured between two looks that are closer together than this (ms). */
+/** Speed is not measured between two probes that are closer together than this (ms). */
 const shortestMeasureMs = 500;
 
 /** The highest write speed (bytes/s) measured on any node in the last minute; undefined when there is none. */

@@ -22,8 +22,8 @@ export const isSameMachine = (one: NodeSpec, other: NodeSpec): boolean =>
   (one.local !== undefined && isSame(one.local, other.local));
 
 /**
- * The spec in force, and status in its terms. A node that status lists as needed outlives its entry in `spec.nodes`: it
- * stays, and counts as drained. If a new entry has its address, the node is renamed instead, and status follows.
+ * The spec in force, and status with its node names. A node that status lists as needed outlives its entry in `spec.nodes`:
+ * it stays, and counts as drained. If a new entry has its address, the node is renamed instead, and status follows.
  * `previous` is the last spec in force, which has the fence over SSH that status lacks.
  */
 export function withMembers({ spec, status }: Recorded, previous?: FailoverGroupSpec): Recorded {
@@ -64,7 +64,7 @@ export const withoutRemoved = (group: FailoverGroup): FailoverGroup => ({
   spec: { ...group.spec, nodes: group.spec.nodes.filter((node) => !isRemoved(node)) },
 });
 
-/** The commands of a fence over SSH are left out, since they may hold a password. An agent has only references to secrets. */
+/** The commands of a fence over SSH are omitted, since they may hold a password. An agent has only references to secrets. */
 export const memberOnRecord = ({ name, redis, ssh, local, fence }: NodeSpec) => ({
   name,
   node: JSON.stringify({ redis, ssh, local, fence: fence?.agent && fence }),
@@ -79,7 +79,7 @@ function reachableWith(spec: FailoverGroupSpec, node: NodeSpec): NodeSpec {
   return spec.ssh === undefined && spec.nodes.every(({ ssh }) => ssh === undefined) ? hostless : node;
 }
 
-/** The fields of status that name a node. The history keeps the names of its time. */
+/** The fields of status that name a node. Past records, such as the history, keep the old name. */
 const nodeFields =
   /^(currentPrimary|lastRequestedPrimary|demoting|stoppedRedis|configNotSaved|(nodes|internal\.members)\.name|(transition|failedAttempt)\.(from|to|back)|(?!history|lastTransition|events|notices).*\.node)$/;
 

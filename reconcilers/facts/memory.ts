@@ -30,11 +30,11 @@ export interface Progress {
   readonly unitsStoppedAt?: number;
   readonly unitsStartedAt?: number;
   readonly writeGapMs?: number;
-  /** How many the old primary had at the handover. */
+  /** How many subscribers the old primary had at the handover. */
   readonly subscribers?: number;
-  /** Why it cannot be finished, as an action refused it. */
+  /** The refusal of an action that keeps the change from finishing. */
   readonly refusal?: { readonly reason: string; readonly message: string };
-  /** Orders to stop the old primary's Redis that did not end as done. */
+  /** How many commands to stop the old primary's Redis were refused or had an unknown outcome. */
   readonly failedFences?: number;
   /** Why units cannot be started beside the new primary. */
   readonly unitsRefusal?: { readonly reason: string; readonly message: string };
@@ -44,7 +44,7 @@ export interface Progress {
   readonly doubt?: string;
 }
 
-/** A setting that we applied; `shown` is what Redis showed at the first look after that. */
+/** A setting that we applied; `shown` is what Redis showed at the first probe after that. */
 export interface AcceptedSetting {
   readonly wanted: string;
   readonly shown?: string;
@@ -57,7 +57,7 @@ interface RefusedConfig extends Attempts {
   readonly message: string;
 }
 
-/** `count` and `at` say how often the file was written, or tried to be, since; and when last (ms). */
+/** A config file that could not be updated. `count` and `at`: the write attempts since, and the time (ms) of the last. */
 export interface Unwritable extends Attempts {
   /** The error of Redis when it could not write its config file, or the line of the included file. */
   readonly message: string;
@@ -69,7 +69,7 @@ export interface Unwritable extends Attempts {
   readonly isHostBack?: true;
 }
 
-/** Diverged data of a node, set aside before it was overwritten. */
+/** A preserved snapshot: a node's diverged data, saved before it was overwritten. */
 interface KeptCopy {
   readonly path: string;
   readonly bytes: number;
@@ -79,27 +79,27 @@ interface KeptCopy {
   readonly at: number;
 }
 
-/** How far a primary's replication stream had come at some look, and how fast it grew. */
+/** A primary's replication offset at one probe, and how fast it grew. */
 export interface Pace {
   readonly replicationId: string;
   readonly offset: number;
   readonly at: number;
-  /** The fastest of the last minute, and when that was measured (ms); absent before two looks at one history. */
+  /** The peak rate of the last minute, and when it was measured (ms). Absent until one replication ID is probed twice. */
   readonly bytesPerSecond?: number;
   readonly measuredAt?: number;
-  /** Where the measure before this one ended. */
+  /** The previous sample. */
   readonly earlier?: { readonly offset: number; readonly at: number };
 }
 
-/** For each other node: the last time (ms) that it may have acknowledged this node's writes, and whether that had stopped at the last look. */
+/** By other node: until when (ms) it may have acknowledged this node's writes, and if that was over at the last probe. */
 export type ReplicaContact = Readonly<Record<string, { readonly until: number; readonly isOver: boolean }>>;
 
-/** For each other node: since when (ms) it has received nothing of this node's replication stream, and where it stands in it. */
+/** By other node: since when (ms) it has received nothing of this node's replication stream, and its position in it. */
 export type Reception = Readonly<
   Record<string, { readonly until: number; readonly position?: History | 'unknown' }>
 >;
 
-/** The last renewal that a silent host may have received: when (ms) it began at the latest, and on which terms. */
+/** The last lease renewal that an unreachable host may have received: its latest possible start (ms), and its options. */
 export interface LastRenewal {
   readonly at: number;
   readonly seconds: number;
@@ -112,10 +112,10 @@ export interface ManualChange {
   readonly name: string;
 }
 
-/** Attempts after which the node has not stayed in sync. */
+/** A series of crashes or full resyncs after which the node has not stayed in sync. */
 export interface Episode {
   readonly count: number;
-  /** When (ms) it is over if the node stays well. Absent: the node is not well. */
+  /** When (ms) the episode ends if the node stays healthy. Absent: the node is unhealthy. */
   readonly until?: number | undefined;
 }
 
@@ -137,29 +137,29 @@ export interface Setbacks {
   readonly fullResyncs: number | undefined;
 }
 
-/** A fence has said "off" after our order, or without one. */
+/** A fence has reported "off": after our power-off command (PoweredOff), or without one (OperatorConfirmed). */
 type OffProof = 'PoweredOff' | 'OperatorConfirmed';
 
 export interface FenceMemory extends PowerFence {
-  /** An order waits for its outcome. */
+  /** A power-off command is in flight. */
   readonly isSending?: boolean | undefined;
-  /** When (ms) the last order ended. */
+  /** When (ms) the last power-off command returned. */
   readonly endedAt?: number | undefined;
-  /** An order that has ended may still act. */
+  /** A power-off command has returned, but may still take effect. */
   readonly isInDoubt?: boolean | undefined;
   /** The fence has said at this time (ms) that the node is off, and no probe has settled that yet. */
   readonly claim?: { readonly proof: OffProof; readonly at: number } | undefined;
-  /** A claim that a probe has borne out. */
+  /** A claim that a probe has confirmed. */
   readonly off?: OffProof | undefined;
-  /** Its last answer to the monitor. */
+  /** The result of the last periodic power check. */
   readonly answer?: 'on' | 'off' | 'none' | undefined;
-  /** Its last usable answer was too slow for an order. */
+  /** The last successful check was so slow that a power-off might time out. */
   readonly wasSlow?: true | undefined;
   /** Since when (ms) every answer was "on". */
   readonly onSince?: number | undefined;
-  /** When (ms) the first probe began that found no life on the node. */
+  /** When (ms) the first probe began that found the node's machine unreachable. */
   readonly silentSince?: number | undefined;
-  /** The last answer was "on", and its question came after that. */
+  /** The last check reported "on", and began after the machine had become unreachable. */
   readonly isOnInSilence?: boolean | undefined;
   /** Since when (ms) every answer was "off", and when the node was first seen alive after that. */
   readonly offSince?: number | undefined;
@@ -168,9 +168,9 @@ export interface FenceMemory extends PowerFence {
 
 /** A pod whose Redis gives no usable answer. */
 export interface PodAbsence {
-  /** Of the pod that has its name now, if that has an address. */
+  /** The UID of the pod that now has the node's name, if that pod has an address. */
   readonly uid: string | undefined;
-  /** Since when (ms) nothing at all has come from there. */
+  /** Since when (ms) the pod has been unreachable, without even refusing a connection. */
   readonly silentSince: number | undefined;
   /** The position that the primary must have reached, for the group to do without its volume. */
   readonly held: Pick<History, 'replicationId' | 'offset'> | undefined;
@@ -194,28 +194,28 @@ interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory,
   readonly redisDownSince?: number | undefined;
   /** Since when (ms) every probe has found its port closed, and no host a running Redis. */
   readonly exitedSince?: number | undefined;
-  /** Since when it has loaded its data set: whatever ran there before has ended (ms). */
+  /** Since when (ms) its Redis has been loading its data. Any earlier process had exited by then. */
   readonly loadingSince?: number | undefined;
-  /** Since when a script has run there that keeps it from answering (ms). */
+  /** Since when (ms) a script has blocked its Redis. */
   readonly busySince?: number | undefined;
-  /** When (ms) its Redis last said that it loads its data or runs a script. Cleared once it serves clients again. */
+  /** When (ms) its Redis last replied LOADING or BUSY. Cleared once it serves clients again. */
   readonly toldOfWorkAt?: number | undefined;
-  /** When (ms) its Redis last gave no answer to a look. Cleared once it has heard a primary again. */
+  /** When (ms) a probe last found its Redis unreachable. Cleared once it is a primary, or has a link to one again. */
   readonly redisSilentAt?: number | undefined;
-  /** When a look that its Redis answered began (ms). */
+  /** When (ms) the last probe began that its Redis answered. */
   readonly redisHeardAt?: number | undefined;
   readonly hostSilentSince?: number | undefined;
-  /** Since when none of the replicas that answer has heard it, while it does not answer itself (ms). */
+  /** Since when (ms) neither the controller nor any reachable replica has heard from it. */
   readonly lostSince?: number | undefined;
-  /** Whether its host answered the last look. */
+  /** Whether its host answered the last probe. */
   readonly hostAnswers?: boolean | undefined;
-  /** The boot of its host that answered last. */
+  /** The boot ID that its host last reported. */
   readonly bootId?: string | undefined;
   /** Whether its Redis turned new connections away when it last replied. */
   readonly turnsAway?: boolean | undefined;
   /** Whether its watchdog stops a Redis that it cannot close, as its host last reported. */
   readonly stopsRedis?: boolean | undefined;
-  /** It is not the primary, and its Redis has exited since it last answered: how a later process starts. */
+  /** For a standby whose Redis has exited since it last answered: whether the next process starts closed to writes. */
   readonly restartsAs?: 'closed' | 'open' | undefined;
   /** Since when every other node has answered and none was its replica: nothing acknowledges to it (ms). */
   readonly aloneSince?: number | undefined;
@@ -237,9 +237,9 @@ interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory,
   readonly isPersistent?: boolean | undefined;
   /** It has keys, or had some when an operator accepted its data. */
   readonly hadKeys?: boolean | undefined;
-  /** When its Redis refused connections while its host did not answer (ms): a machine that shuts down or boots. Cleared when it is up. */
+  /** When (ms) its Redis refused connections while its host was unreachable, as in a reboot. Cleared when either answers. */
   readonly restartingAt?: number | undefined;
-  /** While it is a primary that takes no writes. */
+  /** Set while it is a primary that is closed to writes. */
   readonly closed?: ClosedData | undefined;
   /** Its users when it last listed them, so that a failover can name those that its successor lacks. */
   readonly lastUsers?: UsersOfServer | undefined;
@@ -271,7 +271,7 @@ export interface KeyMemory {
 
 /** Written by `programsNow` in `note-look.ts`. A start or a stop also amends `unitRuns`. */
 export interface ProgramMemory {
-  /** How its units have fared. */
+  /** The starts, exits and crashes of each unit. */
   readonly unitRuns?: Readonly<Record<string, UnitRun>> | undefined;
   /** The programs that were lately unable to run there. */
   readonly unitFailures?: Readonly<Record<string, UnitFailure>> | undefined;
@@ -279,7 +279,7 @@ export interface ProgramMemory {
   readonly failedLoads?: Readonly<Record<string, number>> | undefined;
   /** The programs that were added to the spec, and have not stayed up there yet. */
   readonly untriedUnits?: readonly string[] | undefined;
-  /** Whether its host could run the group's programs, as their checks have it. */
+  /** The results of the checks that test whether its host could run the group's programs. */
   readonly rehearsal?: RehearsalMemory | undefined;
   /** Which version of their files its warm programs have loaded. */
   readonly loadedCode?: Readonly<Record<string, LoadedCode>> | undefined;
@@ -287,20 +287,20 @@ export interface ProgramMemory {
 
 /** Written by `withRole` and `plan/settings`. A probe or a verdict may find it outdated. */
 export interface ConfigMemory {
-  /** Its role after the last look or action (`roleName`). */
+  /** Its role after the last probe or action (`roleName`). */
   readonly knownRole?: string | undefined;
   /** false: its role has changed, and its config file may have another one. */
   readonly isRoleWritten?: boolean | undefined;
   /**
-   * When (ms) its config file was last to be written because it named an old role. Cleared when it names the right one. A file
-   * that never changes belongs to another Redis, so it is not written each time that it is read.
+   * When (ms) its config file was last marked for a rewrite because it named an old role. Cleared when it names the right
+   * one. A file that never changes belongs to another Redis, so not every read triggers a rewrite.
    */
   readonly oldRoleFoundAt?: number | undefined;
   /** Its config file was written after the last change there, whoever made it. */
   readonly saved?: boolean | undefined;
   /** Its config files would give it an old role at the next start. */
   readonly unwritable?: Unwritable | undefined;
-  /** Settings that we applied: Redis may show one otherwise than asked, though it took it. */
+  /** Settings that we applied. Redis may accept a value, and then show it in another form. */
   readonly acceptedConfig?: Readonly<Record<string, AcceptedSetting>> | undefined;
   /** Settings that its server refused together, and its message about the first wrong one. */
   readonly refusedConfig?: RefusedConfig | undefined;
@@ -308,21 +308,21 @@ export interface ConfigMemory {
 
 /** Written by `note-outcome.ts`. A probe only advances or clears the first five. */
 export interface OutcomeMemory {
-  /** A script there cannot be ended, since it has written something. Cleared when its Redis answers again. */
+  /** A script there cannot be killed, since it has written something. Cleared when its Redis answers again. */
   readonly scriptStays?: boolean | undefined;
-  /** The new primary for which this former primary was completely demoted: clients disconnected, role saved. */
+  /** The new primary for which this previous primary was completely demoted: clients disconnected, role saved. */
   readonly demotedFor?: string | undefined;
-  /** How far the next copy of its diverged data has come. */
+  /** The progress of preserving a snapshot of its diverged data. */
   readonly preserving?: Preserving | undefined;
-  /** Starts of units by us that did not last. */
+  /** The controller's consecutive starts of units that did not stay up. */
   readonly unitStarts?: (Attempts & { readonly refusal?: string }) | undefined;
-  /** Starts of units there behind their gates, in a short time, and when the last one was (ms). */
+  /** The recent starts of warm units behind their gates, for the backoff. */
   readonly warmUps?: Attempts | undefined;
-  /** Where its diverged data was copied, and for which data (replication id) that was. */
+  /** The latest preserved snapshot of its diverged data. */
   readonly preserved?: KeptCopy | undefined;
-  /** The highest epoch in whose name its Redis refused an order of ours. */
+  /** The highest epoch that its Redis has named when it refused one of our commands. */
   readonly newerEpoch?: number | undefined;
-  /** The server's answer when it refused to change its role. Cleared when it accepts such an order. */
+  /** The server's answer when it refused to change its role. Cleared when it accepts such a command. */
   readonly roleRefusal?: string | undefined;
   /** The last `setPasswordHash` that it carried out or refused. */
   readonly newPassword?:
@@ -343,7 +343,7 @@ export interface OutcomeMemory {
   readonly switchedOnAt?: number | undefined;
   /** When (ms) its fence was last asked whether the node is off. */
   readonly askedIfOffAt?: number | undefined;
-  /** When (ms) a setting was last changed that may soon change again. Its config file is written once the setting has lasted. */
+  /** When (ms) a setting that may soon change again was last set. The config file is written once the setting has lasted. */
   readonly passingSetAt?: number | undefined;
   /** When (ms) the controller last let it accept writes without a replica. */
   readonly openedAt?: number | undefined;
@@ -351,9 +351,9 @@ export interface OutcomeMemory {
 
 /** Written by the modules in `fencing`. */
 interface FencingMemory {
-  /** Whether its Redis has started since its host was last heard. The whole machine may have, and then no watch runs there. */
+  /** Its Redis has restarted since its host last answered. If the whole machine has, no watchdog runs there. */
   readonly mayLackWatch?: boolean | undefined;
-  /** The length (s) of the lease that a look last sent to its watch. */
+  /** The length (s) of the lease that a probe last sent to its watchdog. */
   readonly leaseTold?: number | undefined;
   readonly lastRenewal?: LastRenewal | undefined;
   /** For a primary that refuses writes alone: when (ms) it last had no acknowledgement. Cleared after a while. */
@@ -389,9 +389,9 @@ export interface Memory {
   readonly progress?: Progress;
   /** The record of a change of primary was sent, and no later write has settled whether it arrived. */
   readonly isChangeInDoubt?: true;
-  /** It goes into status with the next write. */
+  /** The lineage of replication IDs. It goes into status with the next write. */
   readonly ledger?: Ledger;
-  /** What is known of the programs' signs of life, by unit. */
+  /** What is known of the programs' heartbeats, by unit. */
   readonly heartbeats?: Readonly<Record<string, HeartbeatMemory>>;
   readonly repetitions?: readonly Repetition[];
   readonly blackout?: Blackout | undefined;
@@ -413,13 +413,13 @@ export function withNodeMemory(memory: Memory, name: string, change: Partial<Nod
   return { ...memory, nodes: { ...memory.nodes, [name]: { ...nodeMemory(memory, name), ...change } } };
 }
 
-/** The longest time (ms) between two looks of an idle loop: a second, plus the wait for a silent Redis. */
+/** The longest time (ms) between two probes of an idle loop: a second, plus the wait for an unreachable Redis. */
 export const longestUnseenMs = 1_500;
 
 /** A role as memory keeps it. `of` is the name of a replica's primary, or its address if it is not in the group. */
 export const roleName = (of?: string): string => (of === undefined ? 'primary' : `replica of ${of}`);
 
-/** The role that a look found or an action gave. If it is a new one, the config file counts as outdated until it is written. */
+/** Records the role from a probe or an action. After a change, the config file counts as outdated until it is written. */
 export function withRole({ knownRole, isRoleWritten, saved }: NodeMemory, role: string): ConfigMemory {
   return (knownRole ?? role) === role
     ? { knownRole: role, isRoleWritten, saved }

@@ -11,7 +11,7 @@ import type { LastDue } from './schedule-in-force.ts';
 import type { Absence } from './time/watched-time.ts';
 
 /**
- * The result of one look at the nodes. Adapters have translated names and encodings of the protocols.
+ * The result of one probe of the nodes. Adapters have translated names and encodings of the protocols.
  * Times are milliseconds of the controller's own clock (`now`), sizes bytes.
  */
 
@@ -50,7 +50,7 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   /** The server and its version, such as 'Redis 7.0.15'. */
   readonly version?: string;
   readonly replicationId: string;
-  /** The history it continued from (`master_replid2`), or undefined when there is none. */
+  /** The replication ID it continued from (`master_replid2`), or undefined when there is none. */
   readonly previousReplicationId?: string;
   /** The first offset that does NOT belong to previousReplicationId (`second_repl_offset`). */
   readonly previousEndOffset?: number;
@@ -88,7 +88,7 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly oomErrors?: number;
   /** Client connections, without replicas. */
   readonly clients?: number;
-  /** The one in its chain that needs renewal first. */
+  /** The certificate in its TLS chain that needs renewal first. */
   readonly certificate?: Validity;
   /** Size of the append-only file, when one is kept. */
   readonly aofBytes?: number;
@@ -104,7 +104,7 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly isSaving?: boolean;
   /** A module runs a child process, so no save can begin. */
   readonly isModuleForking?: boolean;
-  /** For how long a child process has held the clients' sockets, so that CLIENT KILL closes nothing. Only before Redis 7.2. */
+  /** How long a child process has held the clients' sockets, so that CLIENT KILL closes nothing. Only before Redis 7.2. */
   readonly socketsHeldSeconds?: number;
   /** Whether the last write to disk failed (`rdb_last_bgsave_status`, `aof_last_write_status`, MISCONF). */
   readonly diskFailing: boolean;
@@ -128,16 +128,16 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly replicationLogin?: 'right' | 'wrong';
   readonly guard?: GuardView;
   /**
-   * Its progress in a rotation of the group's password. former: it accepts only the previous password. both: it accepts
-   * the present one and a previous one that we know. accepted: it accepts the present one, and others too. only: it accepts only the present one. undefined: the group has no password, or the
-   * server does not say.
+   * Its progress in a rotation of the group's password. former: it accepts only the previous password. both: it accepts the
+   * present one and a previous one that we know. accepted: it accepts the present one, and others too. only: it accepts only
+   * the present one. undefined: the group has no password, or the server does not say.
    */
   readonly password?: 'former' | 'both' | 'accepted' | 'only';
   /** Commands that a failover needs, and that the controller's user may not run there, as ACL rules call them. */
   readonly deniedCommands?: readonly string[];
   /** Commands that its config file renames. */
   readonly renamedCommands?: readonly string[];
-  /** Another failover agent (a Sentinel) watches this Redis. */
+  /** Another failover agent (a Sentinel) monitors this Redis. */
   readonly otherAgent: boolean;
   /** `replica-priority`: 0 means never to be promoted. */
   readonly priority: number;
@@ -177,7 +177,7 @@ export interface ReplicaView extends RedisData {
   readonly lastIoSeconds?: number;
   /** Seconds since the link went down (`master_link_down_since_seconds`); undefined while up or never up. */
   readonly linkDownSeconds?: number;
-  /** The link is down, but the primary's machine accepted a new connection. The replica may be waiting for a full copy. */
+  /** The link is down, but the primary's machine accepted a new connection. The replica may be waiting for a full resync. */
   readonly isInHandshake?: boolean;
   /** The first offset in its replication backlog. A full resync starts a new backlog. */
   readonly backlogStart?: number;
@@ -187,10 +187,10 @@ export interface ReplicaView extends RedisData {
   readonly chained?: readonly AttachedReplica[];
 }
 
-/** The answers of a Redis that can be worked with, whatever its role. */
+/** The observation of a usable Redis, whatever its role. */
 export type ServerView = PrimaryView | ReplicaView;
 
-/** The address that a replica is set to replicate from, in one word. */
+/** The address that a replica is set to replicate from, as host:port. */
 export const addressOf = ({ of }: ReplicaView): string => `${of.host}:${of.port}`;
 
 /** Whether a config file with this `replicaof` gives the server the role that it has now. */
@@ -204,11 +204,11 @@ export function isItsRole(replicaOf: string, view: ServerView): boolean {
 
 export type RedisView =
   | ServerView
-  /** Nothing listens on the port (refused, or closed and refused again). `byUnit`: something does, but the host knows of no Redis. */
+  /** The port is closed (refused, or closed and then refused). `byUnit`: it is open, but the host reports no Redis. */
   | { readonly state: 'refused'; readonly byUnit?: true }
   /**
-   * No answer in time; the port may be open. `detail`: why the connection failed, if that is known. `isForeign`: another
-   * server answers at its address, and `groupId` is the one in its mark.
+   * Unreachable: no reply in time; the port may be open. `detail`: why the connection failed, if that is known. `isForeign`:
+   * another server answers at its address, and `groupId` is the one in its mark.
    */
   | {
       readonly state: 'silent';
@@ -244,13 +244,13 @@ export interface UnitView {
   readonly result: string;
   /** How often the host's supervisor restarted it by itself (NRestarts). */
   readonly restarts: number;
-  /** Its main process: another one means that it was started again in between. */
+  /** Identifies its main process. A different value means that the unit has restarted. */
   readonly life?: number;
   /** It is `starting`, but has no process yet: its start waits for another unit. */
   readonly isQueued?: boolean;
   /** The age (s) of its main process, where the host knows. */
   readonly startedSeconds?: number;
-  /** Seconds since its main process ended; undefined while it runs or never ran. */
+  /** Seconds since its main process exited; undefined while it runs or never ran. */
   readonly endedSeconds?: number;
   /** How its latest finished run ended, where the host knows. It outlasts a restart by the supervisor. */
   readonly lastExit?: {
@@ -279,7 +279,7 @@ export interface UnitView {
     /** As above, or the timer triggered another service during `node install`. */
     readonly isUnguarded?: boolean;
   };
-  /** It has ended in this state, but is `stopping` because it has left processes behind. Any start or stop kills them first. */
+  /** It has ended in this state, but is `stopping` because of leftover processes. Any start or stop kills them first. */
   readonly endedAs?: 'stopped' | 'failed';
   /** A timer that is down, while its job runs and has not been asked to stop. Its state is `stopping`. */
   readonly onlyJobRuns?: boolean;
@@ -288,20 +288,20 @@ export interface UnitView {
   /** While the host is stopping it: how long that may take (s, TimeoutStopSec=). Then the host kills it. */
   readonly stopSeconds?: number;
   /**
-   * Where its program stands (units[].standby: Warm). While it runs behind a shut gate it does nothing yet: `closed` while it
-   * loads, `waiting` once it asks to pass. open: it may do its work. ignored: it once did not wait, and is not started here
-   * before its turn. undefined: this host has no gate for it.
+   * The gate of a warm program (units[].standby: Warm). Behind a shut gate the program does no work yet. closed: it is
+   * loading. waiting: it has asked to pass. open: it may work. ignored: it once failed to wait, so it is not started here
+   * until the node is primary. undefined: this host has no gate for it.
    */
   readonly gate?: 'closed' | 'waiting' | 'open' | 'ignored';
   /** Processor time (s) that its main process has used so far; undefined where the host does not say. */
   readonly cpuSeconds?: number;
 }
 
-/** The node's own watch over the lease, as it stands after the renewal that came with this look. */
+/** The state of the node's watchdog and lease, after the renewal that came with this probe. */
 export interface LeaseView {
   /**
    * armed: the lease runs; carryingOn: it ran out and a replica is still attached; expired: it ran out, the
-   * units were stopped and writes are refused; absent: no watch runs there.
+   * units were stopped and writes are refused; absent: no watchdog runs there.
    */
   readonly state: 'armed' | 'carryingOn' | 'expired' | 'absent';
   /**
@@ -319,12 +319,12 @@ export interface LeaseView {
   readonly stopsRedis?: boolean;
 }
 
-/** A copy of a node's data on its host's disk. */
+/** A preserved snapshot on the disk of a node's host. */
 export interface HostCopy {
   readonly path: string;
   readonly bytes: number;
   readonly epoch: number;
-  /** The replication history and offset of its data. The id is undefined when an older script made the copy. */
+  /** The replication ID and offset of its data. The ID is undefined if an older script preserved the snapshot. */
   readonly replicationId?: string;
   readonly offset: number;
   /** When it was made, by the host's clock (RFC 3339). */
@@ -341,36 +341,36 @@ export type HostView =
       /** The highest epoch this host has accepted. */
       readonly epoch: number;
       readonly freeDiskBytes?: number;
-      /** The copies on its disk, the newest first; undefined: it keeps no index of them (yet). */
+      /** The preserved snapshots on its disk, the newest first; undefined: it keeps no index of them (yet). */
       readonly copies?: readonly HostCopy[];
       /** How many more there are: of many snapshots, `copies` has only the newest and the oldest. */
       readonly unlistedCopies?: number;
       /** The copy that is being made there, or why the last one failed. */
       readonly copying?: { readonly state: 'running' | 'failed'; readonly message?: string };
-      /** The dead-man watch of the node; undefined when this kind of host has none. */
+      /** The watchdog of the node; undefined when this kind of host has none. */
       readonly lease?: LeaseView;
       /** Redis's data folder, if the host may not copy from it because `node install` named another one. */
       readonly dataNotSetUp?: string;
-      /** Redis stops there: the host shuts down, or somebody stops Redis. waits: not before another node is primary. */
+      /** Redis or the whole host is shutting down. waits: the stop is delayed until another node is primary. */
       readonly leaving?: 'waits' | 'goes';
-      /** What `node install` was told of the clients' address there; undefined: nothing ever. */
+      /** The virtual IP settings that `node install` was given there. undefined: it was never given any. */
       readonly addressSetUp?: string;
-      /** The clients' address, and another machine in the network that answers for it: `10.92.3.30 02:5a:0a:5c:03:02`. */
+      /** The virtual IP and the MAC address of another machine that answers for it: `10.92.3.30 02:5a:0a:5c:03:02`. */
       readonly addressTaken?: string;
-      /** Nothing rewrites the config file of its Redis. */
+      /** The start hook is installed, so the config file of its Redis is never rewritten. */
       readonly hasStartHook?: boolean;
       /** Its node script knows the group's mark in `masterauth`. */
       readonly keepsMark?: boolean;
       /** Its node script is of another version than the controller. */
       readonly isOutdated?: true;
-      /** What its Redis is at its next start, and since which epoch. Absent: the host takes no `assignStandby`. */
+      /** The role of its Redis at the next start, and since which epoch. Absent: the host lacks `assignStandby`. */
       readonly assignment?: { readonly role: 'primary' | 'standby'; readonly epoch: number };
       /** Absent: the host keeps none. */
       readonly journal?: Journal;
       readonly uptimeSeconds?: number;
       /** The uptime (s) at which the watchdog last closed Redis, and at which it last found it closed. */
       readonly refusal?: { readonly from: number; readonly until: number };
-      /** How long ago (s) that watch last stopped units that ran. */
+      /** How long ago (s) the watchdog last stopped running units. */
       readonly stoppedByWatchSeconds?: number;
       /** The watchdog has stopped Redis, which it could not close, and no Redis has started since. */
       readonly redisStoppedByWatchdog?: boolean;
@@ -379,7 +379,7 @@ export type HostView =
   | {
       readonly state: 'unusable';
       readonly detail: string;
-      /** The login there does not take the controller's key. */
+      /** The SSH server rejects the controller's key for that user. */
       readonly refusesKey?: true;
       /** The script that is installed there is of another version. */
       readonly isOutdated?: true;
@@ -392,11 +392,11 @@ export const unitsOn = (host: HostView): readonly UnitView[] => (host.state === 
 
 export const isUnitDown = ({ state }: UnitView): boolean => state === 'stopped' || state === 'failed';
 
-/** The unit without the processes that it has left behind: for counting its ends and starting it, never for a proof. */
+/** The unit's state, ignoring leftover processes. Use it to count exits and to start the unit, never as a proof. */
 export const withoutLeftovers = (unit: UnitView): UnitView =>
   unit.endedAs === undefined ? unit : { ...unit, state: unit.endedAs };
 
-/** Whether the unit runs and has certainly done nothing yet: its gate has been shut for all of its life. */
+/** Whether the unit runs and has certainly done nothing yet: its gate has been shut since its start. */
 export const isBehindGate = ({ state, gate }: UnitView): boolean =>
   (gate === 'closed' || gate === 'waiting') && state !== 'stopped' && state !== 'failed';
 
@@ -411,13 +411,13 @@ export interface NodeObservation {
   /** The controller runs on this node's machine, though the spec does not say so. */
   readonly hasController?: boolean;
   readonly redis: RedisView;
-  /** When (ms) that answer had arrived. Absent: by the end of the look. */
+  /** When (ms) the reply of Redis arrived. Absent: by the end of the probe. */
   readonly redisAt?: number;
   readonly host: HostView;
   /** The snapshots of it that the controller keeps. undefined: there is no place for them. */
   readonly pulled?: SnapshotDisk | undefined;
   /**
-   * The last `replicaof` in its Redis's config files, such as '10.0.0.1 6379', or 'no one'. Only in the one look after the
+   * The last `replicaof` in its Redis's config files, such as '10.0.0.1 6379', or 'no one'. Only in the one probe after the
    * host was asked, about once a minute.
    */
   readonly startsAs?: string;
@@ -429,18 +429,18 @@ export interface NodeObservation {
   readonly isDnsSilent?: boolean;
 }
 
-/** The last word of the source that shows whether a program works. */
+/** The latest reading of a program's heartbeat source. */
 export interface HeartbeatView {
   readonly unit: string;
   /** When the source was read (ms). */
   readonly readAt: number;
-  /** The program's last sign of life (ms). undefined: the source has none. */
+  /** The program's last heartbeat (ms). undefined: the source has none. */
   readonly beatAt?: number;
   /** How long the answer took (ms): the time is that uncertain. */
   readonly tookMs?: number;
   /** The node that it came from, if the source names it. */
   readonly node?: string;
-  /** Why newer signs of life might not reach the source. Then only one that has moved on says anything. */
+  /** Why newer heartbeats might not reach the source. An unchanged heartbeat then proves nothing. */
   readonly hindrance?: string | undefined;
   /** The source is a copy, which may lack what was written in this time (ms). */
   readonly lagMs?: number;
@@ -467,17 +467,17 @@ export type RehearsalView =
     }
   | { readonly problem: string };
 
-/** What became of the messages for a sink (spec.notify). */
+/** The delivery results of a sink (spec.notify). */
 export interface SinkReport {
   /** Messages that have arrived, by id. */
   readonly delivered?: readonly number[];
-  /** Since when (ms) it has taken nothing, and what it answers. */
+  /** Since when (ms) deliveries have failed, and the error. */
   readonly failing?: { readonly since: number; readonly problem: string };
 }
 
-/** What the client of a drill saw (controller/loop/pass/watches/drill-watch.ts). */
+/** What the test client of a drill has measured. */
 export interface DrillProbe {
-  /** The drill's, as status has it. */
+  /** The start time of the drill, as in status. */
   readonly startTime: string;
   readonly writes?: number;
   readonly lostWrites?: number;
@@ -485,7 +485,7 @@ export interface DrillProbe {
   readonly clientProblem?: string;
 }
 
-/** What became of a backup of the schedule. */
+/** The result of a scheduled backup. */
 export interface BackupReport {
   readonly time: string;
   readonly id?: string;
@@ -530,11 +530,11 @@ export interface FailedLogins {
 }
 
 export interface Observation {
-  /** When the look began (ms): what it found was so already then, or soon after. */
+  /** When the probe began (ms). Its results were true then, or soon after. */
   readonly begunAt?: number;
-  /** By when (ms) every host had been asked: the renewals of this look last from then at the latest. */
+  /** By when (ms) the probe had been sent to every host. Its lease renewals count from then at the latest. */
   readonly askedAt?: number;
-  /** The controller's latest absences. Absent: there was none. */
+  /** The latest periods in which the controller did not run. Absent: there was none. */
   readonly absences?: readonly Absence[];
   readonly nodes: readonly NodeObservation[];
   /** A start or stop of programs from an earlier pass still waits for its host. */
@@ -553,9 +553,9 @@ export interface Observation {
   readonly heartbeats?: readonly HeartbeatView[];
   /** By the name of the sink. Absent: it was not tried yet. */
   readonly sinks?: Readonly<Record<string, SinkReport>>;
-  /** By node; only in the one look after the host was asked. */
+  /** By node; only in the one probe after the host was asked. */
   readonly rehearsals?: Readonly<Record<string, RehearsalView>>;
-  /** By node; only in the one look after the answer. */
+  /** By node; only in the one probe after the answer. */
   readonly fences?: Readonly<Record<string, FenceAnswer>>;
   /** By node, for those that answer but accept no new login. */
   readonly failedLogins?: Readonly<Record<string, FailedLogins>>;

@@ -29,7 +29,7 @@ export const storeCommand = (target: Target, to: string | undefined, ...args: st
 export const acceptDataOf = (target: Target, node: string): Remedy =>
   understudy(target, 'accept-data-of', node);
 
-/** The operator's word that a node is switched off. */
+/** The command with which an operator confirms that a node is powered off. */
 export const confirmOff = (target: Target, node: string): Remedy => understudy(target, 'confirm-off', node);
 
 /** Whether the command is one of these two. Status stores a remedy only as its arguments. */
@@ -52,7 +52,7 @@ export const installNode = (target: Installed, node: string): Remedy =>
   setupOf(target) ?? understudy(target, 'node', 'install', '--node', node);
 
 /**
- * For root on a node that was away when its group was deleted: ends its lease, and lets Redis take writes without a
+ * For root on a node that was away when its group was deleted: ends its lease, and lets Redis accept writes without a
  * replica again. `key`: NAMESPACE/NAME, or the name alone.
  */
 export const releaseNode = (key: string): string =>

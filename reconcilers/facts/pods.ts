@@ -30,7 +30,7 @@ export function chartPodOf({ spec, host }: NodeFacts): (PodName & { readonly cla
     : undefined;
 }
 
-/** Silence starts over with each new pod, and with any answer: even a refused connection comes from a running machine. */
+/** The unreachable time restarts with each new pod, and with any reply: even a refusal comes from a running machine. */
 export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pick<NodeMemory, 'podAbsence'> {
   const { podAbsence: before, previousView: last } = node.memory;
   if (node.data !== undefined) return before === undefined ? {} : { podAbsence: undefined };
@@ -45,7 +45,7 @@ export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pi
 
 type Position = NonNullable<PodAbsence['held']>;
 
-/** A failover has given up a primary's last writes already, so only its history counts. */
+/** A failover has given up a primary's last writes already, so only its replication ID counts. */
 const heldAs = (role: string, { replicationId, offset }: Position): Position => ({
   replicationId,
   offset: role === 'primary' ? 0 : offset,
@@ -74,7 +74,7 @@ export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: St
   return withInternal(status, { absentPods });
 }
 
-/** Whether the primary provably carries on the data of an absent pod. One that has restarted empty or was flushed does not. */
+/** Whether the primary provably holds the data of an absent pod. One that has restarted empty or was flushed does not. */
 export function isDataCarriedOn(group: GroupFacts, node: NodeFacts, { primary }: NodeFacts): boolean {
   const held = heldBy(node, group.status);
   if (held === undefined || primary === undefined || group.status.keyCollapse !== undefined) return false;

@@ -35,18 +35,18 @@ function ownRecord({ name, fence }: NodeSpec, { status, memory }: Known): FenceM
   const remembered = memory.nodes[name]?.fence;
   if (remembered?.id === id) return remembered;
   const recorded = status.powerFences?.find((one) => one.node === name);
-  // An edit makes it another fence, but neither recalls an order nor powers the node off.
+  // Editing the fence resets its record, but neither cancels a pending power-off nor powers the node off.
   const { order, failure } = recorded ?? {};
   const known: FenceMemory =
     recorded?.id === id ? recorded : { node: name, id, state: 'Unchecked', order, failure };
-  // Nobody will tell us what became of an earlier order.
+  // The outcome of that earlier power-off command will never be reported.
   return order === undefined ? known : { ...known, isInDoubt: true };
 }
 
 const sorted = (record: object = {}): readonly (readonly [string, unknown])[] =>
   Object.entries(record).sort(([one], [other]) => (one < other ? -1 : 1));
 
-/** What a fence switches off, and what it asks about. Logins and timeouts are no part of that. */
+/** What a fence switches off, and what it asks about. Credentials and timeouts are no part of that. */
 function targetsOf({ agent, ssh, command, confirm }: FenceSpec): readonly string[] {
   if (agent !== undefined) {
     const sources = sorted(agent.parametersFrom).filter(([name]) => !/pass|secret|token|key/.test(name));
@@ -72,7 +72,7 @@ const dependable: readonly (FenceState | undefined)[] = ['Working', 'Unchecked']
 export const isDependable = (fence: Pick<PowerFence, 'state'> | undefined): boolean =>
   dependable.includes(fence?.state);
 
-/** Whether the fence gets orders, and is believed. One that does not answer may do so when it is needed. */
+/** Whether the fence gets commands, and is trusted. A failing one may work again when it is needed. */
 export const isInUse = ({ powerFence }: Pick<NodeFacts, 'powerFence'>): boolean =>
   isDependable(powerFence) || powerFence?.state === 'Failing';
 

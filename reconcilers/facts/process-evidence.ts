@@ -2,12 +2,12 @@ import type { HostView, NodeObservation, RedisView, UnitView } from './observati
 import { isUnitDown } from './observation.ts';
 
 /**
- * The host's report on its Redis process. `stopping`: told to stop, it still saves its data; if that fails, it goes on and
- * takes writes again. `none`: the host knows nothing about it.
+ * The host's report on its Redis process. `stopping`: it is saving its data before it exits; if that fails, it keeps running
+ * and accepts writes again. `none`: the host knows nothing about it.
  */
 export type ProcessEvidence = 'crashed' | 'stoppedCleanly' | 'stopping' | 'processThere' | 'none';
 
-/** undefined: the host does not answer. */
+/** undefined: the host is unreachable. */
 export function processEvidence(host: HostView): ProcessEvidence | undefined {
   if (host.state === 'none') return 'none';
   if (host.state !== 'answers') return undefined;
@@ -24,9 +24,9 @@ export function hasUnitEnded(host: HostView): boolean {
 }
 
 /**
- * Somebody started Redis by hand, in a container, or by another unit than spec.redis.unit: that one has ended, and the same
- * process still answers a look later. The unit tells nothing of Redis then. A Redis that hangs would count as stopped, and
- * another node would be promoted beside it.
+ * Whether Redis was started by hand, in a container, or by another unit than spec.redis.unit: that unit is down, yet the
+ * same process still answers a probe later. The unit's state must then be ignored. Otherwise a hung Redis would count as
+ * stopped, and another node would be promoted beside it.
  */
 export function runsOutsideUnit(
   host: HostView,
@@ -62,13 +62,13 @@ export function endedUnit({ redis, host }: Pick<NodeObservation, 'redis' | 'host
 
 /** The host's report on the Redis of its node, and since when it has been the same. */
 export interface WitnessMemory {
-  /** When the last look that the host answered began (ms). */
+  /** When the last probe that the host answered began (ms). */
   readonly hostHeardAt?: number | undefined;
-  /** The host's latest report, and since when (ms) it has been the same. A host that is silent for a moment changes nothing. */
+  /** The host's latest report, and since when (ms) it has been the same. It is kept while the host is unreachable. */
   readonly redisProcess?: ProcessWord | undefined;
-  /** The run of Redis that answered the latest look, where the host said of its unit that no process was left. */
+  /** The run ID of a Redis that answered the latest probe, although the host reported no process in its unit. */
   readonly runBesideEndedUnit?: string | undefined;
-  /** Processor time (s) of the Redis process at an earlier look (ms), and whether it computed between two looks. */
+  /** CPU time (s) of the Redis process at an earlier probe (ms), and whether it was busy between two probes. */
   readonly cpu?: CpuMeasure | undefined;
 }
 
@@ -81,19 +81,19 @@ interface CpuMeasure {
   readonly seconds: number;
   readonly at: number;
   readonly works: boolean;
-  /** Redis answered that look, so its long work had not begun. */
+  /** Redis answered that probe, so no long command had begun yet. */
   readonly answered?: boolean;
-  /** Since when (ms) a silent Redis has been idle. After it had computed, that means that its long command has ended. */
+  /** Since when (ms) an unresponsive Redis has been idle. If it was busy before, its long command has finished. */
   readonly idleSince?: number | undefined;
-  /** When (ms) a silent Redis began to compute, if it was idle or out of sight before. Until then it was not blocked. */
+  /** When (ms) an unresponsive Redis became busy, if it was idle or unobserved before. Until then it was not blocked. */
   readonly worksSince?: number | undefined;
 }
 
 /** How busy a Redis is cannot be measured in less time than this (ms): the kernel counts in steps of 10. */
 const shortestMeasureMs = 300;
-/** A process that computes takes a core, or its share of one; a stopped process, or one that waits for a disk, takes nothing. */
+/** The share of a core from which Redis counts as busy. A stopped process, or one that waits for a disk, uses none. */
 const leastShare = 0.1;
-/** One that waits for its disk may be idle for shorter times (ms) in the middle of its work. */
+/** A busy Redis that waits for its disk may be idle for less than this (ms) in the middle of a command. */
 const longIdleMs = 5_000;
 
 export function processNow(
@@ -102,7 +102,7 @@ export function processNow(
   begunAt: number,
 ): ProcessWord | undefined {
   if (says === undefined || before?.says === says) return before;
-  // Redis was told to stop a while ago and has stopped now: both reports are about the same stop.
+  // Redis began to stop a while ago and has stopped now: both reports are about the same stop.
   const isSameStop = before?.says === 'stopping' && says === 'stoppedCleanly';
   return { says, since: isSameStop ? before.since : begunAt };
 }
@@ -114,7 +114,7 @@ export function cpuNow(
 ): CpuMeasure | undefined {
   const seconds = host.state === 'answers' ? host.redisUnit?.cpuSeconds : undefined;
   if (seconds === undefined) return before;
-  // While Redis answers, only the newest figure is kept: its work before it fell silent does not matter later.
+  // While Redis answers, only the newest figure is kept: CPU time from before it became unresponsive does not matter.
   if (redis.state === 'answers') return { seconds, at: now, works: false, answered: true };
   if (before === undefined || seconds < before.seconds) return { seconds, at: now, works: false };
   const elapsedMs = now - before.at;
@@ -127,7 +127,7 @@ export function cpuNow(
   const measured = { seconds, at: now, works, worksSince };
   if (!works) return { ...measured, idleSince: before.works ? now : idleSince };
   if (before.works) return measured;
-  // Nobody saw when it began, but it cannot have worked for less long than that took.
+  // No probe saw the work begin, but it has lasted at least as long as the CPU time that it used.
   if (before.answered === true && elapsedMs >= longIdleMs)
     return { ...measured, worksSince: now - (seconds - before.seconds) * 1000 };
   return before.at - idleSince >= longIdleMs ? { ...measured, worksSince: before.at } : measured;

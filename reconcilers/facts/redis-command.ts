@@ -37,7 +37,7 @@ export const keepInConfig = 'To keep that after a restart, put it into redis.con
 export const keepInAcl =
   'To keep the change after a restart, make it in redis.conf too, or run ACL SAVE if Redis has an aclfile.';
 
-/** Sets something for good. CONFIG REWRITE is advised only where it is safe, and the controller runs it anyway. */
+/** Advice to change a setting for good. It has CONFIG REWRITE only where that is safe, and the controller runs it anyway. */
 export function lastingRedisCommand(
   spec: Pick<FailoverGroupSpec, 'redis'>,
   node: Place & Partial<Pick<NodeFacts, 'memory' | 'host'>>,
@@ -50,7 +50,7 @@ export function lastingRedisCommand(
   return say`${{ ...command, andThen: redisCommand(spec, node, ['CONFIG', 'REWRITE']).args }}`;
 }
 
-/** The end of a sentence that tells the operator to run these commands over one connection. */
+/** The end of a sentence that asks the operator to run these commands over one connection. */
 export function redisCommands(
   spec: Pick<FailoverGroupSpec, 'redis'>,
   node: Place & Pick<NodeFacts, 'name'>,

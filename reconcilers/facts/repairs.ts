@@ -5,7 +5,7 @@ import { backoffEnd } from '../backoff.ts';
 import type { GroupFacts } from './group-facts.ts';
 import { instantOf, pastInstantOf, stamp } from './time/wall-clock.ts';
 
-/** One thing that the controller mends in place. A repair that moves the primary is a change of primary instead. */
+/** One thing that the controller fixes in place. A repair that moves the primary is a change of primary instead. */
 export interface Repair {
   readonly kind: RepairKind;
   readonly node: string;
@@ -45,8 +45,8 @@ export function failedRepairs(known: Known, repair: Repair): number {
 }
 
 /**
- * Whether the spec allows this repair, and the backoff after the last attempt is over. A repair waits for the end of a change
- * of primary, which its record would delay. Only paused writes do not, because clients are blocked meanwhile.
+ * Whether the spec allows this repair, and the backoff after the last attempt is over. A repair waits for the end of a
+ * change of primary, which its record would delay. Only paused writes do not, because clients are blocked meanwhile.
  * `heldAt`: when (ms) the last attempt was last seen to hold. The backoff begins then.
  */
 export function mayRepair(

@@ -8,7 +8,7 @@ interface Recorded {
   readonly since?: string | undefined;
 }
 
-/** Since when a schedule is in force: an hour that was before that is not made up for. */
+/** Records when a schedule took effect. Runs that were due before then are not caught up. */
 export function scheduleInForce<T extends Recorded>(
   spec: { readonly schedule?: string | undefined; readonly timeZone: string } | undefined,
   before: T | undefined,
@@ -21,7 +21,7 @@ export function scheduleInForce<T extends Recorded>(
   return Object.keys(others).length === 0 ? undefined : (others as T);
 }
 
-/** The status with what became of a schedule or request; undefined: nothing is on record. */
+/** The status with the outcome of a schedule or request. An undefined outcome removes the field. */
 export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'restores'>(
   status: Status,
   name: K,
@@ -33,7 +33,7 @@ export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'resto
 /** The last two times at which a schedule was due, in ms of the wall clock. */
 export type LastDue = Pick<Due, 'at' | 'before'>;
 
-/** A record this little (ms) ahead of the wall clock still counts for the run that is due. */
+/** A run that is recorded at most this far (ms) ahead of the wall clock still counts as the run that is due. */
 const aheadMs = 600_000;
 
 /**

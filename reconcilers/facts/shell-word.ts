@@ -1,12 +1,12 @@
-/** One word for a POSIX shell: in single quotes nothing has a meaning but the single quote itself. */
+/** Quotes one argument for a POSIX shell. Inside single quotes, only the single quote itself is special. */
 export function shellQuote(word: string): string {
   return `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** A command for a remote shell, with every word quoted. */
+/** A command for a remote shell, with every argument quoted. */
 export const shellCommand = (words: readonly string[]): string => words.map(shellQuote).join(' ');
 
-/** One word for a person to read: quoted only where it must be. */
+/** One argument for display, quoted only if necessary. */
 export function shellWord(word: string): string {
   return /^[\w./@%+=:,-]+$/.test(word) ? word : shellQuote(word);
 }
@@ -14,7 +14,7 @@ export function shellWord(word: string): string {
 /** `passwordFrom` gives `--password-from`. */
 export const flagOf = (key: string): string => `--${key.replace(/[A-Z]/g, (one) => `-${one.toLowerCase()}`)}`;
 
-/** Options as arguments: `{ port: 22, json: true, git: false }` gives `--port 22 --json --no-git`. A list repeats its option. */
+/** As arguments, `{ port: 22, json: true, git: false }` gives `--port 22 --json --no-git`. A list repeats its option. */
 export const optionsOf = (values: Readonly<Record<string, unknown>>): string[] =>
   Object.entries(values).flatMap(([key, value]) => wordsOf(key, value));
 

@@ -1,4 +1,4 @@
-/** A value in a few letters, to notice a change of it: FNV-1a of its JSON. */
+/** A short hash of a value, to detect a change: FNV-1a of its JSON. */
 export function shortHash(value: unknown): string {
   const text = JSON.stringify(value);
   let hash = 0x811c9dc5;

@@ -23,7 +23,7 @@ export interface Overrides {
   /** Units that an operator keeps stopped, and until when (ms); absent: until they are released. */
   readonly holds?: readonly { readonly unit: string; readonly until?: number }[];
   readonly drill?: DrillRequest;
-  /** When a change of the password began whose former one an operator no longer wants accepted. */
+  /** The start time of the password rotation whose previous password an operator wants revoked. */
   readonly endFormerOf?: string;
   readonly newPassword?: PasswordRequest;
   readonly restore?: RestoreRequest;
@@ -46,7 +46,7 @@ export interface Situation {
   readonly problem?: Finding;
   /** How a command names this group: `--file /etc/group.yaml`. Absent: it finds the group by itself. */
   readonly commandOptions?: readonly string[];
-  /** A command looks while no controller is running, so messages must not promise any action. */
+  /** A CLI command probes while no controller is running, so messages must not promise any action. */
   readonly isUnattended?: boolean;
   /** This controller leads by an election, so another one takes over if it loses the store. */
   readonly isElected?: boolean;

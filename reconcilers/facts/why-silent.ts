@@ -1,6 +1,6 @@
 import type { HostView, RedisView } from './observation.ts';
 
-/** The predicate of a sentence about a node whose Redis cannot be used: 'ct101 does not answer'. */
+/** Why a Redis cannot be used, as text that follows the node's name: 'does not answer'. */
 export function redisTrouble(redis: RedisView): string {
   if (redis.state === 'refused')
     return `has no running Redis: ${redis.byUnit === true ? 'its unit is not active' : 'nothing listens on its port'}`;
@@ -29,7 +29,7 @@ const cures: Readonly<Partial<Record<RedisView['state'], string>>> = {
   unauthorised: 'Fix the password in the spec or on that node.',
 };
 
-/** Why a node's host gives no information. A host that refuses the login needs another fix than a silent one. */
+/** Why a node's host gives no information. A host that refuses the login needs another fix than an unreachable one. */
 export function hostTrouble(node: string, host: HostView): string {
   if (host.state === 'unusable') return `${node}'s host answers, but cannot be used (${host.detail})`;
   return host.state === 'none' ? `${node} has no ssh in the spec` : `${node}'s host does not answer`;

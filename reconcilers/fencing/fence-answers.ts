@@ -31,7 +31,7 @@ export function powerOf(outcome: FenceAnswer['outcome']): NonNullable<FenceMemor
   return outcome.kind === 'refused' && outcome.reason === 'FenceNotConfirmed' ? 'on' : 'none';
 }
 
-/** INFO counts whole seconds, and a replica may read its primary's last words a little late (ms). */
+/** INFO counts whole seconds, and a replica may read its primary's last bytes a little late (ms). */
 const hearsayMs = 2_000;
 
 const listenersOf = ({ nodes }: GroupFacts, node: NodeFacts): NodeFacts[] =>
@@ -44,7 +44,7 @@ function aliveAt(group: GroupFacts, node: NodeFacts): number {
   return group.begunAt - Math.min(...heard) - hearsayMs;
 }
 
-/** Without a host, a new Redis process stands for a boot, unless the fence has watched the machine stay on. */
+/** Without a host, a new Redis process stands for a boot, unless the fence has reported the machine on throughout. */
 function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall }: GroupFacts): boolean {
   if (host.state !== 'none')
     return host.state === 'answers' && host.bootId !== (memory.bootId ?? host.bootId);
@@ -54,7 +54,7 @@ function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall
   return !hasStayedOn && data.runId !== (memory.run?.runId ?? data.runId);
 }
 
-/** Ends what a sign of life disproves, and an order that can no longer act. */
+/** Clears the state that a reply from the node disproves, and a power-off command that can no longer take effect. */
 const withLife: Step = (fence, node, group) => {
   const { order, offSince } = fence;
   const isLost = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
@@ -67,7 +67,7 @@ const withLife: Step = (fence, node, group) => {
   return { ...doubted, ...back, failure: kept.order && kept.failure, powerOnFailure };
 };
 
-/** Takes in an answer of the monitor. Nothing is concluded from a single one that is bad. */
+/** Applies the result of a periodic power check. A single failed check does not mark the fence as failing. */
 const withAnswer: Step = (fence, node, group) => {
   const given = group.reports.fences?.[node.name];
   if (given === undefined) return fence;
@@ -84,7 +84,7 @@ const withAnswer: Step = (fence, node, group) => {
     : noted;
 };
 
-/** Follows the power of a silent node's machine, before and after an order. */
+/** Tracks the power state of an unreachable node's machine, before and after a power-off command. */
 const withPowerState: Step = (fence, node, { reports }) => {
   const given = reports.fences?.[node.name];
   const { answer, order, silentSince, endedAt = 0 } = fence;
@@ -99,7 +99,7 @@ const withPowerState: Step = (fence, node, { reports }) => {
 
 const working = (fence: FenceMemory): FenceMemory => ({ ...fence, state: 'Working', message: undefined });
 
-/** A machine may boot right after a true "off". So only life between two such answers shows a wrong one. */
+/** A machine may boot right after a true "off". So the fence is wrong only if the node is alive between two such answers. */
 function withOffAnswer(
   fence: FenceMemory,
   { askedAt, answeredAt }: FenceAnswer,
@@ -119,13 +119,13 @@ function withOffAnswer(
 /** How long (ms) a machine may take from its last answer until it is off. */
 const shutdownMs = 60_000;
 
-/** When (ms) a node that shows no life answered last; undefined: it lives, or this process has never heard it. */
+/** When (ms) an unreachable node last answered. undefined: it is reachable, or this process has never reached it. */
 function darkSince(node: NodeFacts): number | undefined {
   const { redisHeardAt, hostHeardAt = 0 } = node.memory;
   return showsLife(node) || redisHeardAt === undefined ? undefined : Math.max(redisHeardAt, hostHeardAt);
 }
 
-/** If its answer changed just when another node went dark, it points at that one, and would seem right again later. */
+/** A fence that said "off" just as another node became unreachable points at that one, and would seem right again later. */
 function asWrong(fence: FenceMemory, node: NodeFacts, { nodes }: GroupFacts): FenceMemory {
   if (!isInUse(node)) return fence;
   const since = (fence.offSince ?? 0) - shutdownMs;
@@ -150,7 +150,7 @@ function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, isAfterOrd
   };
 }
 
-/** Another node went dark after our order, and a fence says that something is off: the ordered one, or that node's own. */
+/** Detects a wrong target: another node became unreachable after our power-off, and this fence or its own says "off". */
 const withVictim: Step = (fence, node, { nodes, wall }) => {
   const { order, claim, isInDoubt, off } = fence;
   if (order === undefined || off !== undefined) return fence;
@@ -158,7 +158,7 @@ const withVictim: Step = (fence, node, { nodes, wall }) => {
   const isOffByItsOwn = (other: NodeFacts): boolean =>
     other.powerFence?.answer === 'off' &&
     (darkSince(other) ?? Number.POSITIVE_INFINITY) <= instantOf(wall, order.time) + timeoutMs;
-  // No probe sees a node dark that is back quickly, or that this controller runs on.
+  // Probes miss the downtime of a node that is back quickly, or that this controller runs on.
   const hasRestarted = ({ name, data }: NodeFacts): boolean =>
     data !== undefined && data.runId !== (order.runIds?.[name] ?? data.runId);
   const isOpen = claim !== undefined || (isInDoubt === true && order.until === undefined);
@@ -172,7 +172,7 @@ const withVictim: Step = (fence, node, { nodes, wall }) => {
   return victim === undefined ? fence : misdirected(fence, victim, true);
 };
 
-/** A drill tries a misdirected fence again, so an order that has hit nobody else counts whatever the state is. */
+/** A drill retries a misdirected fence, so a power-off that has hit no other node counts whatever the fence's state is. */
 const withProof: Step = ({ claim, ...fence }, node, group) => {
   if (claim === undefined) return fence;
   const isBelieved = isInUse({ powerFence: fence }) || fence.order !== undefined;
@@ -180,7 +180,7 @@ const withProof: Step = ({ claim, ...fence }, node, group) => {
   if (!isBelieved || fence.beliedAt !== undefined || aliveAt(group, node) >= claim.at) return fence;
   if (listenersOf(group, node).length > 0) return { ...fence, claim };
   const proved = { ...fence, off: claim.proof, failure: undefined };
-  // The proof waits for nothing, but only the order's outcome tells who has powered the machine off.
+  // The proof holds at once, but only the command's outcome shows who powered the machine off.
   if (fence.isSending === true) return proved;
   return { ...withoutOrder(proved), offByOrder: fence.offByOrder === true || hasOrderActed(fence) };
 };

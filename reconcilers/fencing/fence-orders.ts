@@ -1,4 +1,4 @@
-/** The life of an order to power a node off. It is on record before it is sent, and for as long as it may still act. */
+/** Tracks a power-off command. It is in status before it is sent, and for as long as it may still take effect. */
 
 import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
@@ -11,7 +11,7 @@ import { type Clocks, instantOf, stamp, stampSecond } from '../facts/time/wall-c
 import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** How long (ms) after its timeout an unconfirmed order is still expected to act. */
+/** How long (ms) after its timeout an unconfirmed power-off may still take effect. */
 const lateMs = 300_000;
 
 type PowerOff = EffectOf<'cutPower'> | (EffectOf<'fence'> & { readonly method: 'outOfBand' });
@@ -22,11 +22,11 @@ export const isPowerOff = (action: Action): action is PowerOff =>
 export const withoutOrder = (fence: FenceMemory): FenceMemory =>
   withFields(fence, { order: undefined, isSending: undefined, isInDoubt: undefined });
 
-/** Whether our order explains that the machine is off. A saved VM is off too, and would resume its programs if powered on. */
+/** Whether our command is why the machine is off. A saved VM is off too, and would resume its programs if powered on. */
 export const hasOrderActed = ({ order, isSending, isInDoubt }: FenceMemory): boolean =>
   (isSending === true || isInDoubt === true) && order?.wasOn === true /* safeguard: order-found-on */;
 
-/** Notes in the order that the machine has outlasted the failure. That counts if the order's outcome gets lost. */
+/** Records that the machine was still on after the failure. That matters if the outcome of the power-off is lost. */
 export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory {
   const { order, isOnInSilence } = fence;
   if (order === undefined || order.wasOn !== undefined) return fence;
@@ -35,7 +35,7 @@ export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory 
   return wasOn ? { ...fence, order: { ...order, wasOn } } : fence;
 }
 
-/** Memory with the orders of this plan, and with a drill that this pass has found passed. `before` is on record. */
+/** Updates memory with this plan's power-offs, and with a drill that has just passed. `before` is the stored status. */
 export function fencesAfter(group: GroupFacts, planned: readonly Effect[], before: Status): Memory {
   return group.nodes.reduce((memory, node) => {
     if (node.powerFence === undefined) return memory;
@@ -74,10 +74,10 @@ function withDrill(fence: FenceMemory, { drills: before }: Status, { drills }: S
     : fence;
 }
 
-/** The pause (ms) before an order is repeated. It grows with the age of the order. */
+/** The bounds (ms) of the backoff before a power-off is repeated. It grows with the age of the first command. */
 const [shortestPauseMs, longestPauseMs] = [2_000, 10_000];
 
-/** How long (ms) a planned action must wait because the same order has just ended. */
+/** How long (ms) a planned action must wait because the same power-off command has just returned. */
 export function orderPauseMs(memory: Memory, action: Effect, { now, wall }: Clocks): number {
   const { endedAt, order } = (isPowerOff(action) ? nodeMemory(memory, action.node).fence : undefined) ?? {};
   if (endedAt === undefined) return 0;
@@ -93,13 +93,13 @@ function withFence(memory: Memory, node: string, change: Partial<FenceMemory>): 
 export const noteOrderSent = (memory: Memory, node: string): Memory =>
   withFence(withNodeMemory(memory, node, { switchedOnAt: undefined }), node, { isSending: true });
 
-/** A node that is off without an order is a person's doing. */
+/** A node that is off without our command counts as powered off by an operator. */
 export const claimOf = (fence: FenceMemory | undefined, at: number): FenceMemory['claim'] => ({
   proof: fence?.order === undefined ? 'OperatorConfirmed' : 'PoweredOff',
   at,
 });
 
-/** Takes what a fence has answered to an order or a question into memory. The next probe judges it (fence-answers.ts). */
+/** Stores the outcome of a fence command or power check in memory. The next probe verifies it (fence-answers.ts). */
 export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcome, at: number): Memory {
   if (action.kind === 'switchOn')
     return withFence(memory, action.node, {
@@ -111,11 +111,11 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
   const claim = claimOf(fence, at);
   if (!isPowerOff(action)) return outcome.kind === 'done' ? withFence(memory, node, { claim }) : memory;
   const ended = withFence(memory, node, { isSending: false, endedAt: at });
-  // The monitor, or the node's reboot, has settled the order meanwhile.
+  // The monitor, or the node's reboot, has settled the power-off meanwhile.
   if (fence?.order === undefined) return ended;
   if (outcome.kind === 'refused' && outcome.reason === Reason.NotLeading) return ended;
   if (outcome.kind === 'done') {
-    // What an earlier attempt has powered off, this one finds off.
+    // If an earlier attempt powered the machine off, this one finds it off already.
     const wasOn = hasOrderActed({ ...fence, isSending: false }) || (outcome.switchedOff ?? fence.order.wasOn);
     return withFence(ended, node, { claim, isInDoubt: true, order: withFields(fence.order, { wasOn }) });
   }

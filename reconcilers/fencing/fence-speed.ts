@@ -1,18 +1,18 @@
-/** A fence that answers its checks in time may still be too slow for an order. */
+/** A fence that answers its checks in time may still be too slow for a power-off. */
 
 import { fenceLimitMs, longestFenceTimeoutSeconds } from '../../crd/spec/fence-spec.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { FenceMemory } from '../facts/memory.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** An order reads the state, switches, and reads again. On a BMC, each of these takes as long as a check. */
+/** A power-off reads the state, switches, and reads again. On a BMC, each of these takes as long as a check. */
 const callsPerOrder = 3;
-/** A timeout of so many checks ends the finding. It is more than the above, so that the finding does not come and go. */
+/** The finding clears once the timeout covers this many checks. That is more than above, so the finding does not flap. */
 const ampleCalls = 4;
 
 const limitOf = ({ spec }: NodeFacts): number => fenceLimitMs(spec?.fence ?? {});
 
-/** Takes in how long a usable answer of the monitor took. Only two slow ones in a row count. */
+/** Records how long a successful power check took. Only two slow ones in a row count. */
 export function withSpeed(fence: FenceMemory, node: NodeFacts, group: GroupFacts): FenceMemory {
   const given = group.reports.fences?.[node.name];
   if (given === undefined || fence.answer === 'none') return fence;

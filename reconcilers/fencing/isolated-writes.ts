@@ -10,8 +10,8 @@ import { isInUse } from '../facts/power-fence.ts';
 const steadyMs = 10_000;
 
 /**
- * Whether refusing writes in isolation helps, because another node could then be promoted: the primary's watch shows when it
- * refuses writes, a fence can switch it off, or the operator chose BestEffort. Otherwise a refusal saves nothing, and a
+ * Whether refusing writes in isolation helps, because another node could then be promoted: the primary's watchdog shows when
+ * it refuses writes, a fence can switch it off, or the operator chose BestEffort. Otherwise a refusal saves nothing, and a
  * healthy primary would stop accepting writes when its standby and the controller die together.
  */
 export function canUseRefusal(
@@ -23,9 +23,9 @@ export function canUseRefusal(
 }
 
 /**
- * Whether the primary should refuse writes when no replica acknowledges them, where that helps at all (canUseRefusal). If its
- * standby stalls, this turns false before Redis would refuse writes, and true again only when the standby has been steady for
- * a while.
+ * Whether the primary should refuse writes when no replica acknowledges them, where that helps at all (canUseRefusal). If
+ * its standby stalls, this turns false before Redis would refuse writes, and true again only when the standby has been
+ * steady for a while.
  */
 export function shouldRefuseAlone(node: NodeFacts, view: PrimaryView): boolean {
   if (!isAcknowledged(view)) return false;

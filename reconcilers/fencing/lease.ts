@@ -13,11 +13,11 @@ import { lastReception, lastReplicaContact } from './replica-contact.ts';
 import type { Watchdog } from './watchdog-times.ts';
 import { closingMs, endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
 
-/** The terms of a node's lease: how long it may accept writes and run programs without the controller. */
+/** The options of a node's lease: how long it may accept writes and run programs without the controller. */
 export interface LeaseTerms {
   /**
    * Counted from when the renewal was sent, also if it arrives late. 0: the group uses no leases, and the host removes its
-   * watch.
+   * watchdog.
    */
   readonly seconds: number;
   readonly epoch: number;
@@ -26,8 +26,8 @@ export interface LeaseTerms {
 }
 
 /**
- * The nodes whose lease the next look renews: those whose host answered the last look. So a host gets no renewal after the
- * first look that found it silent, and the end of its lease is counted from that look.
+ * The nodes whose lease the next probe renews: those whose host answered the last probe. So a host gets no renewal after the
+ * first probe that found it unreachable, and the end of its lease is counted from that probe.
  */
 export function renewals(
   spec: FailoverGroupSpec,
@@ -57,7 +57,7 @@ export function renewals(
   return due;
 }
 
-/** For a paused group, or beside another failover agent, no new watch is armed, but a running one is still renewed. */
+/** For a paused group, or beside another failover agent, no new watchdog is armed, but a running one is still renewed. */
 const mayArm = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boolean =>
   !paused && !Object.values(nodes).some(({ previousView }) => previousView?.otherAgent === true);
 
@@ -82,13 +82,13 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
   return { state: 'expired', killAfterSeconds: killAfterSecondsOf(spec.failover) };
 }
 
-/** Whether a former primary has been seen as a replica since: by this controller, or else by the one that wrote status. */
+/** Whether a previous primary has been seen as a replica since: by this controller, or else by the one that wrote status. */
 export const hasRejoined = ({ knownRole }: NodeMemory, recorded: NodeStatus | undefined): boolean =>
   knownRole === undefined ? recorded?.inSync !== undefined : knownRole !== roleName();
 
 /**
- * Another node is the primary, and this former primary has not been seen as a replica since. Its lease must run out, so that its
- * watchdog closes that Redis even if the controller cannot. In a paused group, roles are the operator's.
+ * Another node is the primary, and this previous primary has not been seen as a replica since. Its lease must run out, so
+ * that its watchdog closes that Redis even if the controller cannot. In a paused group, roles are the operator's.
  */
 function mayBeReplacedPrimary(
   { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
@@ -110,15 +110,15 @@ export function leaseToldNow(group: GroupFacts, { name, host, memory }: NodeFact
   return mayBeReplacedPrimary(group, name, memory) ? undefined : leaseSecondsOf(group.spec);
 }
 
-/** Whether a watch ran on the node when its host was last heard. */
+/** Whether a watchdog ran on the node when its host last answered. */
 export function isWatched({ recorded }: NodeFacts): boolean {
   return recorded?.lease !== undefined && recorded.lease.state !== 'absent';
 }
 
 /**
- * A watch ends with its machine, and only a renewal starts it again. So a Redis that started while its host was silent may
- * have no watch beside it, and nothing makes it refuse writes. The units have ended with the machine. Once the host answers,
- * it reports its watch itself. Status has the run beside which the watch was last seen.
+ * A watchdog dies with its machine, and only a renewal restarts it. So a Redis that started while its host was unreachable
+ * may have no watchdog to make it refuse writes. The units have died with the machine. Once the host answers, it reports its
+ * watchdog itself. Status has the run ID with which the watchdog was last seen.
  */
 export function mayLackWatchNow({ host, data, recorded, memory }: NodeFacts): boolean | undefined {
   if (host.state === 'answers' || host.state === 'none') return undefined;
@@ -127,8 +127,8 @@ export function mayLackWatchNow({ host, data, recorded, memory }: NodeFacts): bo
 }
 
 /**
- * For a silent host. The first look that it missed may have delivered a renewal, on the terms of the spec. A renewal of another
- * process is only known to be older than the end of that look.
+ * For an unreachable host. The first probe that it missed may have delivered a renewal, with the options in the spec. A
+ * renewal by another controller process is only known to be older than the end of that probe.
  */
 export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: NodeFacts): LastRenewal {
   return (
@@ -140,7 +140,7 @@ export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: N
   );
 }
 
-/** The terms that a silent node's watchdog may have: those on record, or longer ones that were sent to it last. */
+/** The options that an unreachable node's watchdog may have: those in status, or longer times that were sent to it last. */
 function watchdogOf(node: NodeFacts): Watchdog {
   const { recorded } = node;
   const { lastRenewal } = node.memory;
@@ -152,23 +152,23 @@ function watchdogOf(node: NodeFacts): Watchdog {
   };
 }
 
-/** Until when (ms) the watch may go on because of a replica that it last heard then. */
+/** Until when (ms) the watchdog may extend the lease because of a replica that it last heard at `heardAt`. */
 function goesOnUntil(node: NodeFacts, heardAt: number): number {
   const watchdog = watchdogOf(node);
   const { hostHeardAt, leaseTold } = node.memory;
-  // The lease lasts at least from the last look that renewed it. Nothing is known of one that another process renewed.
+  // The lease lasts at least from the last probe that renewed it. Nothing is known of one that another process renewed.
   const endsAt = hostHeardAt === undefined || leaseTold === undefined ? 0 : hostHeardAt + leaseTold * 1000;
   const slackMs = watchdog.killAfterSeconds === undefined ? 0 : leaseTimes.slackMs;
   return heardAt + replicaPatienceMs({ ...watchdog, endsAt }, heardAt) + slackMs;
 }
 
-/** The last time (ms) that a replica may have heard the node, by its own word or by its offset. */
+/** The last time (ms) that a replica may have heard the node, by its own report or by its offset. */
 const lastHeard = (node: NodeFacts, now: number): number =>
   Math.max(lastReplicaContact(node, now), lastReception(node, now));
 
 /**
- * When (ms) the controller's last renewal has certainly run out. undefined: no watch ran there, or the host answers and reports
- * its lease itself.
+ * When (ms) the controller's last renewal has certainly run out. undefined: no watchdog ran there, or the host answers and
+ * reports its lease itself.
  */
 function runsOutAt(node: NodeFacts): number | undefined {
   const { hostSilentSince, lastRenewal } = node.memory;
@@ -178,7 +178,7 @@ function runsOutAt(node: NodeFacts): number | undefined {
 
 /**
  * Whether an isolated node may go on accepting writes after its lease has expired: a replica outside the group acknowledges
- * them, and the node's watch requires only one replica (scripts that are older than LeaseView.refusesAll).
+ * them, and the node's watchdog requires only one replica (scripts that are older than LeaseView.refusesAll).
  */
 export function isKeptWriting({ hasOutsideReplica, recorded }: NodeFacts): boolean {
   return hasOutsideReplica && recorded?.lease?.refusesAll !== true;
@@ -190,18 +190,18 @@ export function cannotBeClosed(node: NodeFacts): boolean {
   return closingOf(node) === 'impossible';
 }
 
-/** Whether a watchdog runs on the silent node, and no replica outside the group defeats it. */
+/** Whether a watchdog runs on the unreachable node, and no replica outside the group defeats it. */
 export const isFencedInIsolation = (node: NodeFacts): boolean =>
   runsOutAt(node) !== undefined && !isKeptWriting(node) && node.memory.mayLackWatch !== true;
 
 /**
- * When (ms) the node's watch certainly makes it refuse writes. The watch allows them for as long as a replica acknowledges.
- * undefined: waiting does not help.
+ * When (ms) the node's watchdog certainly makes it refuse writes. The watchdog allows them for as long as a replica
+ * acknowledges. undefined: waiting does not help.
  */
 export function refusesWritesAt(node: NodeFacts, now: number): number | undefined {
   const at = runsOutAt(node);
   if (at === undefined || !isFencedInIsolation(node) || cannotBeClosed(node)) return undefined;
-  // While the controller reaches the node's Redis, the watch allows writes as if a replica were attached.
+  // While the controller reaches the node's Redis, the watchdog allows writes as if a replica were attached.
   const { redisDownSince = now } = node.memory;
   const asked = redisDownSince + longestUnseenMs + leaseTimes.heardMs;
   // safeguard: writes-end
@@ -216,7 +216,7 @@ export function refusesWritesInMs(node: NodeFacts, now: number): number | undefi
 
 /**
  * Time (ms) until no unit can run on the node any more: its lease has expired, and its Redis has had no replica for so long
- * that the watch has stopped the units. undefined: waiting does not help.
+ * that the watchdog has stopped the units. undefined: waiting does not help.
  */
 export function unitsEndedInMs(node: NodeFacts, now: number): number | undefined {
   const at = runsOutAt(node);

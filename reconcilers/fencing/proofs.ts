@@ -7,7 +7,7 @@ import { stamp } from '../facts/time/wall-clock.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { unitsEndedInMs } from './lease.ts';
 
-/** The proof that nothing of the group runs on a node that does not answer: neither units nor a Redis that takes writes. */
+/** The proof that nothing of the group runs on an unreachable node: neither units nor a Redis that accepts writes. */
 export function proofOfFence(node: NodeFacts, now: number): FencingProof | undefined {
   return node.off ?? (unitsEndedInMs(node, now) === 0 ? 'LeaseExpired' : undefined);
 }
@@ -43,7 +43,7 @@ export function proofsElsewhere(
   return { proofs, unproved };
 }
 
-/** With fencing: BestEffort, a long silence counts as proof. The operator chose that, although it breaks S1. */
+/** With fencing: BestEffort, a long timeout counts as proof. The operator accepts that a program may then run twice (S1). */
 function mayBeAssumedStopped(
   { memory }: NodeFacts,
   group: Pick<GroupFacts, 'spec' | 'now' | 'absences'>,

@@ -26,14 +26,14 @@ function contactWith(
 ): ReplicaContact[string] {
   const heardAt = mayHearUntil(other, node, now);
   if (heardAt !== undefined) return { until: heardAt, isOver: now - heardAt >= recentMs };
-  // A link that was alive at the last look may have lasted until now, however long ago that look was.
+  // A link that was alive at the last probe may have lasted until now, however long ago that probe was.
   return { until: known?.isOver === true ? known.until : now, isOver: true };
 }
 
 /**
- * Until when (ms) a replica may have acknowledged the node's writes. At least until then the node accepts writes (redis.conf,
- * min-replicas-to-write), and its watch allows them. A node that does not answer may be such a replica: the same network
- * failure may have cut off both.
+ * Until when (ms) a replica may have acknowledged the node's writes. At least until then the node accepts writes
+ * (redis.conf, min-replicas-to-write), and its watchdog allows them. An unreachable node may be such a replica: the same
+ * network failure may have cut off both.
  */
 export const lastReplicaContact = ({ memory }: NodeFacts, now: number): number =>
   latestOf(memory.replicaContact, now);
@@ -50,17 +50,17 @@ function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): numbe
   return now - (replica.lastIoSeconds ?? 0) * 1000;
 }
 
-/** Whether the node is silent and its Redis may still be running. */
+/** Whether the node is unreachable and its Redis may still be running. */
 function isMissing(node: NodeFacts): boolean {
   return node.data === undefined && endedUnit(node) === undefined && node.off === undefined;
 }
 
-/** A silent node that may be a replica of another one, and keep that accepting writes; undefined when there is none. */
+/** An unreachable node that may still be a replica, and so keep its primary accepting writes; undefined if there is none. */
 export function missingNode(others: readonly NodeFacts[]): string | undefined {
   return others.find(isMissing)?.name;
 }
 
-/** The same for BestEffort, which takes a closed port for a Redis that has ended. */
+/** The same for BestEffort, which takes a closed port for a Redis that has exited. */
 export const unreachedNode = (others: readonly NodeFacts[]): string | undefined =>
   missingNode(others.filter(({ redis }) => redis.state !== 'refused'));
 
@@ -93,7 +93,7 @@ function hasStood(before: Known['position'], data: History | undefined, now: His
   if (before === undefined) return now === undefined;
   if (before === 'unknown' || data === undefined) return false;
   if (data.replicationId === before.replicationId) return data.offset === before.offset;
-  // It was promoted or repointed: its new history begins where the old one stood.
+  // It was promoted or repointed: its new replication ID begins at the offset where the old one had stopped.
   const branchedThere =
     data.previousReplicationId === before.replicationId && data.previousEndOffset === before.offset + 1;
   return now === undefined && branchedThere;

@@ -13,7 +13,7 @@ interface Unmanaged {
   readonly mayRun: boolean;
 }
 
-/** The state of such a unit in status while it may run. The end of the lease does not stop it, so a silent node may still run it. */
+/** The state of such a unit in status while it may run. Lease expiry does not stop it, so an unreachable node may run it. */
 const unmanaged = 'unmanaged';
 
 /** The state that status keeps of a unit. */
@@ -22,7 +22,7 @@ export function recordedState(unit: UnitView): string {
   return unit.notSetUp === true && mayRun(unit) ? unmanaged : unit.state;
 }
 
-/** The units that status keeps for a host that does not answer. */
+/** The units that status keeps for an unreachable host. */
 export const unmanagedUnits = (before: NodeStatus | undefined): NodeStatus['units'] =>
   before?.units?.filter(({ state }) => state === unmanaged);
 
@@ -42,7 +42,7 @@ function notSetUp(
   return (unmanagedUnits(recorded) ?? []).filter(isWanted).map(({ name }) => ({ name, mayRun: true }));
 }
 
-/** Units that must not be started on a node: they are not set up there, or they run on another node that cannot stop them. */
+/** Units that must not start on a node: they are not set up there, or they run on another node that cannot stop them. */
 export function unitsOutOfReach(
   { spec, nodes }: Pick<GroupFacts, 'spec' | 'nodes'>,
   node: NodeFacts,

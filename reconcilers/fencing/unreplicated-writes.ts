@@ -10,11 +10,11 @@ import { isWatched, refusesWritesAt } from './lease.ts';
 import { lastReplicaContact } from './replica-contact.ts';
 import { leaseTimes } from './watchdog-times.ts';
 
-/** redis.conf, repl-timeout: a silent replication link is closed after this long (s). */
+/** redis.conf, repl-timeout: a replication link without traffic is closed after this long (s). */
 const defaultGivingUpSeconds = 60;
-/** Tolerance (ms) between times: INFO shows whole seconds, and systemd and Redis do not start counting at the same moment. */
+/** Tolerance (ms): INFO shows whole seconds, and systemd and Redis do not start counting at the same moment. */
 const roundingMs = 2_000;
-/** Between two looks of an idle loop, and what INFO rounds away (ms). */
+/** The time (ms) between two probes of an idle loop, plus the rounding in INFO. */
 const silentMs = 4_000;
 /** Between two PINGs of an idle primary (ms). */
 const pingMs = 1_000;
@@ -27,7 +27,7 @@ type Terms = Pick<GroupFacts, 'now' | 'wall' | 'spec' | 'status'>;
  */
 export function unreplicatedMs(node: NodeFacts, from: NodeFacts, terms: Terms, end = Infinity): number {
   if (node.data === undefined) return Number.POSITIVE_INFINITY;
-  // While the node was the primary itself, nobody else took writes.
+  // While the node was the primary itself, no other node accepted writes.
   const since = Math.max(
     heardUntil(node, node.data, from, terms),
     seenUntil(from, terms),
@@ -61,14 +61,14 @@ export function heardToTheEnd(node: NodeFacts, from: NodeFacts, terms: Terms): b
   return heardUntil(node, node.data, from, terms) >= wroteUntil(from, terms) - roundingMs;
 }
 
-/** Whether the replica was still linked when the old primary was last known to run. That one may then have saved for long. */
+/** Whether the replica was still linked when the old primary was last known to run. Its final save may have taken long. */
 export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, terms: Terms): boolean {
   const { replica } = node;
   const watched = from.memory.lastSeen;
   const probe = watched ?? sightOnRecord(terms.status, from.name);
   if (replica === undefined || probe === undefined) return false;
   if (watched !== undefined && watched.replicationId !== replica.replicationId) return false;
-  // The probe in status may be hours old, and its time includes the wait for a silent host.
+  // The probe in status may be hours old, and its time includes the wait for an unreachable host.
   const ranAt =
     (watched === undefined ? endedAt(from, terms.now) : from.memory.redisHeardAt) ??
     pastInstantOf(terms, probe.time);
@@ -82,7 +82,7 @@ function heardUntil(
   from: NodeFacts,
   { now, spec, status, wall }: Terms,
 ): number {
-  // The node was promoted by hand, so it is no longer a copy. Its data is compared by its history instead.
+  // The node was promoted by hand, so it is no longer a replica. Its data is compared by replication ID and offset instead.
   if (view.role === 'primary') return now;
   if (node.follows !== from.name || wasFarBehind(node, spec.failover.maxLagBytes))
     return Number.NEGATIVE_INFINITY;
@@ -93,22 +93,22 @@ function heardUntil(
   const { heard, redisSilentAt } = node.memory;
   const looked = heard?.of === addressOf(view) ? heard.at : undefined;
   const missed = sightAheadOf(status, from.name, view);
-  // An earlier look, or a recorded write that never arrived, shows that the link was already silent. Then the process ended
-  // at this moment only by chance.
+  // An earlier probe, or a recorded write that never arrived, shows that the link had already stalled. Then it is only a
+  // coincidence that the process exited at this moment.
   const silentSince = looked ?? (missed && pastInstantOf({ now, wall }, missed.time));
   const wasSilent = silentSince !== undefined && silentSince < lostAt - silentMs;
   if (!wasSilent && endedWith(from, lostAt, now)) return lostAt;
   // The replica may have hung until just now, without checking its link.
   const hung = redisSilentAt !== undefined && lostAt >= redisSilentAt - roundingMs;
   if (hung) return looked ?? Number.NEGATIVE_INFINITY;
-  // Nothing else shows whether the link broke or was closed after a long silence, so the longest silence counts.
+  // Nothing else shows whether the link broke or timed out, so assume that it had stalled for the whole timeout.
   const givenUp = Number(view.config['repl-timeout'] ?? defaultGivingUpSeconds) * 1000;
   return Math.max(looked ?? Number.NEGATIVE_INFINITY, lostAt - givenUp);
 }
 
 /**
- * Whether a link that was lost at this time (ms) was probably lost because the primary's process ended. A replica that hung or
- * was cut off then would notice the end only much later.
+ * Whether a link that was lost at this time (ms) was probably lost because the primary's process exited. A replica that hung
+ * or was cut off then would notice the exit only much later.
  */
 function endedWith(from: NodeFacts, lostAt: number, now: number): boolean {
   const ended = endedAt(from, now);
@@ -119,7 +119,7 @@ function endedWith(from: NodeFacts, lostAt: number, now: number): boolean {
   return hasExited(from);
 }
 
-/** A closed port shows that the process has ended, not when. */
+/** A closed port shows that the process has exited, not when. */
 export function hasExited({ redis, host }: NodeFacts): boolean {
   const isThere = host.state === 'answers' && host.redisUnit?.state === 'running';
   return redis.state === 'refused' && !isThere;
@@ -135,7 +135,7 @@ function seenUntil({ lastSeen }: NodeFacts, clocks: Clocks): number {
   return lastSeen === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(clocks, lastSeen.time);
 }
 
-/** Until when (ms) a former primary may have accepted writes. That is now, if nothing shows that it stopped. */
+/** Until when (ms) a previous primary may have accepted writes. That is now, if nothing shows that it stopped. */
 export function wroteUntil(from: NodeFacts, clocks: Clocks): number {
   const { now, wall } = clocks;
   const ends = [
@@ -147,7 +147,7 @@ export function wroteUntil(from: NodeFacts, clocks: Clocks): number {
   return Math.min(now, ...ends.filter((end) => end !== undefined));
 }
 
-/** When (ms) its process ended, as its host tells. */
+/** When (ms) its process exited, as its host reports. */
 function endedAt({ host }: NodeFacts, now: number): number | undefined {
   if (host.state !== 'answers' || host.redisUnit?.endedSeconds === undefined) return undefined;
   if (host.redisUnit.state === 'running') return undefined;
@@ -166,7 +166,7 @@ function offSince({ off, fence }: NodeFacts, wall: Wall): number | undefined {
   return off === undefined || fence === undefined ? undefined : instantOf(wall, fence.time);
 }
 
-/** When (ms) it has certainly begun to refuse writes, because no replica acknowledges them or because of its watch. */
+/** When (ms) it has certainly begun to refuse writes, because no replica acknowledges them or because of its watchdog. */
 function refusedSince(from: NodeFacts, clocks: Clocks, lastContact: number): number | undefined {
   if (from.lastSeen?.refusesAlone !== true) return refusesWritesAt(from, clocks.now);
   const aloneAt = lastContact + (maxLagSeconds + 1) * 1000;

@@ -9,11 +9,11 @@ export const leaseTimes = {
   slackMs: 1_000,
   /** A replica's acknowledgement extends a lease of up to `heardMs` by this much. */
   shortExtensionMs: 5_000,
-  /** A replica or a controller that was heard this long ago may count as there. */
+  /** A replica or a controller that was heard this long ago may count as connected. */
   heardMs: 7_000,
   /** Only older scripts: the time between two checks, by which they may notice the end late. */
   lookMs: 2_000,
-  /** Units that have not ended by then are killed, unless the spec says sooner. */
+  /** Units that have not stopped by then are killed, unless the spec says sooner. */
   stopDeadlineMs: 3_000,
   killMs: 1_000,
   /**
@@ -38,12 +38,12 @@ export interface Watchdog {
   readonly closing?: LeaseClosing | undefined;
 }
 
-/** Older scripts count a replica as attached for so long (ms) after its last word. */
+/** Older scripts count a replica as attached for this long (ms) after its last acknowledgement. */
 const attachedMs = 3_000;
 
 /**
- * How long (ms) a watchdog goes on after the last word of a replica. One that was still there when the controller's renewal
- * had run out (`endsAt`) may be restarting while the controller is away, so it has as long as a lease lasts to come back.
+ * How long (ms) a watchdog extends the lease after a replica's last acknowledgement. A replica that was still connected when
+ * the renewal ran out (`endsAt`) may be restarting while the controller is away, so it gets a whole lease to return.
  */
 export function replicaPatienceMs(lease: Watchdog & { readonly endsAt: number }, heardAt: number): number {
   const isShort = lease.seconds * 1000 <= leaseTimes.heardMs;
@@ -69,7 +69,7 @@ export function refusalByLeaseMs(watchdog: Watchdog): number {
   return Math.max(renewalMs, longestUnseenMs + leaseTimes.heardMs) + closingMs(watchdog);
 }
 
-/** What a power loss of the primary's machine costs at most, until the programs are started on another node. */
+/** The worst-case downtime from a power loss of the primary's machine until the programs start on another node. */
 export interface WorstDowntime {
   readonly node: string;
   /** By its lease. Absent: it has none. */
@@ -79,9 +79,9 @@ export interface WorstDowntime {
 }
 
 const probeMs = 1_000;
-/** For the promotion and the order to start, once the proof is there. */
+/** The time for the promotion and the command that starts the programs, once fencing is proved. */
 const actingMs = 500;
-/** The first probe that a host misses ends after this. */
+/** The first probe that a host misses times out after this. */
 const missedProbeMs = 1_400;
 
 /** The bounds of lease.ts, counted from the failure. undefined: the group has no programs, or waits for an operator. */

@@ -14,7 +14,7 @@ export type Relation =
 /** The writes of one replication ID up to an offset. */
 type Prefix = Pick<History, 'replicationId' | 'offset'>;
 
-/** Compares two data sets by their histories. It is a proof: `unknown` is the answer to everything that it cannot show. */
+/** Compares two data sets by replication IDs and offsets. The result is a proof, or else `unknown`. */
 export function compare(ledger: Ledger, node: History, reference: History): Relation {
   const extraBytes = bytesBeyond(ledger, node, reference);
   if (extraBytes === undefined) return { kind: 'unknown' };
@@ -24,11 +24,11 @@ export function compare(ledger: Ledger, node: History, reference: History): Rela
 
 export type Position = { readonly replicationId?: string | undefined; readonly offset: number };
 
-/** Whether `holder` is at the position, or later in the same history. */
+/** Whether `holder` is at the position, or later under the same replication ID. */
 export const hasReached = (holder: Position, position: Position): boolean =>
   holder.replicationId === position.replicationId && holder.offset >= position.offset;
 
-/** Whether `holder` is earlier in the same history. */
+/** Whether `holder` is earlier under the same replication ID. */
 export const isShortOf = (holder: Position, position: Position): boolean =>
   holder.replicationId === position.replicationId && holder.offset < position.offset;
 
@@ -51,7 +51,7 @@ function bytesBeyond(ledger: Ledger, node: History, reference: History): number 
   return undefined;
 }
 
-/** The history itself, then its ancestors. Offsets continue through all of them. */
+/** The position itself, then its ancestors. Offsets continue through all of them. */
 function ancestry(ledger: Ledger, history: History): Prefix[] {
   const chain: Prefix[] = [history];
   let { offset } = history;

@@ -25,7 +25,7 @@ export function missingBytes(ledger: Ledger, probe: Probe, holder: Holder): numb
 
 const areEmpty = (probe: Probe, holder: Holder): boolean => probe.keys === 0 && holder.keys === 0;
 
-/** The loss of a restart counts only if its history is related to the probe. That both were empty does not relate them. */
+/** The loss of a restart counts only if its replication ID is related to the probe's. That both were empty is not enough. */
 function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number | undefined {
   const relation = compare(ledger, probe, holder);
   if (relation.kind !== 'unknown') return withoutPings(probe, extraBytesOf(relation));
@@ -41,7 +41,7 @@ function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number 
   return estimates.length === 0 ? undefined : Math.min(...estimates);
 }
 
-/** The restarts that began the history, or one that it includes. */
+/** The restarts that began this replication ID, or one that it includes. */
 export function restartsBehind(ledger: Ledger, history: History): Restart[] {
   const held = everythingIn(ledger, history);
   return ledger.flatMap(({ replicationId, restart }) =>
@@ -49,7 +49,7 @@ export function restartsBehind(ledger: Ledger, history: History): Restart[] {
   );
 }
 
-/** Whether that replication ID had ended before the history began, by a promotion or by any number of restarts. */
+/** Whether that replication ID had ended before that of `history` began, by a promotion or by any number of restarts. */
 export function isEarlier(ledger: Ledger, replicationId: string, history: History): boolean {
   const behind = new Set<History>([history]);
   for (const one of behind) for (const restart of restartsBehind(ledger, one)) behind.add(restart);
@@ -76,9 +76,9 @@ interface Known {
 }
 
 /**
- * Bytes in the primary's file beyond the writes that the replica received: negative if its tail is lost, undefined if the two
- * cannot be compared. Between two probes the file grows by as much as the replicas receive. This proves nothing, since a file
- * of the expected size may lack data.
+ * Bytes in the primary's file beyond the writes that the replica received: negative if its tail is lost, undefined if the
+ * two cannot be compared. Between two probes the file grows by as much as the replicas receive. This proves nothing, since a
+ * file of the expected size may lack data.
  */
 export function appendOnlySurplus(
   { ledger, recorded, now, instantOf = Date.parse }: Known,
@@ -92,7 +92,7 @@ export function appendOnlySurplus(
   return isKnown ? surplus(before, restart.aofBytes, replica, now - instantOf(before.time)) : undefined;
 }
 
-/** The restart that ended the replica's history, unless a later one has lost data. */
+/** The restart that ended the replica's replication ID, unless a later one has lost data. */
 function restartFrom(ledger: Ledger, primary: History, replica: Server): LineageEntry['restart'] {
   let history = primary;
   for (const _ of ledger) {
@@ -104,7 +104,7 @@ function restartFrom(ledger: Ledger, primary: History, replica: Server): Lineage
   return undefined;
 }
 
-/** The offset up to which the server has that history. Writes that it accepted after a promotion by hand do not count. */
+/** The offset up to which the server has that replication ID. Writes accepted after a manual promotion do not count. */
 function heldOf(
   { replicationId, offset, previousReplicationId, previousEndOffset = 1 }: Server,
   history: string,

@@ -27,8 +27,8 @@ const hasLoadedNothing = ({ keys, offset, aofBytes = 0, expiredFields = 0 }: Loa
   keys === 0 && aofBytes === 0 && expiredFields === 0 && offset <= noOffset;
 
 /**
- * The keys without a TTL that are left after a restart, and the nearest count that expiry could have left. The counters of the
- * new process are no limit here, because the old one may have deleted keys after its last probe.
+ * The keys without a TTL that are left after a restart, and the nearest count that expiry could have left. The counters of
+ * the new process are no limit here, because the old one may have deleted keys after its last probe.
  */
 export function lastingKeys(before: Counts, after: Loaded): { expected: number; left: number } {
   const most = withoutTtl(before);
@@ -50,7 +50,7 @@ export function unexpiredKeys(other: Counts, server: Counted): number {
   return (other.keys ?? 0) - expired - expiredHashes(other, server);
 }
 
-/** Whether `other` has keys without a TTL that the server lacks. A replica keeps expired keys until its primary deletes them. */
+/** Whether `other` has non-TTL keys that the server lacks. A replica keeps expired keys until its primary deletes them. */
 export function lacksLastingKeys(server: Counted, other: Counts, content: ContentResult): boolean {
   // The server counts fields, so one expired hash may seem to explain several.
   const isRefuted = content.state === 'different' && content.lacksKey === true;
@@ -65,7 +65,7 @@ export const mayHaveAppendedExpiry = (before: Counts, server: Counted): boolean 
 const seemsUnwritten = ({ loaded, unsavedChanges, lastSave }: Server): boolean =>
   loaded !== undefined || (unsavedChanges === 0 && lastSave === undefined);
 
-/** The server where its own history began, if only expiry has moved its offset since. It may have been demoted meanwhile. */
+/** The server at the start of its own replication ID, if only expiry has moved its offset. It may be demoted by now. */
 export function withoutExpiry(server: Server): Server {
   const hasOwnStream = server.role === 'primary' || hasOnlyItsDisk(server);
   const isAtBranch = hasOwnStream && server.previousEndOffset !== undefined && seemsUnwritten(server);
@@ -87,7 +87,7 @@ export function writtenSinceStart(server: Server, run: Run | undefined): number 
 
 function movedSinceStart({ role, offset, previousEndOffset }: Server, run: Run | undefined): number {
   if (previousEndOffset !== undefined) return Math.max(0, offset + 1 - previousEndOffset);
-  // The commands of an AOF count as changes, so only the probes since the load can tell.
+  // The commands of an AOF count as changes, so only the probes since the load can show a write.
   if (role === 'replica' || (run?.startOffset !== undefined && run.hasChanged === false)) return 0;
   return Math.max(0, (run?.written?.offset ?? offset) - (run?.startOffset ?? 0));
 }

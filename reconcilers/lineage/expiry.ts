@@ -1,6 +1,6 @@
 /**
- * Expiry or a write? A key or hash field that expires moves a primary's offset, as a write does (docs/design/lineage.md#expiry).
- * This is the proof, which may let data be overwritten. `expiry-estimate.ts` has what may only choose a node or report a loss.
+ * Expiry or a write? An expiring key or hash field moves a primary's offset too (docs/design/lineage.md#expiry). This file
+ * has the proof, which may let data be overwritten. `expiry-estimate.ts` may only choose a node or report a loss.
  */
 import type { Server } from './history.ts';
 

@@ -14,7 +14,7 @@ export interface History {
   readonly loaded?: Pick<History, 'replicationId' | 'offset'> | undefined;
 }
 
-/** The offset of data that may reach to the end of its history. */
+/** The offset of data that may reach to the end of its replication stream. */
 export const endOfHistory = Number.MAX_SAFE_INTEGER;
 
 /** What lineage needs to know of a running server. */
@@ -42,7 +42,7 @@ export interface Server extends History {
 export const isRedis6 = ({ version }: Pick<Server, 'version'>): boolean =>
   version?.startsWith('Redis 6.') === true;
 
-/** The history of a server, without the rest of its view. */
+/** The replication position of a server, without the rest of its view. */
 export const historyOf = ({
   replicationId,
   offset,
@@ -55,7 +55,7 @@ export const historyOf = ({
   ...(previousEndOffset === undefined ? {} : { previousEndOffset }),
 });
 
-/** The last position that a history shares with its previous one. */
+/** The last position that a replication ID shares with its previous one. */
 export const branchOf = ({ previousReplicationId, previousEndOffset = 0 }: History) => ({
   replicationId: previousReplicationId,
   offset: previousEndOffset - 1,
@@ -107,7 +107,7 @@ export const hasNoPosition = ({ role, offset }: Pick<Server, 'role' | 'offset'>)
 export const hasOnlyItsDisk = ({ role, link, linkDownSeconds }: Server): boolean =>
   role === 'replica' && link === 'down' && linkDownSeconds === undefined;
 
-/** Where replication IDs came from and how they ended, newest first. Its proofs stay true for good, so an old or lost ledger only knows less. */
+/** The origins and ends of replication IDs, newest first. Its proofs stay true, so an old or lost ledger only knows less. */
 export type Ledger = readonly LineageEntry[];
 
 export const entryOf = (ledger: Ledger, id: string): LineageEntry | undefined =>

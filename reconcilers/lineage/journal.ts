@@ -13,11 +13,11 @@ interface Start extends Position {
   readonly header?: Position;
 }
 
-/** Its position was read just before the stop, so the files may have more of that history. */
+/** Its position was read just before the stop, so the files may have more of that replication stream. */
 interface Stop extends Position {
   readonly event: 'stop';
   readonly role: 'primary' | 'replica';
-  /** Redis saved everything, and exited in order. */
+  /** Redis saved everything, and exited cleanly. */
   readonly isClean: boolean;
 }
 
@@ -42,7 +42,7 @@ export function filesAt(journal: Journal, start: Start): Files | undefined {
   if (!isClean || stop?.event !== 'stop') return header && { least: header, most: header };
   const { replicationId, role } = stop;
   const all = { replicationId, offset: endOfHistory };
-  // Nobody but its primary extends a history. A replica may have been flushed under its ID.
+  // Only its primary adds writes under a replication ID. A replica may have been flushed while it kept the ID.
   return { least: role === 'primary' ? all : header, most: header ?? all };
 }
 
@@ -62,10 +62,10 @@ export function loadedBy(
   const start = startOf(journal, server);
   if (start?.role !== role || start.replicationId !== replicationId) return undefined;
   const most = filesAt(journal, start)?.most;
-  // A replica that continues the history of its RDB shows its position itself.
+  // A replica that continues the replication ID of its RDB shows its position itself.
   return most?.replicationId === replicationId ? undefined : most;
 }
 
-/** The history that the node left at its last promotion without a controller. */
+/** The replication ID that the node left at its last promotion without a controller. */
 export const promotedFrom = (journal: Journal): string | undefined =>
   journal.findLast((entry) => entry.event === 'promotion')?.previousReplicationId;

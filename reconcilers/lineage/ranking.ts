@@ -1,6 +1,6 @@
 /**
- * Which of two nodes has the better data (docs/design/lineage.md#the-ranking). History decides where it can, and otherwise an
- * estimate. So a ranking may choose a primary, but never allows a resync.
+ * Which of two nodes has the better data (docs/design/lineage.md#the-ranking). Replication IDs and offsets decide where they
+ * can, and otherwise an estimate. So a ranking may choose a primary, but never allows a resync.
  */
 import type { LastSeen, NodeStatus } from '../../crd/status.ts';
 import { compare, extraBytesOf } from './compare.ts';
@@ -48,7 +48,7 @@ export interface Standby {
   readonly recorded: Pick<NodeStatus, 'inSync'> | undefined;
 }
 
-/** Whether the server continues the recorded history under an ID of its own. */
+/** Whether the server continues the recorded replication stream under an ID of its own. */
 export const hasBranchedOff = (server: Server, recordedId: string | undefined): boolean =>
   recordedId !== undefined && [server.previousReplicationId, server.tookOver].includes(recordedId);
 
@@ -77,7 +77,7 @@ export const lacksMostOf = ({ ledger }: Past, one: Server, other: Server): boole
 const asWritten = ({ recordedId }: Past, server: Server): Server =>
   hasBranchedOff(server, recordedId) ? withoutExpiry(server) : server;
 
-/** Orders two candidates for a promotion. */
+/** Whether `one` has better data than `other`, as a candidate for promotion. */
 export function holdsMore(past: Past, one: Server, other: Server): boolean {
   const { kind } = compare(past.ledger, one, other);
   // Offsets continue through promotions, so the greater one has more writes since they parted.
@@ -110,13 +110,13 @@ export const canRescue = (past: Past, standby: Standby, primary: Server): boolea
   standby.data !== undefined &&
   (mayLoseData(past.ledger, standby.data, primary) || holdsLostData(past, standby, primary));
 
-/** Whether the recorded primary, which has restarted as a replica, has better data than the node that it follows. */
+/** Whether the recorded primary, which has restarted as a replica, has better data than its replication source. */
 export function outranksSource(past: Past, replica: Server, source: Server): boolean {
   const lead = leadInBytes(past, replica, source);
   return lead > 0 || (lead === 0 && mayLoseData(past.ledger, replica, source));
 }
 
-/** The primary never had what the server accepted after leaving the recorded history, so it has not lost that. */
+/** The primary never had what the server accepted after leaving the recorded replication ID, so it has not lost that. */
 function hasLeftEarlier({ recordedId, maxLagBytes }: Past, server: Server, primary: Server): boolean {
   const [left, kept] = [branchOf(server), branchOf(primary)];
   if (left.replicationId !== recordedId || kept.replicationId !== recordedId) return false;

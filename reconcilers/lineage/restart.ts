@@ -7,7 +7,7 @@ export interface BeforeRestart extends History, Counts {
   readonly aofBytes?: number | undefined;
   /** The probe may be long before the restart, so the AOF may have been rewritten in between. */
   readonly isOld?: boolean;
-  /** It had a backlog, so its RDB files name its history. */
+  /** It had a backlog, so its RDB files name its replication ID. */
   readonly hadBacklog: boolean;
 }
 
@@ -21,7 +21,7 @@ export function hasLostMostKeys(before: Counts, after: Sized): boolean {
 /** The size of all its data. The offset of a server that started from an AOF began with 0 then. */
 export const allBytesOf = ({ offset, aofBytes = 0 }: Sized): number => Math.max(offset, aofBytes, 1);
 
-/** Estimates what a restart has cost a server that does not name its previous history. */
+/** Estimates what a restart has cost a server that does not name its previous replication ID. */
 export function restartOf(before: BeforeRestart, server: Server): NonNullable<LineageEntry['restart']> {
   const { replicationId } = before;
   const { aofBytes, keys } = server;
@@ -40,10 +40,10 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   if (server.previousEndOffset !== undefined)
     return Math.max(0, before.offset + 1 - server.previousEndOffset);
   if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
-  // Its RDB may be of a history that began after that probe.
+  // Its RDB may be of a replication ID that began after that probe.
   if (before.isOld === true && server.role === 'replica' && !hasNoPosition(server))
     return Math.max(0, before.offset - server.offset);
-  // Redis 6.2 ignores the history in an RDB when it starts as a primary. Any other server has started without a file.
+  // Redis 6.2 ignores the replication ID in an RDB when it starts as a primary. Any other server started without a file.
   const mayHaveLoaded = server.role === 'primary' && isRedis6(server);
   return mayHaveLoaded ? lostByKeys(before, server) : before.offset;
 }

@@ -4,10 +4,10 @@ import { branchOf, isOnlyProtocol, type Ledger, mayBeFlushed, pingBytes, type Se
 
 /**
  * Whether a resync from `source` may destroy data that only `node` has. Every admission and REPLICAOF asks this, and only a
- * proof answers no: a history that is not ahead, equal content, or neither keys nor deletions to preserve.
+ * proof answers no: a position that is not ahead, equal content, or neither keys nor deletions to preserve.
  */
 export function mayLoseData(ledger: Ledger, node: Server, source: Server): boolean {
-  // The primary of a history always has all of it. A greater offset elsewhere was only read a moment later.
+  // The primary of a replication ID has all of its writes. A greater offset elsewhere was only read a moment later.
   const ids = [node.replicationId, node.loaded?.replicationId];
   if (source.role === 'primary' && ids.includes(source.replicationId)) return false;
   if (node.keys === 0) return holdsDeletions(ledger, node, source);

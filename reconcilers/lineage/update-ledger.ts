@@ -99,7 +99,7 @@ export function ledgerAfter(
   return ledger;
 }
 
-/** The history that the node was last seen to lead has ended, unless it only has a new name. */
+/** Marks the replication ID that the node last had as a primary as ended, unless it continues or was only `renamed`. */
 function withEnd(entry: LineageEntry, { name, run, lastSeen }: ProbedNode, server: Server): LineageEntry {
   const goesOn = server.role === 'primary' && server.replicationId === entry.replicationId;
   if (goesOn || entry.endedBy !== undefined) return entry;
@@ -155,8 +155,8 @@ function withIncluded(entry: LineageEntry, { replicationId, offset }: History, s
 }
 
 /**
- * A primary without a backlog takes a new ID, and forgets the previous one, when its first replica connects. It still has its
- * data: only a resync could have replaced that, and a promotion after a resync names a previous ID.
+ * A primary without a backlog takes a new ID, and forgets the previous one, when its first replica connects. It still has
+ * its data: only a resync could have replaced that, and a promotion after a resync names a previous ID.
  */
 function renamed(run: Run | undefined, server: Server): History[] {
   const { runId, role, replicationId, previousReplicationId, offset } = server;

@@ -61,14 +61,14 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
     return { bytes: Math.max(lacks(lastSeen), lacks(returned)), isExact };
   }
   const { replicationId = returned.replicationId, offset } = branchOf(returned);
-  // A replica continues the history of its RDB, which the ledger may know although no probe saw it.
+  // A replica continues the replication ID of its RDB, which the ledger may know although no probe saw it.
   const asReplica =
     returned.role === 'replica' &&
     !hasNoPosition(returned) &&
     entryOf(ledger, replicationId)?.parent?.replicationId === lastSeen.replicationId
       ? extraBytesOf(compare(ledger, returned, successor))
       : 0;
-  // What the successor lacks of an earlier history was lost in an earlier event.
+  // What the successor lacks of an earlier replication ID was lost in an earlier event.
   const inRdb =
     returned.previousReplicationId === undefined || isEarlier(ledger, replicationId, lastSeen)
       ? asReplica

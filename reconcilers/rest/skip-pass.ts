@@ -15,12 +15,12 @@ import { type Decision, reconcile, takeOver } from '../reconcile.ts';
 import { primarySight } from '../report/primary-sight.ts';
 import { isIdle } from '../requests/exclusions.ts';
 
-/** How far ahead (ms) the planner is asked whether a timer fires. No pass is skipped beyond that. */
+/** How far ahead (ms) the planner is run to see whether a timer fires. No pass is skipped beyond that. */
 const lookAheadMs = 30_000;
-/** It is asked again this long (ms) before its answer expires, and no more often. */
+/** That forecast is repeated this long (ms) before it expires, and no more often. */
 const askAgainMs = 4_500;
 
-/** The last pass of a group at rest. Losing it costs only time. */
+/** The last pass of a group at rest, that is, in steady state. Losing it costs only time. */
 export interface Rest {
   readonly situation: Situation;
   readonly decision: Decision;
@@ -104,7 +104,7 @@ function figures({ nodes = [], currentPrimary }: Status, facts: GroupFacts): Nod
   });
 }
 
-/** Looks ahead only once two passes in a row had the same inputs, so that a restless group does not pay for it. */
+/** Looks ahead only once two passes in a row had the same inputs, so that a changing group does not pay for it. */
 function restAfter(situation: Situation, decision: Decision, before: Rest | undefined): Rest {
   const { now } = situation;
   const lookedAheadAt = before?.lookedAheadAt ?? never;

@@ -8,7 +8,7 @@ import { redisCommand } from '../redis-command.ts';
 export const snapshotCauses =
   'A fork may have failed (memory, or a limit on tasks), or the data directory is full or not writable. The Redis log has the cause.';
 
-/** Why a Redis with `diskFailing` cannot save, as far as that is known, and the next step. Nothing may follow on its last line. */
+/** Why a Redis with `diskFailing` cannot save, if known, and the fix. It may end with a command, so append nothing. */
 export function failedSave(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Advice {
   const { name, host, data } = node;
   const freeBytes = host.state === 'answers' ? host.freeDiskBytes : undefined;

@@ -14,7 +14,7 @@ export function redisLogFile({ data, recorded }: NodeFacts): string | undefined 
   return logfile.startsWith('/') ? logfile : `${dir}/${logfile}`;
 }
 
-/** Where to read why a Redis fails. It ends the message. */
+/** Advice on where to find the Redis log. It may end with a command, so it must come last in a message. */
 export function redisLog({ redis }: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Advice {
   const file = redisLogFile(node);
   const output =

@@ -1,4 +1,4 @@
-/** Counts what sets a node back again and again. Each single probe shows it as progress. */
+/** Detects Redis crash loops and repeatedly failing resyncs. In any single probe, both look like progress. */
 
 import type { Fault } from '../../../crd/status/internal-status.ts';
 import { Reason } from '../../reasons.ts';
@@ -70,14 +70,14 @@ function crashesNow(group: GroupFacts, node: NodeFacts, probed: Probed): Crashes
 const hasRestarted = ({ data, memory }: NodeFacts): boolean =>
   data !== undefined && data.runId !== (memory.run?.runId ?? data.runId);
 
-/** Starts by its supervisor and by the controller. Without a unit, only an announced stop is known to be no crash. */
+/** Counts restarts by systemd and by the controller. Without a unit, any unannounced restart counts as a crash. */
 function newCrashes(node: NodeFacts, before: Probed, { restarts, startedAt }: Probed): number {
   if (restarts === undefined) return Number(!before.isLeaving && hasRestarted(node));
   const isRepaired = before.hasFailed && startedAt !== before.startedAt;
   return Math.max(0, restarts - (before.restarts ?? restarts)) + Number(isRepaired);
 }
 
-/** Backups and other replicas count in `sync_full` too. */
+/** The primary's `sync_full` while only this replica syncs from it. Backups and other replicas raise that counter too. */
 function servedFor({ nodes }: GroupFacts, { follows, replica, memory }: NodeFacts): number | undefined {
   const source =
     replica?.link === 'syncing' ? nodes.find(({ name }) => name === follows)?.primary : undefined;

@@ -3,7 +3,7 @@ import { isSame } from '../is-same.ts';
 import type { AclUser, ClientView } from './client-view.ts';
 import { type CommandComparison, missingRights } from './user-rights.ts';
 
-/** A server's users, and its version, such as 'Redis 7.0.15'. */
+/** A server's ACL users, and its version, such as 'Redis 7.0.15'. */
 export interface UsersOfServer extends Pick<ClientView, 'users' | 'categories'> {
   readonly version?: string | undefined;
 }
@@ -18,7 +18,7 @@ export interface UserGap {
 /** At most this many rules are named. */
 const namedRules = 4;
 
-/** The users of `from` whose clients could not log in on `to`, or could do less there. Empty unless both list their users. */
+/** The users of `from` whose clients could not log in on `to`, or could do less there. Empty unless both list users. */
 export function userGaps(
   from: UsersOfServer,
   to: UsersOfServer,

@@ -21,7 +21,7 @@ export function withPortOfUnit(node: NodeFacts): NodeFacts {
 /** A replica acknowledges every second, and INFO rounds to whole seconds. */
 const acknowledgedSeconds = 2;
 
-/** Silence changes nothing: a tunnel may close some connections only after the probe has timed out. */
+/** A timeout keeps `drops` as it is: a tunnel may close some connections only after the probe has timed out. */
 export function dropsNow({ redis, data, primary, memory }: NodeFacts, begunAt: number): PortMemory {
   const hadReplica =
     data === undefined ? memory.hadReplica : primary && acknowledging(primary, acknowledgedSeconds) > 0;
@@ -37,8 +37,8 @@ export const mayBeAboutToListen = ({ redis, memory: { drops } }: NodeFacts): boo
   dropsConnections(redis) && drops !== undefined && drops.until - drops.since < listensWithinMs;
 
 /**
- * Whether a link that is down speaks against a primary that drops connections. A full Redis keeps the links that it has, but
- * turns a replica away that has lost its link for another reason.
+ * Whether a replica's lost link is evidence that a primary which drops connections is down. A Redis at maxclients keeps its
+ * existing links, but rejects a replica that has lost its link for another reason.
  */
 export function lostLinkWithPort({ nodes }: Pick<GroupFacts, 'nodes'>, node: NodeFacts): boolean {
   const { drops, hadReplica } = node.memory;

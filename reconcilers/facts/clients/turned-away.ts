@@ -1,4 +1,4 @@
-/** A Redis that serves the clients that it has, and no new connection: it is at maxclients, or has another password. */
+/** Detects a Redis that serves its existing clients but rejects new ones: it is at maxclients, or has another password. */
 
 import type { LeaseClosing } from '../../../crd/status.ts';
 import type { NodeFacts } from '../group-facts.ts';
@@ -15,7 +15,7 @@ export function isFull(view: ServerView): boolean {
   return (view.clients ?? 0) + replicas >= Number(view.config.maxclients ?? Number.POSITIVE_INFINITY);
 }
 
-/** Redis runs, and neither it nor a waker shows its write fence any more. A Redis that starts again has its fence awake. */
+/** Redis runs, but neither a probe nor the watchdog's waker can confirm its write fence. A restart wakes the fence. */
 export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
   if (turnsControllerAway(redis)) return true;
   if (redis.state !== 'silent' || memory.needsWaker !== true || host.state !== 'answers') return false;
@@ -25,7 +25,7 @@ export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
 
 export type WatchdogAccess = Pick<NodeMemory, 'turnsAway' | 'stopsRedis'>;
 
-/** `hasRejected`: Redis has lately counted a rejected connection. Silence changes nothing. */
+/** `hasRejected`: Redis has lately counted a rejected connection. A timeout changes nothing. */
 export function watchdogAccessNow(
   node: NodeFacts,
   nodes: readonly NodeFacts[],
@@ -43,7 +43,7 @@ export function watchdogAccessNow(
   return { turnsAway: isFenceInDoubt(node) || memory.turnsAway, stopsRedis };
 }
 
-/** What the watchdog does about a Redis that may turn it away. undefined: nothing shows that it would be turned away. */
+/** How the watchdog fences a Redis that may reject its connection. undefined: there is no sign of rejections. */
 export function closingOf(
   { recorded, memory }: Pick<NodeFacts, 'recorded' | 'memory'>,
   access: WatchdogAccess = memory,
@@ -54,7 +54,7 @@ export function closingOf(
   return stopsRedis ? 'byStop' : 'impossible';
 }
 
-/** Such a stop is a fence of ours, and no wish of a person. */
+/** Whether the watchdog has stopped Redis. That is fencing, not an operator's decision to keep it down. */
 export function isStoppedByWatchdog({ host, data }: Pick<NodeFacts, 'host' | 'data'>): boolean {
   // safeguard: watchdog-stop
   return data === undefined && host.state === 'answers' && host.redisStoppedByWatchdog === true;

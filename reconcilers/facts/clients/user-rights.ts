@@ -78,7 +78,7 @@ const isGrant = (rule: string): boolean => rule.startsWith('+');
 /** `config` for `config|get`; undefined for a command of its own. */
 const parentOf = (name: string): string | undefined => (name.includes('|') ? name.split('|')[0] : undefined);
 
-/** Whether `offered` follows from `wanted` by adding grants and dropping denials, which holds whatever the categories are. */
+/** Whether `offered` follows from `wanted` by adding grants and dropping denials, whatever the categories are. */
 function grantsByText(wanted: readonly string[], offered: readonly string[]): boolean {
   if (offered.slice(Math.max(0, offered.lastIndexOf('+@all'))).every(isGrant) && offered.includes('+@all'))
     return true;

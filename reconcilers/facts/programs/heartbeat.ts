@@ -2,24 +2,24 @@ import type { HeartbeatSpec } from '../../../crd/failover-group.ts';
 import type { HeartbeatView } from '../observation.ts';
 import { shortHash } from '../short-hash.ts';
 
-/** What is known of one program's signs of life. All times are of our own clock (ms). */
+/** What is known of one program's heartbeats. All times are of our own clock (ms). */
 export interface HeartbeatMemory {
-  /** Where they were read. When the spec names another source, all of this is dropped. */
+  /** A hash of the heartbeat source. When the spec names another source, all of this is dropped. */
   readonly source: string;
-  /** When that was last asked, and when it last answered. */
+  /** When the source was last read, and when it was last read successfully. */
   readonly readAt: number;
   readonly goodAt: number;
   /** That answer may have lacked what was written in this time (ms). */
   readonly lagMs?: number | undefined;
-  /** The last sign of life as the source dates it, and how uncertain that is. */
+  /** The time of the last heartbeat according to the source, and the uncertainty of that time. */
   readonly beatAt?: number | undefined;
   readonly tookMs?: number | undefined;
   /**
-   * When that last moved on, or when it began to be watched. Only this counts: with a wrong time zone or clock the source may
-   * call a healthy program an hour old, but never a hung one alive.
+   * When `beatAt` last changed, or when polling began. Only this counts: with a wrong time zone or clock, the source may
+   * date a healthy program's heartbeat an hour back, but a hung program's heartbeat never changes.
    */
   readonly movedAt: number;
-  /** When it was last seen to move on, and the longest pause before that (ms). */
+  /** When the heartbeat was last seen to change, and the longest interval between changes so far (ms). */
   readonly beatenAt?: number | undefined;
   readonly paceMs?: number | undefined;
   /** The reading before the last change: the heartbeat was written after that time. */
@@ -28,13 +28,13 @@ export interface HeartbeatMemory {
   readonly wasRead?: boolean | undefined;
   /** The program does write this heartbeat: it appeared, changed, or was fresh when first read. */
   readonly isProven?: boolean | undefined;
-  /** Why the source does not answer: the first reason, as long as it lasts. */
+  /** Why the source cannot be read. The first error is kept until a read succeeds. */
   readonly problem?: string | undefined;
-  /** Another node that a sign of life came from, and when. */
+  /** A node other than the primary that a heartbeat came from, and when. */
   readonly elsewhere?: { readonly node: string; readonly at: number } | undefined;
 }
 
-/** A source that did not answer for this part of the time that a program may be silent says nothing any more. */
+/** A source that has been unreadable for this fraction of `staleAfterSeconds` is no longer evidence about the program. */
 const unreadablePart = 0.5;
 /** Some sources count in whole seconds (ms). */
 const jitterMs = 1_000;
@@ -45,11 +45,11 @@ export const isUnreadable = (
   now: number,
 ): boolean => now - goodAt > staleAfterSeconds * 1000 * unreadablePart;
 
-/** What the signs of life are read from, in a few letters. */
+/** A short hash of the heartbeat source. */
 export const sourceOf = ({ postgres, redis, file, http }: HeartbeatSpec): string =>
   shortHash([postgres, redis, file, http]);
 
-/** Programs that share a source fall silent together when that is at fault. Each file and page is a source of its own. */
+/** Identifies a shared source, whose failure stops all of its heartbeats together. Each file or URL is its own source. */
 export const sharedSource = (unit: string, { postgres, redis }: HeartbeatSpec): string =>
   postgres === undefined ? (redis === undefined ? unit : 'redis') : JSON.stringify(postgres.connectionFrom);
 
@@ -72,8 +72,8 @@ interface Watching {
 }
 
 /**
- * What is known after one more answer of the source. If the source was away, the program's silence is counted from the end of
- * that: the program may not have been able to write either.
+ * Updates memory with one more reading of the source. After an outage of the source, the heartbeat's age is counted from the
+ * end of that outage: the program may not have been able to write either.
  */
 export function heartbeatAfter(
   known: HeartbeatMemory | undefined,
@@ -119,7 +119,7 @@ export function heartbeatAfter(
     movedAt: isAnew || hasMoved ? readAt : before.movedAt,
     beatenAt: isSeen ? readAt : before?.beatenAt,
     writtenAfter: isNewer ? before.goodAt - (before.tookMs ?? 0) : before?.writtenAfter,
-    // One that hung and came back has not found its pace.
+    // The pause of a program that hung and recovered is not its normal interval.
     paceMs: Math.max(before?.paceMs ?? 0, pauseMs < 2_000 * spec.staleAfterSeconds ? pauseMs : 0),
     elsewhere: isElsewhere ? { node, at: readAt } : before?.elsewhere,
   };

@@ -16,7 +16,7 @@ interface CheckMemory {
 
 interface FileMemory {
   readonly digest: string | null;
-  /** Since when it has been so, as far as we know (ms). */
+  /** Since when (ms) the file is known to have had this digest. */
   readonly since: number;
 }
 

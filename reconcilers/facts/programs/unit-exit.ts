@@ -13,11 +13,11 @@ export interface EndingRun {
   readonly lifeSince?: number;
   /** It is behind its gate. Opening that starts no process, so the supervisor keeps its count of restarts. */
   readonly isGated?: boolean;
-  /** It has waited at its gate in this life; `leftAt`: since when it no longer does, though nobody opened that (ms). */
+  /** This process has waited at its gate. `leftAt`: when (ms) it stopped waiting, although the gate was still shut. */
   readonly gate?: { readonly leftAt?: number };
 }
 
-/** A shorter run (ms) has ended at once. */
+/** A run shorter than this (ms) counts as an immediate exit. */
 const atOnceMs = 900;
 /** The usual time between two probes (ms). */
 const probeMs = 1_000;
@@ -45,7 +45,7 @@ export function isCleanResult(run: EndingRun, unit: UnitView): boolean {
   return result === 'timeout' ? run.seen === 'running' : result === 'success' && unit.state !== 'failed';
 }
 
-/** How a program ended. `count` runs have ended since the last probe. */
+/** How a program exited. `count` runs have ended since the last probe. */
 export function exitOf(run: EndingRun, unit: UnitView, count: number, now: number): Exit {
   const wasLoading = run.isGated === true && run.gate === undefined;
   if (wasLoading || !isCleanResult(run, unit)) return 'crash';

@@ -19,7 +19,7 @@ const patienceMs = 15_000;
 const failedStarts = 3;
 /** More on a standby, where the controller also stops waiting programs itself. */
 const failedWarmUps = 5;
-/** Starts are retried sooner than this (ms), so an older one has lasted. */
+/** A failed start is retried within this time (ms), so an older start has succeeded. */
 export const retriedWithinMs = 120_000;
 
 /** The failures on a node after this probe. `runs` already includes it. */
@@ -88,12 +88,12 @@ export function failingPrograms(node: NodeFacts, now: number): ({ readonly name:
     .map(([name, failure]) => ({ name, ...failure }));
 }
 
-/** Whether a unit keeps crashing. A single look cannot tell: it may find the unit starting, running or failed. */
+/** Whether a unit keeps crashing. A single probe cannot show that: it may find the unit starting, running or failed. */
 export function isCrashLooping({ memory }: Pick<NodeFacts, 'memory'>, unit: string): boolean {
   return isLoop(memory.unitRuns?.[unit]);
 }
 
-/** Where to read why a unit ended. It ends with a command, so it ends the message, too. */
+/** Advice on where to find a unit's log. It ends with a command, so it must come last in a message. */
 export function unitLog({ spec }: Pick<NodeFacts, 'spec'>, unit: string): Advice {
   if (spec?.local === undefined)
     return say`Look at its log there: ${runOn(spec?.name ?? 'that node', 'journalctl', '-u', unit)}`;

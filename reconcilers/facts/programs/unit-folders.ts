@@ -1,4 +1,4 @@
-/** What the controller keeps of the units of a node on its own machine: below the folder of the unit files. */
+/** Where the controller keeps the state and logs of a local node's units: below the folder of the unit files. */
 export const unitFolders = (directory: string) =>
   ({
     own: `${directory}/.understudy`,

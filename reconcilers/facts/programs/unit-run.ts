@@ -9,29 +9,29 @@ import {
   resultOfExit,
 } from './unit-exit.ts';
 
-/** How one unit has fared on one node, as its host's supervisor shows it. */
+/** The starts, exits and crashes of one unit on one node, as its host's supervisor shows them. */
 export interface UnitRun extends EndingRun {
-  /** How often it has ended by itself since somebody started it. */
+  /** How often it has exited by itself since somebody started it. */
   readonly ends: number;
-  /** How many of these ends count as one crash loop: it did not stay up in between. */
+  /** How many of these exits count as one crash loop: it did not stay up in between. */
   readonly crashes: number;
   /** How often in a row it has exited without an error, but at once. */
   readonly quickExits?: number;
-  /** How long it lived before its last crash (ms). The next life must be longer to count as a success. */
+  /** How long it ran before its last crash (ms). The next run must be longer to count as a success. */
   readonly lastedMs?: number;
   /** The probe (ms) that found the last of these crashes or quick exits. */
   readonly failedAt?: number;
   /** Its last run ended without an error. */
   readonly recycles?: boolean;
-  /** Since when (ms) it has been on its way from such a run to the next. */
+  /** Since when (ms) it has been waiting for its next start after such a run. */
   readonly restingSince?: number;
   /** Since when it has been stopping (ms). */
   readonly stoppingSince?: number;
-  /** The main process of its present life, where the host tells. */
+  /** Identifies its current main process, if the host reports that. */
   readonly life?: number;
   /** The supervisor's result, only in the probe that found a crash, or another exit of a crash loop. */
   readonly exitedWith?: string;
-  /** We have asked it to end: however it does, that is no crash. */
+  /** The controller has asked it to stop, so no exit counts as a crash. */
   readonly isAsked?: boolean;
 }
 
@@ -56,7 +56,7 @@ interface Runs {
   readonly unitRuns?: Readonly<Record<string, UnitRun>> | undefined;
 }
 
-/** Takes one look at a unit into account. `now` in ms. */
+/** Updates the record of a unit with one probe. `now` is in ms. */
 export function runAfter(before: UnitRun | undefined, shown: UnitView, now: number): UnitRun {
   const unit = withoutLeftovers(shown);
   const isEnding = before?.isAsked === true && !isUp(unit);
@@ -79,7 +79,7 @@ export function runAfter(before: UnitRun | undefined, shown: UnitView, now: numb
     ...(isBehindGate(unit) ? { isGated: true } : {}),
     ...(unit.life === undefined ? {} : { life: unit.life }),
     ...gateOf(seen === 'down' ? undefined : same, unit, now),
-    // Once it is down, its end has been taken for what it was.
+    // Keep the flag only while the unit stops. Once it is down, the requested exit has been accounted for.
     ...(isEnding && unit.state === 'stopping' ? { isAsked: true } : {}),
   };
 }
@@ -106,7 +106,7 @@ const fresh = (before: UnitRun | undefined, ends: number, now: number): UnitRun 
   ...(before?.lastedMs === undefined ? {} : { lastedMs: before.lastedMs }),
 });
 
-/** What stands while no further run has ended. */
+/** The fields that carry over as long as the unit has not exited again. */
 const carried = (before: UnitRun, ends: number): UnitRun => ({
   ...fresh(before, ends, before.upSince),
   crashes: before.crashes,
@@ -158,7 +158,7 @@ function rests(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boo
   }
   const hasEnded = after.ends > before.ends || (unit.state === 'stopped' && before.seen !== 'down');
   if (!hasEnded) return before.restingSince !== undefined;
-  // An unexplained stop may be a person's, unless the program is known to end by itself.
+  // An unexplained stop may be a person's, unless the program is known to exit by itself.
   if (unit.state === 'stopped')
     return unit.lastExit?.isOwn ?? (before.recycles === true && unit.job === undefined);
   return after.recycles === true || endsAtOnce(after);
@@ -188,19 +188,19 @@ export function runRetried(before: UnitRun | undefined, now: number): UnitRun {
   return { ...carried(before, 0), upSince: now };
 }
 
-/** The same after we have asked it to end. */
+/** The record of a unit after we have asked it to stop. */
 export function runAsked(before: UnitRun | undefined, now: number): UnitRun {
   const { restingSince: _over, ...run } = before ?? runBegun(undefined, now);
   return { ...run, isAsked: true };
 }
 
-/** The same while an operator keeps the unit stopped: however it ends then, that is no crash. */
+/** The record of a unit that is kept stopped on purpose. No exit counts as a crash then. */
 export function runWhileHeld(before: UnitRun | undefined, unit: UnitView, now: number): UnitRun {
   const { exitedWith: _expected, restingSince: _held, ...run } = runAfter(before, unit, now);
   return { ...run, crashes: 0, quickExits: 0, upSince: now };
 }
 
-/** A unit that waits for its restart (RestartSec=) has ended once more than its supervisor has restarted it. */
+/** A unit that waits for its restart (RestartSec=) has exited once more than its supervisor has restarted it. */
 const endsOf = (unit: UnitView): number =>
   unit.restarts + (unit.state === 'failed' || awaitsRestart(unit) ? 1 : 0);
 

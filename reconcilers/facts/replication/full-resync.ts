@@ -35,7 +35,7 @@ export function resyncObstacle(
   return spec.paused || !isRepairOn(spec, 'incompleteData') || !mayChangeRole ? 'notAllowed' : undefined;
 }
 
-/** The replicas that the controller is about to resync. The link shows that the primary has admitted them, and has their history. */
+/** The replicas that are about to be resynced. Their link shows that they are admitted, with the same replication ID. */
 export const awaitingResync = (group: Group, primary: NodeFacts): NodeFacts[] =>
   group.nodes.filter(
     (node) =>
@@ -48,7 +48,7 @@ export const awaitingResync = (group: Group, primary: NodeFacts): NodeFacts[] =>
       resyncObstacle(group, node, primary) === undefined,
   );
 
-/** Whether a full resync is about to take away the only replica that acknowledges the primary's writes. */
+/** Whether a full resync is about to disconnect the only replica that acknowledges the primary's writes. */
 export const losesReplicaToResync = (group: Group, primary: NodeFacts): boolean =>
   awaitingResync(group, primary).length > 0 &&
   !othersThan(group.nodes, primary).some(({ inSyncWith }) => inSyncWith === primary.name);

@@ -18,7 +18,7 @@ function hasEvicted(before: Integrity | undefined, replica: ServerView): boolean
   return known?.evictedKeys === undefined ? evictsAsReplica === true : evictedKeys !== known.evictedKeys;
 }
 
-/** The counter, now that it is accounted for. */
+/** The eviction counter to remember as the baseline for the next probe. */
 function evictionsOf({ role, evictedKeys, evictsAsReplica }: ServerView): Evictions {
   if (evictedKeys === undefined) return {};
   const setting = evictsAsReplica === true && { evictsAsReplica };
@@ -36,7 +36,7 @@ function evictionsOnRecord(known: Evictions): Omit<Evictions, 'evictsAsReplica'>
   return evictedAs === undefined ? { evictedKeys } : { evictedAs };
 }
 
-/** With the values that status stores elsewhere, or not at all. */
+/** `Integrity`, plus the values that status stores elsewhere or not at all. */
 export type KnownIntegrity = Integrity &
   Evictions & {
     readonly server?: ServerRecord | undefined;
@@ -198,6 +198,6 @@ export function integrityOnRecord(
   };
 }
 
-/** What a new controller knows. */
+/** The integrity that a new controller reads back from status. */
 export const integrityFromRecord = ({ integrity, server }: Recorded = {}): KnownIntegrity | undefined =>
   server === undefined ? integrity : { runId: server.runId, errorReplies: 0, ...integrity, server };

@@ -8,7 +8,7 @@ import { epochOf } from '../situation.ts';
 import { offWall, type Wall } from '../time/wall-clock.ts';
 import type { ClosedData } from './preserving.ts';
 
-/** A copy of diverged data, and the node on whose host it is. */
+/** A preserved snapshot of diverged data, and the node on whose host it is. */
 interface KeptCopy extends HostCopy {
   readonly node: string;
   /** When it was made (ms). */
@@ -21,7 +21,7 @@ const clockSlackMs = 60_000;
 const madeAt = ({ time }: HostCopy, wall: Wall): number =>
   time === undefined ? 0 : offWall(wall, Date.parse(time)) - clockSlackMs;
 
-/** The copies on one node, the newest first, from the index on its disk. Without an index: the copy that its host reported. */
+/** A node's preserved snapshots, newest first, from the index on its disk. Without one: the last that its host reported. */
 function copiesAt(
   { name, memory: { preserved: own }, host }: NodeFacts,
   epoch: number,
@@ -43,8 +43,8 @@ const pulledFrom = ({ name, pulled }: NodeFacts, wall: Wall): KeptCopy[] =>
 type Look = Pick<GroupFacts, 'nodes' | 'now' | 'wall'>;
 
 /**
- * Whether a server has no data beyond this position (history and offset), which was taken at time `at` (ms). If the
- * history's primary refuses writes, only PINGs have moved its offset since. A primary that accepts writes may always have
+ * Whether a server has no data beyond this position (replication ID and offset), which was taken at time `at` (ms). If the
+ * primary of that ID refuses writes, only PINGs have moved its offset since. A primary that accepts writes may always have
  * more data: without a replica its offset does not move.
  */
 export function isWithin(
@@ -55,17 +55,17 @@ export function isWithin(
   const closed = closedData(nodes, view);
   if (closed === undefined) return isReplicaWithin(view, { replicationId, offset });
   if (replicationId === undefined || !closed.ids.includes(replicationId)) return false;
-  // A copy from before it refused writes lacks more than the PINGs of that moment.
+  // A snapshot from before the primary was closed to writes may lack more than PINGs.
   return isMovedByPings(offset, closed.offset, closingMs) && isMovedByPings(offset, view.offset, now - at);
 }
 
 const isReplicaWithin = (view: ServerView, position: Position): boolean =>
   view.role === 'replica' && hasReached(position, view);
 
-/** So long (ms) after its data was saved a primary may first be seen to refuse writes. */
+/** A primary may first be seen closed to writes up to this long (ms) after its data was saved. */
 const closingMs = 5_000;
 
-/** This server's data under all its replication ids, if the primary of its history refuses writes; undefined otherwise. */
+/** This server's data under all its replication IDs, if the primary of its current ID refuses writes. */
 export function closedData(
   nodes: readonly NodeFacts[],
   { replicationId }: ServerView,
@@ -73,7 +73,7 @@ export function closedData(
   return nodes.find(({ primary }) => primary?.replicationId === replicationId)?.memory.closed;
 }
 
-/** The copy, on whatever node, that has everything that this server holds. */
+/** The preserved snapshot, on whatever node, that has everything that this server holds. */
 export function copyHolding(look: Look & Pick<GroupFacts, 'status'>, view: ServerView): KeptCopy | undefined {
   const epoch = epochOf(look.status);
   // A replica behind a snapshot gets none of its own: older node scripts would replace the fuller one with it.
@@ -83,8 +83,8 @@ export function copyHolding(look: Look & Pick<GroupFacts, 'status'>, view: Serve
 }
 
 /**
- * A probe lists this many of a host's newest and oldest snapshots, and counts those in between. The oldest are the ones
- * that a short disk costs. deploy/node/snapshots.sh has the same numbers.
+ * A probe lists this many of a host's newest and oldest snapshots, and counts those in between. The oldest are pruned first
+ * when disk space is short. deploy/node/snapshots.sh has the same numbers.
  */
 export const newestListed = 40;
 export const oldestListed = 10;

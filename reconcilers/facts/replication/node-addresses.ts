@@ -1,4 +1,4 @@
-/** Redis blocks while it looks up its primary's name, so replicas are pinned to an IP address (docs/design/identity.md#names). */
+/** Redis blocks on resolving its primary's name, so replicas are pinned to an IP address (docs/design/identity.md#names). */
 import type { NodeAddresses } from '../../../crd/status/address-status.ts';
 import type { NodeStatus, Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
@@ -9,7 +9,7 @@ const keptIps = 8;
 /** How long (ms) a pinned address may fail before the replica gets the name again. */
 const trialMs = 5_000;
 
-/** Such an address means another machine on every machine. */
+/** A loopback or link-local address, which leads somewhere else from each machine. */
 const isLocal = (ip: string): boolean => /^(127\.|::1$|fe80:)/.test(ip);
 
 /** The controller's address for a primary, if the replicas have been seen to resolve names as it does. */
@@ -29,7 +29,7 @@ const sourceOf = ({ nodes }: GroupFacts, { follows }: NodeFacts): NodeFacts | un
 export const needsName = ({ spec }: GroupFacts, { replica }: NodeFacts, { data }: NodeFacts): boolean =>
   spec.redis.tls !== undefined && (data?.isBehindProxy === true || replica?.linkIp !== data?.ip);
 
-/** Since when a replica that may connect to its live primary has not, at the address that it is pinned to. */
+/** Since when an admitted replica has failed to connect to its live primary at the pinned address. */
 export function failingPinNow(group: GroupFacts, node: NodeFacts): NodeFacts['memory']['failingPin'] {
   const { name, replica, memory } = node;
   if (replica?.isPinned !== true || replica.link !== 'down') return undefined;

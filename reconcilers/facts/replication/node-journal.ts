@@ -23,7 +23,7 @@ export function withOrigin(look: NodeObservation, { run, demotedFor }: NodeMemor
   return { ...look, redis: { ...redis, loaded, tookOver } };
 }
 
-/** How long (ms) after the first answer of a process its host may still be noting the start. */
+/** How long (ms) after the first answer of a process its host may still be journaling the start. */
 const notedWithinMs = 2_000;
 /** The same on a busy host. A standby gets that long only while its primary accepts writes without it. */
 const notedAtLeisureMs = 15_000;

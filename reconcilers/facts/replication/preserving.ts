@@ -4,7 +4,7 @@ import { isMovedByPings } from '../../lineage/history.ts';
 import { isClosedToWrites } from '../closed-to-writes.ts';
 import type { HostView, NodeObservation, RedisView } from '../observation.ts';
 
-/** The progress of copying data that only one node has. If the controller ends, the copy begins again. */
+/** The progress of preserving a snapshot of diverged data. If the controller exits, the work begins again. */
 export interface Preserving {
   /**
    * held: the node refuses writes, and another save has to end first. saving: Redis writes its snapshot. copying: the host
@@ -27,7 +27,7 @@ export interface Preserving {
 /** How long (ms) each pause of a node's writes lasts while its data is copied. */
 export const holdMs = 60_000;
 
-/** Longest pause between two tries (ms). */
+/** Upper limit (ms) of the backoff. */
 const longestPauseMs = 300_000;
 
 /** When (ms) a failed copy is tried again. */
@@ -50,8 +50,8 @@ export interface ClosedData {
 }
 
 /**
- * A primary gets a new replication id, without a former one, when its first replica connects. While it refuses writes, both
- * ids stand for the same data.
+ * A primary gets a new replication ID, without a previous one, when its first replica connects. While it refuses writes,
+ * both IDs stand for the same data.
  */
 export function closedNow(
   before: ClosedData | undefined,
@@ -71,7 +71,7 @@ export function closedNow(
     : { runId, ids: [replicationId], offset, at: now };
 }
 
-/** The progress after a look. The host copies in the background, so only a look shows that a copy failed. */
+/** The progress after a probe. The host copies in the background, so only a probe shows that a copy failed. */
 export function preservingAfterLook(
   before: Preserving | undefined,
   { host, pulled }: Pick<NodeObservation, 'host' | 'pulled'>,

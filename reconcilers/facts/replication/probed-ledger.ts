@@ -49,7 +49,7 @@ function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRe
   const isOld = now - instantOf(wall, seen.time) > recentMs;
   if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
   const file = seen.replicaFiles?.find(({ node }) => node === name);
-  // Nothing says how much of this history the node had.
+  // Nothing says how much of this replication stream the node had.
   if (!shared.hadBacklog && (file ?? seen.syncedOffset ?? seen.previousEndOffset) === undefined)
     return undefined;
   const offset = file?.offset ?? replicatedOffset(seen);
@@ -65,7 +65,7 @@ function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRe
 const hadReplica = ({ nodes = [] }: Status, { syncedOffset = 0 }: LastSeen): boolean =>
   syncedOffset > 0 || nodes.some(({ inSync }) => inSync === true);
 
-/** How much of a primary's data any other node can have: nothing of its present history while no replica was in sync. */
+/** How much of a primary's data other nodes can have: nothing of its current replication ID if no replica was in sync. */
 export const replicatedOffset = ({ syncedOffset, previousEndOffset, offset }: LastSeen): number =>
   syncedOffset ?? (previousEndOffset === undefined ? offset : previousEndOffset - 1);
 

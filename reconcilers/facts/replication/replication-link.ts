@@ -12,7 +12,7 @@ export const unheardAfterSeconds = ({ unreachableAfterSeconds }: Policy): number
 
 /**
  * The evidence of a replica is how long ago it heard from the primary: master_link_status stays up for repl-timeout
- * (60 s) after a silent power loss.
+ * (60 s) after a power loss, which closes no connection.
  */
 export function hears(replica: ReplicaView, policy: Policy): boolean {
   return replica.link !== 'down' && (replica.lastIoSeconds ?? 0) < unheardAfterSeconds(policy);

@@ -12,7 +12,7 @@ export const jobKey = ({ request, step, stepTime }: Restore): string => `${reque
 export const isCommitted = ({ history = [] }: Status, { startTime }: Restore): boolean =>
   history.some((record) => record.cause === Reason.Restored && record.startTime === startTime);
 
-/** Whether the standby loads the backup while the primary serves. Once the data is saved, a load happens in a closed group. */
+/** Whether the standby loads the backup while the primary serves. Once data is saved, a load happens in a closed group. */
 export const isLoadingAhead = (restore: Restore | undefined): boolean =>
   restore?.step === 'Load' && restore.before === undefined;
 

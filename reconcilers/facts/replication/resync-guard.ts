@@ -1,7 +1,7 @@
 /**
- * The resync guard keeps a replica from replacing its data before the controller has compared it with the primary's. Each node
- * replicates as an ACL user of its own. That user is enabled only in the memory of the other servers, so a server that has
- * restarted admits no replica.
+ * The resync guard keeps a replica from replacing its data before the controller has compared it with the primary's. Each
+ * node replicates as an ACL user of its own. That user is enabled only in the memory of the other servers, so a server that
+ * has restarted admits no replica.
  */
 export interface GuardView {
   /** The node replicates as its guard user, so it connects only where it is admitted. */

@@ -89,7 +89,7 @@ export function lastRestoreAt({
 export const isToCompare = (snapshot: PreservedSnapshot, restoredAt: number, wall: Wall): boolean =>
   !isFinal(snapshot) || instantOf(wall, snapshot.comparison?.time ?? '') < restoredAt;
 
-/** The snapshot stays. A redundant one is compared again, unless this controller deletes it at once. */
+/** Whether the snapshot stays for good. A redundant one is compared again, unless this controller deletes it at once. */
 const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>
   isDamagedFiles({ path }) || (comparison !== undefined && comparison.result !== 'Redundant');
 
@@ -118,7 +118,7 @@ export function withoutPendingSnapshot(
   return preserved.some((one) => isPending(one) && place === `${one.node}:${one.path}`) ? rest : record;
 }
 
-/** The result depends on the histories of the primary and of the snapshot, which only their probes show. */
+/** The result depends on the replication positions of the primary and of the snapshot, which only their probes show. */
 const canJudge = (group: GroupFacts, { node, onController }: PreservedSnapshot): boolean =>
   primaryOf(group) !== undefined && (onController === true || nodeOf(group, node).host.state === 'answers');
 
@@ -156,8 +156,8 @@ function resultOf(
 }
 
 /**
- * The primary has started from a file that names no history. Its further keys are known to be new only if it was then seen
- * with as many keys as the snapshot has.
+ * The primary has started from a file that names no replication ID. Its further keys are known to be new only if it was then
+ * seen with as many keys as the snapshot has.
  */
 function mayBeFromOlderFile(group: GroupFacts, { keys }: SnapshotContent): boolean {
   const primary = primaryOf(group);
@@ -172,7 +172,7 @@ function indexed(group: GroupFacts, { node, path }: PreservedSnapshot): HostCopy
   return copies.find((copy) => copy.path === path);
 }
 
-/** Whether it holds just the files of a standby that was following the present primary when it crashed. */
+/** Whether it holds just the files of a standby that was replicating from the present primary when it crashed. */
 function isOfCrashedStandby(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
   const { replicationId } = indexed(group, snapshot) ?? {};
   const primary = primaryOf(group);

@@ -1,4 +1,4 @@
-/** Time in which the controller reached no Redis is no evidence against one of them: the network itself may have been down. */
+/** A blackout, in which no Redis was reachable, is no evidence against any one node: the network may have been down. */
 
 import type { GroupFacts } from '../group-facts.ts';
 import type { Blackout } from '../memory.ts';
@@ -16,7 +16,7 @@ export function blackoutNow({ nodes, memory: { blackout }, now }: GroupFacts): B
   return isOpen ? { ...blackout, to: now } : blackout;
 }
 
-/** For how long (ms) timeouts have counted against a node. The grace is no longer than the blackout, so a lost probe costs little. */
+/** How long (ms) timeouts have counted against a node. The grace is at most the blackout, so a lost probe costs little. */
 export function pastBlackoutMs(group: Pick<GroupFacts, 'memory' | 'now' | 'absences'>): number {
   if (group.memory.blackout === undefined) return Number.POSITIVE_INFINITY;
   const { from, to = group.now } = group.memory.blackout;

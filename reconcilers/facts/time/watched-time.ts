@@ -1,4 +1,4 @@
-/** A time (ms) in which the controller did not run: it was stopped, its machine was suspended, or its event loop stalled. */
+/** A period (ms) in which the controller did not run: it was stopped, its machine suspended, or its event loop stalled. */
 export interface Absence {
   readonly from: number;
   readonly to: number;
@@ -18,7 +18,7 @@ export function absentMs(absences: Watcher['absences'], from: number, to: number
 }
 
 /**
- * How long (ms) the controller has been watching since then. Every wait that ends by blaming a node or a program counts this,
+ * How long (ms) the controller has been running since then. Every wait that ends by blaming a node or a program counts this,
  * because they may have been paused along with the controller. A lease does not: it expires in real time.
  */
 export function watchedMs({ now, absences }: Watcher, since: number): number {
