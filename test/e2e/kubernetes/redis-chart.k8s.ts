@@ -13,8 +13,10 @@ import { sharedServer } from './shared-server.ts';
 const server = await sharedServer();
 const folder = mkdtempSync(join(tmpdir(), 'understudy-releases-'));
 after(() => rmSync(folder, { recursive: true }));
+/** 0.4.0. All its revisions share one ConfigMap of scripts. */
+const sharedScripts = '37c08ba1';
 const released = new Map(
-  [firstRedisChart, latestRelease].map((release) => [
+  [firstRedisChart, sharedScripts, latestRelease].map((release) => [
     release,
     unpackRelease(release, mkdtempSync(join(folder, 'release-'))),
   ]),
@@ -89,20 +91,20 @@ for (const [release, deploy] of released)
 for (const serverSide of ['true', 'false'])
   test(`upgrades and rollbacks leave each revision its scripts (server-side apply: ${serverSide})`, async () => {
     const { namespace, get, upgrade } = await prepare();
-    // This chart's own scripts may be the same as those of the last release.
-    const later = ['Second', 'Third'].map((revision) => {
-      const chart = mkdtempSync(join(folder, 'later-'));
-      cpSync(redisChart, chart, { recursive: true });
-      appendFileSync(join(chart, 'files/common.sh'), `# ${revision}\n`);
-      return chart;
-    });
+    const later = mkdtempSync(join(folder, 'later-'));
+    cpSync(redisChart, later, { recursive: true });
+    appendFileSync(join(later, 'files/common.sh'), '# Later\n');
     const flags = [`--server-side=${serverSide}`];
     const mounted: string[] = [];
     const noteMounted = async (): Promise<void> => {
       mounted.push((await get('statefulset/redis')).spec.template.spec.volumes[0].configMap.name);
       for (const name of mounted) assert.ok('hooks.sh' in (await get(`configmap/${name}`)).data);
     };
-    for (const chart of [join(released.get(latestRelease) ?? '', 'helm/understudy-redis'), ...later]) {
+    for (const chart of [
+      join(released.get(sharedScripts) ?? '', 'helm/understudy-redis'),
+      redisChart,
+      later,
+    ]) {
       upgrade({ startConfig: { databases: 32 } }, flags, chart);
       await noteMounted();
     }
