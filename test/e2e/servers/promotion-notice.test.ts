@@ -39,9 +39,13 @@ test('nothing is published until the channel has a subscriber', async (t) => {
   await node.promote();
   await assertPrimary(node);
   const listener = await RawClient.start(t, server, subscribe);
-  await until('the repeat', () => assertPrimary(node).then(() => listener.received.includes('message')), {
-    everyMs: 100,
-  });
+  await until(
+    'the repeat',
+    () => node.announcePromotion().then(() => listener.received.includes('message')),
+    {
+      everyMs: 100,
+    },
+  );
   assert.match(String(await server.call('INFO', 'commandstats')), /cmdstat_publish:calls=1,/);
 });
 
@@ -61,7 +65,11 @@ test('a pause of writes holds the notice, but neither the promotion nor the prob
   await until('the notice to wait', async () => (await server.info('blocked_clients')) !== '0');
   await assertPrimary(node);
   await server.call('CLIENT', 'UNPAUSE');
-  await until('the notice', () => assertPrimary(node).then(() => listener.received.includes('message')), {
-    everyMs: 100,
-  });
+  await until(
+    'the notice',
+    () => node.announcePromotion().then(() => listener.received.includes('message')),
+    {
+      everyMs: 100,
+    },
+  );
 });
