@@ -27,6 +27,8 @@ const subscriptions = {
 
 /** Delay (ms) of +switch-master for ioredis: with `failoverDetector` it gives up if that arrives while it reconnects. */
 const reconnectMs = 1_500;
+/** So many such delays outlast the longest wait of a query. */
+const mostDelays = 7;
 
 /** For how long (ms) a new subscriber gets the last move. */
 const replayMs = { ioredis: 60_000, other: 900_000 };
@@ -185,11 +187,23 @@ export class SentinelServer {
   #publish({ channel, text }: MoveNews, clients: Iterable<Connected> = this.#clients): void {
     for (const client of clients) {
       const send = (): void => this.#send(client, { push: ['message', channel, text] });
-      if (client.channels.has(channel) && client.mayBeIoredis) setTimeout(send, reconnectMs).unref();
+      if (client.channels.has(channel) && client.mayBeIoredis) void this.#afterDiscovery(client).then(send);
       else if (client.channels.has(channel)) send();
       for (const pattern of client.patterns)
         if (keyPattern(pattern)(Buffer.from(channel)))
           this.#send(client, { push: ['pmessage', pattern, channel, text] });
+    }
+  }
+
+  /** Waits until the client's host has no query under way. ioredis opens a new connection for each discovery. */
+  async #afterDiscovery({ socket }: Connected): Promise<void> {
+    const isAsking = (other: Connected): boolean =>
+      other.channels.size + other.patterns.size === 0 &&
+      other.socket.remoteAddress === socket.remoteAddress &&
+      (other.isAnswering || performance.now() - other.connectedAt < 2 * reconnectMs);
+    for (let left = mostDelays; left > 0; left -= 1) {
+      await delay(reconnectMs, undefined, { ref: false });
+      if (socket.destroyed || ![...this.#clients].some(isAsking)) return;
     }
   }
 

@@ -1,5 +1,7 @@
 /** What clients and monitoring that were written for Sentinel rely on. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createConnection } from 'node:net';
 import { describe, type TestContext, test } from 'node:test';
 import { sentinelSide } from '../../../../controller/commands/daemon/sentinel-side.ts';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
@@ -134,6 +136,21 @@ describe('the Sentinel port', { concurrency: true }, () => {
     await first.untilReceived(move);
     await (await connect('SUBSCRIBE +switch-master')).untilReceived(move);
     assert.doesNotMatch(await finish(again), /message/);
+  });
+
+  test('ioredis gets no +switch-master while its host may be in the middle of a discovery', async (t) => {
+    const { record, connect, port } = await serve(t);
+    const local = await connect('subscribe +switch-master');
+    const elsewhere = createConnection({ host, port, localAddress: '127.0.0.2' });
+    t.after(() => elsewhere.destroy());
+    elsewhere.write('subscribe +switch-master\r\n');
+    await once(elsewhere, 'data');
+    const discovery = await connect('SENTINEL get-master-addr-by-name g');
+    record(withPrimary('b', 5));
+    await once(elsewhere, 'data');
+    assert.doesNotMatch(local.received, /message/);
+    await finish(discovery);
+    await local.untilReceived(move);
   });
 
   test('a restarted controller replays the move in status, unless that is old', async (t) => {
