@@ -8,7 +8,7 @@ import { withAbsentPods } from './facts/pods.ts';
 import { epochOf, type Situation } from './facts/situation.ts';
 import { fencesAfter } from './fencing/fence-orders.ts';
 import { withKeyCollapse } from './findings/key-collapse.ts';
-import { noteLook } from './note-look.ts';
+import { noteProbe } from './note-probe.ts';
 import { afterDeliveries, withNotices } from './notices/with-notices.ts';
 import type { Plan } from './plan/plan.ts';
 import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
@@ -21,7 +21,7 @@ import { recordVerdict } from './primary/record-verdict.ts';
 import { withOutage } from './report/downtime/outage.ts';
 import { withSettling } from './report/downtime/settling.ts';
 import { isMomentary, isWorthWriting } from './report/is-worth-writing.ts';
-import { nextLook } from './report/next-look.ts';
+import { nextProbe } from './report/next-probe.ts';
 import { withBackup } from './report/schedule-findings.ts';
 import { nodeStatuses, reportStatus } from './report/status-report.ts';
 import { withoutExpired } from './requests/expired-overrides.ts';
@@ -123,7 +123,7 @@ function decision(
   const isNews = isWorthWriting(situation.status, status, situation.wall);
   const isPutOff = isNews && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const due = withoutBackedOff(group, plan);
-  const lookAgainInMs = nextLook(group, verdict, due, isPutOff);
+  const lookAgainInMs = nextProbe(group, verdict, due, isPutOff);
   const needsStore = situation.isElected === true && due.actions.some((action) => isRiskyLift(group, action));
   const mayPrecede = !needsStore && hasStablePrimary(situation, status);
   const first = due.actions.filter((action) => action === plan.lift && mayPrecede);
@@ -173,7 +173,7 @@ export function takeOver(situation: Situation): Decision | undefined {
   };
 }
 
-const remembered = (group: GroupFacts): GroupFacts => withMemory(group, noteLook(group));
+const remembered = (group: GroupFacts): GroupFacts => withMemory(group, noteProbe(group));
 
 /** The status after this pass. While the group is paused, an open change stays open: nothing is planned or settled. */
 function statusAfter({ observation }: Situation, { group, verdict, plan }: Omit<Planned, 'outcome'>): Status {

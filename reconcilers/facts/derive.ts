@@ -33,21 +33,21 @@ const unseen = (name: string): NodeObservation => ({
 
 /** The machine of a foreign Redis is foreign too, even if it is a clone with the same SSH keys. */
 function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeObservation {
-  const look = nodes.find((node) => node.name === name) ?? unseen(name);
-  return 'isForeign' in look.redis && ssh?.host === redis.host
-    ? { ...look, host: { state: 'silent' } }
-    : look;
+  const probe = nodes.find((node) => node.name === name) ?? unseen(name);
+  return 'isForeign' in probe.redis && ssh?.host === redis.host
+    ? { ...probe, host: { state: 'silent' } }
+    : probe;
 }
 
 /** The facts that one pass uses, each derived once. */
 export function derive(situation: Situation): GroupFacts {
   const { spec, generation, overrides, status, observation, memory, now } = situation;
-  const looks = spec.nodes.map((node) => withOrigin(probeOf(node, observation), memory.nodes[node.name]));
+  const probes = spec.nodes.map((node) => withOrigin(probeOf(node, observation), memory.nodes[node.name]));
   const drained = drainedNodes(situation);
-  const seen = looks.map((look, at) =>
+  const seen = probes.map((probe, at) =>
     withPortOfUnit(
       withoutIdleUnit(
-        looked(look, spec.nodes[at], { looks, spec, drained, comparisons: observation.comparisons }),
+        fromProbe(probe, spec.nodes[at], { probes, spec, drained, comparisons: observation.comparisons }),
         situation,
       ),
     ),
@@ -101,17 +101,17 @@ export function withMemory(group: GroupFacts, memory: Memory): GroupFacts {
 export function nodeOf(group: GroupFacts, name: string): NodeFacts {
   return (
     group.nodes.find((node) => node.name === name) ??
-    remembered(looked(unseen(name), undefined, { looks: [], spec: group.spec, drained: [] }), group)
+    remembered(fromProbe(unseen(name), undefined, { probes: [], spec: group.spec, drained: [] }), group)
   );
 }
 
 interface Surroundings extends Pick<GroupFacts, 'spec' | 'drained'> {
-  readonly looks: readonly NodeObservation[];
+  readonly probes: readonly NodeObservation[];
   readonly comparisons?: Observation['comparisons'];
 }
 
 /** The facts that follow from the probe alone. */
-function looked(
+function fromProbe(
   {
     name,
     redis,
@@ -125,12 +125,12 @@ function looked(
     isDnsSilent,
   }: NodeObservation,
   spec: NodeSpec | undefined,
-  { looks, spec: group, drained, comparisons }: Surroundings,
+  { probes, spec: group, drained, comparisons }: Surroundings,
 ): NodeFacts {
   const data = redis.state === 'answers' ? redis : undefined;
   const replica = data?.role === 'replica' ? data : undefined;
   const follows = replica === undefined ? undefined : nodeAt(replica, group);
-  const followed = follows === undefined ? undefined : looks.find((look) => look.name === follows)?.redis;
+  const followed = follows === undefined ? undefined : probes.find((probe) => probe.name === follows)?.redis;
   const hearsPrimary = replica !== undefined && hears(replica, group.failover);
   const isSynced =
     replica !== undefined &&

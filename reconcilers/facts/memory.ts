@@ -176,7 +176,7 @@ export interface PodAbsence {
   readonly held: Pick<History, 'replicationId' | 'offset'> | undefined;
 }
 
-/** Written by `note-look.ts` at each probe. A resync also amends `integrity`. */
+/** Written by `note-probe.ts` at each probe. A resync also amends `integrity`. */
 interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory, ProgramMemory {
   /** Its Redis at the previous probe. Decisions read it too, such as the renewal of leases before the next probe. */
   readonly previousView?: ServerView | undefined;
@@ -269,7 +269,7 @@ export interface KeyMemory {
   readonly keyCollapse?: KeyCollapse | undefined;
 }
 
-/** Written by `programsNow` in `note-look.ts`. A start or a stop also amends `unitRuns`. */
+/** Written by `programsNow` in `note-probe.ts`. A start or a stop also amends `unitRuns`. */
 export interface ProgramMemory {
   /** The starts, exits and crashes of each unit. */
   readonly unitRuns?: Readonly<Record<string, UnitRun>> | undefined;

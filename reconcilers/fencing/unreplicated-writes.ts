@@ -91,19 +91,19 @@ function heardUntil(
   if (view.linkDownSeconds === undefined) return Number.NEGATIVE_INFINITY;
   const lostAt = now - view.linkDownSeconds * 1000;
   const { heard, redisSilentAt } = node.memory;
-  const looked = heard?.of === addressOf(view) ? heard.at : undefined;
+  const heardAt = heard?.of === addressOf(view) ? heard.at : undefined;
   const missed = sightAheadOf(status, from.name, view);
   // An earlier probe, or a recorded write that never arrived, shows that the link had already stalled. Then it is only a
   // coincidence that the process exited at this moment.
-  const silentSince = looked ?? (missed && pastInstantOf({ now, wall }, missed.time));
+  const silentSince = heardAt ?? (missed && pastInstantOf({ now, wall }, missed.time));
   const wasSilent = silentSince !== undefined && silentSince < lostAt - silentMs;
   if (!wasSilent && endedWith(from, lostAt, now)) return lostAt;
   // The replica may have hung until just now, without checking its link.
   const hung = redisSilentAt !== undefined && lostAt >= redisSilentAt - roundingMs;
-  if (hung) return looked ?? Number.NEGATIVE_INFINITY;
+  if (hung) return heardAt ?? Number.NEGATIVE_INFINITY;
   // Nothing else shows whether the link broke or timed out, so assume that it had stalled for the whole timeout.
   const givenUp = Number(view.config['repl-timeout'] ?? defaultGivingUpSeconds) * 1000;
-  return Math.max(looked ?? Number.NEGATIVE_INFINITY, lostAt - givenUp);
+  return Math.max(heardAt ?? Number.NEGATIVE_INFINITY, lostAt - givenUp);
 }
 
 /**

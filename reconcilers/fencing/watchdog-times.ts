@@ -12,7 +12,7 @@ export const leaseTimes = {
   /** A replica or a controller that was heard this long ago may count as connected. */
   heardMs: 7_000,
   /** Only older scripts: the time between two checks, by which they may notice the end late. */
-  lookMs: 2_000,
+  pollMs: 2_000,
   /** Units that have not stopped by then are killed, unless the spec says sooner. */
   stopDeadlineMs: 3_000,
   killMs: 1_000,
@@ -55,8 +55,8 @@ export function replicaPatienceMs(lease: Watchdog & { readonly endsAt: number },
 
 /** How long (ms) a unit can outlive the lease. */
 export function endingMs({ killAfterSeconds }: Watchdog): number {
-  const { lookMs, stopDeadlineMs, killMs } = leaseTimes;
-  return (killAfterSeconds === undefined ? lookMs + stopDeadlineMs : killAfterSeconds * 1000) + killMs;
+  const { pollMs, stopDeadlineMs, killMs } = leaseTimes;
+  return (killAfterSeconds === undefined ? pollMs + stopDeadlineMs : killAfterSeconds * 1000) + killMs;
 }
 
 /** How long (ms) Redis can accept writes after the lease. */

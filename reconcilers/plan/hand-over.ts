@@ -239,7 +239,7 @@ const afterDrain: Advance = (state, reply, now) => {
 };
 
 /** The demotion's outcome was unknown: go on only if it happened, and before any further write. */
-const afterLookDemoted: Advance = (state, reply) => {
+const afterProbeDemoted: Advance = (state, reply) => {
   const position = positionOf(reply);
   if (position === undefined)
     return finish(state, unknown('It is not known whether the old primary was demoted.'));
@@ -257,7 +257,7 @@ const afterPromote: Advance = (state, reply, now) => {
   return go({ ...state, promotions: state.promotions + 1 }, 'lookPromoted');
 };
 
-const afterLookPromoted: Advance = (state, reply, now) => {
+const afterProbePromoted: Advance = (state, reply, now) => {
   const position = positionOf(reply);
   if (position?.role === 'primary') return go({ ...state, promotedAt: now }, 'drop');
   if (position === undefined || state.promotions >= maxPromotions)
@@ -314,9 +314,9 @@ const stages: Readonly<Record<Stage, Advance>> = {
   poll: afterPoll,
   demote: afterDemote,
   drain: afterDrain,
-  lookDemoted: afterLookDemoted,
+  lookDemoted: afterProbeDemoted,
   promote: afterPromote,
-  lookPromoted: afterLookPromoted,
+  lookPromoted: afterProbePromoted,
   promoteAgain: afterPromoteAgain,
   rollBack: afterRollBack,
   drop: afterDrop,

@@ -53,7 +53,7 @@ export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): 
   if (pauseMs > 0) return { finding, retryInMs: pauseMs };
   const heldMs = (under?.heldUntil ?? pauseEnd(node, view)) - group.now;
   const step = nextStep(node, view, under, heldMs);
-  if (step === undefined) return { finding, retryInMs: lookAgainInMs(group.now, under) };
+  if (step === undefined) return { finding, retryInMs: probeAgainInMs(group.now, under) };
   // Extending the pause of writes does not change which data is being copied.
   const { runId, replicationId, offset } = step === 'hold' ? (under ?? view) : view;
   const action: Preserve = { kind: 'preserve', node: name, step, data: { runId, replicationId, offset } };
@@ -109,7 +109,7 @@ function nextStep(
 export const isStill = (view: ServerView): boolean => view.role === 'replica' && view.link === 'down';
 
 /** The delay until the next probe grows, because a small data set is saved at once and a large one takes minutes. */
-function lookAgainInMs(now: number, under: Preserving | undefined): number {
+function probeAgainInMs(now: number, under: Preserving | undefined): number {
   return under === undefined ? 1000 : Math.min(1000, Math.max(50, (now - under.at) / 4));
 }
 

@@ -148,8 +148,8 @@ const idleMs = ({ lastIoSeconds = 0 }: ReplicaView): number =>
 function silentSince({ memory }: NodeFacts, replica: ReplicaView, now: number): number {
   if (replica.link !== 'down') return now - idleMs(replica);
   const { heard } = memory;
-  const looked = heard?.of === addressOf(replica) ? heard.at : Number.NEGATIVE_INFINITY;
-  return Math.max(now - (replica.linkDownSeconds ?? 0) * 1000, looked);
+  const probedAt = heard?.of === addressOf(replica) ? heard.at : Number.NEGATIVE_INFINITY;
+  return Math.max(now - (replica.linkDownSeconds ?? 0) * 1000, probedAt);
 }
 
 /**

@@ -52,7 +52,7 @@ function sameFindings({ findings: before = [] }: Status, { findings: after = [] 
 /** How long (ms) status waits after a node times out. At first the cause is unclear, and every write costs an fsync. */
 const deathMs = 300;
 /** When (ms) to probe again if a status write was postponed. */
-export const momentaryLookMs = 1_000;
+export const momentaryProbeMs = 1_000;
 /** A standby that is out of sync for less than this (ms) is not reported. Otherwise status would flap. */
 const hiccupMs = 3_000;
 

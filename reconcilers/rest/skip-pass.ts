@@ -9,7 +9,7 @@ import { isInSync, lagBytes } from '../facts/replication/replication-link.ts';
 import type { Situation } from '../facts/situation.ts';
 import { clientShare, fewClientsShare } from '../findings/redis-limits.ts';
 import { isShortOf } from '../lineage/compare.ts';
-import { noteLook } from '../note-look.ts';
+import { noteProbe } from '../note-probe.ts';
 import { deviatingSettings } from '../plan/settings/costly-settings.ts';
 import { type Decision, reconcile, takeOver } from '../reconcile.ts';
 import { primarySight } from '../report/primary-sight.ts';
@@ -58,7 +58,7 @@ function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
   if (!hasSameInputs(rest.situation, situation) && !differsHarmlessly(rest.situation, situation))
     return undefined;
   const facts = derive(situation);
-  const memory = noteLook(facts);
+  const memory = noteProbe(facts);
   if (facts.nodes.some(hasGoneBack)) return undefined;
   if (!hasSameMemory(decision.memory, memory)) return undefined;
   const sight = primarySight({ status: facts.status, nodes: facts.nodes, memory }, decision.verdict.current);

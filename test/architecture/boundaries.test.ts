@@ -55,7 +55,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'doctor',
     'adopt',
     'notices',
-    'note-look.ts',
+    'note-probe.ts',
     'note-outcome.ts',
     'reconcile.ts',
     'rest',

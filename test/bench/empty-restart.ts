@@ -82,10 +82,10 @@ async function saved(server: Redis): Promise<boolean> {
 }
 
 /** Opens new connections for each probe: a contender that demotes a primary disconnects its clients, including us. */
-async function withNodes<T>(pair: RedisPair, look: (nodes: readonly Redis[]) => Promise<T>): Promise<T> {
+async function withNodes<T>(pair: RedisPair, probe: (nodes: readonly Redis[]) => Promise<T>): Promise<T> {
   const nodes = await Promise.all([connectAdmin(pair.primary.address), connectAdmin(pair.replica.address)]);
   try {
-    return await look(nodes);
+    return await probe(nodes);
   } finally {
     for (const node of nodes) closeAdmin(node);
   }

@@ -30,7 +30,7 @@ const sampleMs = 1_000;
 const scrapeMs = 15_000;
 
 /** INFO commandstats names of probe commands (SETRANGE is the write trial), this bench's commands and the replica's own. */
-const looking =
+const probeCommands =
   /^(?:info|config\|get|acl\|list|pubsub\|numsub|client\|(?:list|setname|setinfo|info|id|getname)|hello|auth|ping|setrange|replconf|psync|command.*|select)$/;
 
 export async function benchSteady(seconds: number): Promise<SteadyResult> {
@@ -81,7 +81,9 @@ async function measure(pair: RedisPair, understudy: Understudy, seconds: number)
     more: calls - (before.calls.get(name) ?? 0),
   }));
   const sum = (changing: boolean) =>
-    grown.filter(({ name }) => looking.test(name) !== changing).reduce((total, { more }) => total + more, 0);
+    grown
+      .filter(({ name }) => probeCommands.test(name) !== changing)
+      .reduce((total, { more }) => total + more, 0);
   return {
     bench: 'steady',
     seconds: Math.round(elapsed),

@@ -29,7 +29,9 @@ export async function recordNode(root: string, release: string): Promise<void> {
     ...installation,
     login: await machine.controllerLogin(),
     script: await NodeScript.read(),
-    lookMs: 20_000,
+    probeMs: 20_000,
+    // Its name until 0.5.0.
+    ...{ lookMs: 20_000 },
   });
   try {
     await host.observe();

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseUnitFile } from '../../controller/adapters/hosts/local/unit-file.ts';
-import { nodeLook } from '../../controller/adapters/hosts/ssh/node-look.ts';
+import { parseProbe } from '../../controller/adapters/hosts/ssh/node-probe.ts';
 import { greeting, scriptReply } from '../../controller/adapters/hosts/ssh/script-reply.ts';
 import { hostKeyAlgorithms, KnownHosts } from '../../controller/adapters/hosts/ssh/transport/known-hosts.ts';
 import type { Ran } from '../../controller/adapters/hosts/ssh/transport/ssh-session.ts';
@@ -106,7 +106,7 @@ test('a damaged node reply is done only if it is complete, and gives only known 
     const reply = scriptReply({ kind: 'ended', code: 0, stdout, stderr: '' } as Ran);
     if (reply.kind !== 'done') return assert.doesNotMatch(reply.message, /\p{Cc}/u);
     assert.ok(stdout.endsWith('\ndone\n'));
-    return nodeLook(reply.value, ['redis.service']);
+    return parseProbe(reply.value, ['redis.service']);
   };
   assert.ok(observed(valid));
   forDamaged(valid, (text) => assertPlainData(observed(text)));

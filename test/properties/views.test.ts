@@ -3,15 +3,15 @@ import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { rehearsalOutcome } from '../../controller/commands/cli/rehearse/rehearse-command.ts';
-import { lookReport } from '../../controller/commands/cli/status/status-command.ts';
-import { recalled } from '../../controller/commands/operations/look.ts';
+import { probeReport } from '../../controller/commands/cli/status/status-command.ts';
+import { recalled } from '../../controller/commands/operations/probe.ts';
 import { Observer } from '../../controller/loop/pass/observe.ts';
 import { GroupFeed } from '../../controller/serve/page/group-feed.ts';
 import { LagHistory } from '../../controller/serve/page/lag-history.ts';
 import { type PageView, pageView } from '../../controller/serve/page/page-view.ts';
 import { accountOf } from '../../controller/serve/render/conditions.ts';
 import { fileAdvice } from '../../controller/serve/render/controller-advice.ts';
-import type { GroupDocument, Look } from '../../controller/serve/render/look.ts';
+import type { GroupDocument, GroupView } from '../../controller/serve/render/group-view.ts';
 import { plainPaint } from '../../controller/serve/render/paint.ts';
 import { Metrics } from '../../controller/serve/telemetry/metrics.ts';
 import type { ReportedFinding } from '../../crd/finding-status.ts';
@@ -40,7 +40,7 @@ const documentOf = ({ spec }: SimGroup): GroupDocument => ({
 });
 
 /** A command's probe: it has the record, but none of the controller's memory. */
-async function probe(group: SimGroup, controllerRunning: boolean): Promise<Look> {
+async function probe(group: SimGroup, controllerRunning: boolean): Promise<GroupView> {
   const { world, spec, status, generation } = group;
   const observation = await new Observer(simClock(world)).observe(simNodes(world, calm()).values());
   const { now } = world;
@@ -83,17 +83,17 @@ function assertBanner({ headlines, problems }: PageView, findings: Findings): vo
 }
 
 /** Returns the list that all of them show. */
-function assertCommandsAgree(look: Look): Findings {
-  const account = accountOf(look);
+function assertCommandsAgree(groupView: GroupView): Findings {
+  const account = accountOf(groupView);
   const { findings, conditions = [] } = account;
   const unmet = conditions.filter(({ type, status }) => type !== 'Paused' && status !== 'True');
   for (const { reason, condition } of findings)
     assert.ok(!condition || unmet.some(({ type }) => type === condition), `${condition} despite ${reason}`);
   assert.ok(unmet.length === 0 || findings.length > 0, 'an unmet condition has no finding');
 
-  const view = pageView(look, 'sim', new LagHistory());
+  const view = pageView(groupView, 'sim', new LagHistory());
   assertBanner(view, findings);
-  const { code, text, document } = lookReport(look, { columns: 10_000, paint: plainPaint });
+  const { code, text, document } = probeReport(groupView, { columns: 10_000, paint: plainPaint });
   const headline = view.headlines.map(({ words }) => words.map((part) => part.text).join('')).join('\n');
   assert.partialDeepStrictEqual(document, { findings, headline, ready: code === 0 });
   assert.equal(code === 0, isTrue(account, 'Ready') && !isCritical(findings), 'exit code of status');
@@ -105,7 +105,7 @@ function assertCommandsAgree(look: Look): Findings {
   assert.deepEqual(listed.sort(), findings.map(({ message }) => message).sort());
   if (needsAction(findings)) assert.notDeepEqual(ailments, [], 'doctor finds nothing');
 
-  const rehearsed = rehearsalOutcome(look.document, account, { results: [], model: undefined });
+  const rehearsed = rehearsalOutcome(groupView.document, account, { results: [], model: undefined });
   assert.equal(rehearsed.code === 0, isTrue(account, 'FailoverReady'), 'verdict of rehearse');
   if (headline.startsWith('Healthy')) assert.equal(code, 0);
   return findings;
@@ -167,20 +167,20 @@ test('every view shows the same findings, and a probe never makes the record mor
         isDeepStrictEqual(roles(decided.status), roles(group.status));
       for (const event of after) await happen(group, event);
 
-      const look = await probe(group, true);
-      const shown = assertCommandsAgree(look);
+      const groupView = await probe(group, true);
+      const shown = assertCommandsAgree(groupView);
       const recorded = recordedFindings(group.status, group.world.now, agreedWall);
       for (const key of keys(recorded)) assert.ok(keys(shown).includes(key), `${key} is hidden`);
       for (const { type, status } of group.status.conditions ?? [])
         if (type !== 'Paused' && status !== 'True')
-          assert.ok(!isTrue(accountOf(look), type as 'Ready'), type);
+          assert.ok(!isTrue(accountOf(groupView), type as 'Ready'), type);
       if (isCurrent) assert.deepEqual(shown, recorded, 'the probe has overruled a current record');
-      const probed = look.decision.status;
+      const probed = groupView.decision.status;
       const primary = probed.nodes?.find(({ name }) => name === group.status.currentPrimary);
       if (primary?.reachable === false)
-        assert.ok(!isTrue(accountOf(look), 'Ready'), 'Ready without a primary');
+        assert.ok(!isTrue(accountOf(groupView), 'Ready'), 'Ready without a primary');
 
-      const alone = assertCommandsAgree({ ...look, controllerRunning: false });
+      const alone = assertCommandsAgree({ ...groupView, controllerRunning: false });
       assert.ok(keys(alone).includes('NoController group'));
 
       seen.healthy += Number(!needsAction(shown));

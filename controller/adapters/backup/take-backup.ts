@@ -168,10 +168,10 @@ interface Source {
 
 /** The node `from`, if given. Otherwise a replica whose link is up, or else the primary. */
 async function sourceOf({ nodes, from }: BackupTerms): Promise<Source> {
-  const looks = await Promise.all(
+  const probes = await Promise.all(
     [...nodes].map(async (node) => ({ node, view: await node.redis.observe() })),
   );
-  const answering = looks.flatMap(({ node, view }) => (view.state === 'answers' ? [{ node, view }] : []));
+  const answering = probes.flatMap(({ node, view }) => (view.state === 'answers' ? [{ node, view }] : []));
   const found =
     from === undefined
       ? (answering.find(({ view }) => view.role === 'replica' && view.link === 'up') ??

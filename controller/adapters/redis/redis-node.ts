@@ -21,13 +21,13 @@ import { LinkAddress } from './membership/link-address.ts';
 import { NodePassword } from './node-password.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { positionIn, positionQuestions } from './position.ts';
-import { BriefLook } from './probe/brief-look.ts';
+import { BriefProbe } from './probe/brief-probe.ts';
 import { historyOfInfo, parseInfo } from './probe/info.ts';
-import { Look } from './probe/look.ts';
+import { ServerProbe } from './probe/server-probe.ts';
 import { WriteTrial } from './probe/write-trial.ts';
 import { RedisReason } from './refusals.ts';
 import { dropLink, forceResync, killReplica } from './replication-link.ts';
-import { LastLook, pauseCommands } from './role-change.ts';
+import { LastProbe, pauseCommands } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
 import type { NoAnswer } from './transport/classify-fault.ts';
 import { isStartOnlyReply } from './transport/classify-fault.ts';
@@ -50,9 +50,9 @@ export class RedisNode implements Required<RedisNodePort> {
     onKilled: () => this.#controllers.noteClientsKilled(),
   });
   #promotion: PromotionNotice | undefined;
-  readonly #lastLook = new LastLook();
+  readonly #lastProbe = new LastProbe();
   readonly #commandTimeoutMs: number;
-  readonly #look: Look;
+  readonly #probe: ServerProbe;
   readonly #writes: WriteTrial | undefined;
   readonly #guard: ResyncGuard;
   readonly #login: ReplicationLogin | undefined;
@@ -72,7 +72,7 @@ export class RedisNode implements Required<RedisNodePort> {
       username: options.username,
       query: (commands) => {
         // The next probe must not reuse an older list of users.
-        this.#look.changing();
+        this.#probe.changing();
         return this.query(commands).then((reply) => (reply.kind === 'done' ? reply.value : undefined));
       },
       list: (commands, timeoutMs) => this.#list(commands, timeoutMs),
@@ -97,7 +97,7 @@ export class RedisNode implements Required<RedisNodePort> {
           });
     const probe = new GuardProbe({ ...options, node: '', peers: [], ...options.member, username });
     this.#guard = new ResyncGuard(probe, () => this.#pipeline());
-    this.#look = new Look(options.managedSettings, this.password, options.member && probe);
+    this.#probe = new ServerProbe(options.managedSettings, this.password, options.member && probe);
   }
 
   /** Probes in one round trip over the persistent connection. If that is lost meanwhile, it reconnects and asks again. */
@@ -123,19 +123,19 @@ export class RedisNode implements Required<RedisNodePort> {
       // The login took all the time. Nothing was asked, so nothing is known about the server.
       if (timeoutMs <= 0) return { state: 'silent' };
       const { connection } = opened;
-      const { changes } = this.#look;
+      const { changes } = this.#probe;
       this.#noteReached(connection);
-      const commands = this.#look.commands(connection, mayRecall);
+      const commands = this.#probe.commands(connection, mayRecall);
       const reply = await connection.run(commands, timeoutMs);
       if (reply.kind === 'answered') {
-        this.#lastLook.over(connection);
-        const answers = this.#look.settle(connection, commands, reply.answers);
-        if (commands.at(-1) === BriefLook.question) {
-          const view = this.#look.recalled(answers);
+        this.#lastProbe.over(connection);
+        const answers = this.#probe.settle(connection, commands, reply.answers);
+        if (commands.at(-1) === BriefProbe.question) {
+          const view = this.#probe.recalled(answers);
           if (view === undefined) continue;
           return view;
         }
-        const view = this.#look.view(answers, this.#login, {
+        const view = this.#probe.view(answers, this.#login, {
           passwordAsked: this.password?.question !== undefined,
           password: this.password?.standing(answers, connection.isFormer),
           certificate: this.#held.certificate,
@@ -156,10 +156,10 @@ export class RedisNode implements Required<RedisNodePort> {
 
   /** Another group may have marked the server since the login. */
   #unlessTaken(connection: Connection, view: RedisView): RedisView {
-    const standing = this.#options.membership?.standingOf(this.#options, this.#look);
+    const standing = this.#options.membership?.standingOf(this.#options, this.#probe);
     if (view.state !== 'answers' || standing !== 'foreign') return view;
     connection.close();
-    return foreignView(this.#look);
+    return foreignView(this.#probe);
   }
 
   /** The options for a further connection to the very server that was checked. Rejects if there is none. */
@@ -202,7 +202,7 @@ export class RedisNode implements Required<RedisNodePort> {
     const reply = await opened.connection.run([...own, ...this.#demotion.questions], deadline.left);
     const failure = failureOf(reply);
     if (failure !== undefined) return failure;
-    this.#lastLook.over(opened.connection);
+    this.#lastProbe.over(opened.connection);
     const answers = reply.kind === 'answered' ? reply.answers : [];
     this.#demotion.take(answers.slice(own.length));
     this.#demotion.notePosition(answers.slice(0, own.length));
@@ -233,7 +233,7 @@ export class RedisNode implements Required<RedisNodePort> {
 
   async pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>> {
     const own = [...pauseCommands(milliseconds), ...positionQuestions];
-    const reply = await this.#send([...own, ...this.#demotion.questions], 'looksAtIt');
+    const reply = await this.#send([...own, ...this.#demotion.questions], 'countsAsProbe');
     if (reply.kind !== 'done') return reply;
     this.#demotion.take(reply.value.slice(own.length));
     return positionIn(reply.value.slice(1, own.length));
@@ -268,7 +268,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   async #changeRole(commands: readonly Command[]): Promise<Reply<History | undefined>> {
-    const reply = await this.#send([...commands, ['info', 'replication']], 'onlyAsLookedAt');
+    const reply = await this.#send([...commands, ['info', 'replication']], 'onlyAsProbed');
     if (reply.kind !== 'done') return reply;
     return { kind: 'done', value: historyOfInfo(parseInfo(textOf(reply.value.at(-1)))) };
   }
@@ -282,11 +282,11 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   dropLink(): Promise<Outcome> {
-    return dropLink((commands) => this.#send(commands, 'onlyAsLookedAt'));
+    return dropLink((commands) => this.#send(commands, 'onlyAsProbed'));
   }
 
   resyncFrom(primary: Endpoint): Promise<Outcome> {
-    return forceResync((commands) => this.#send(commands, 'onlyAsLookedAt'), primary);
+    return forceResync((commands) => this.#send(commands, 'onlyAsProbed'), primary);
   }
 
   dropReplica(address: string): Promise<Outcome> {
@@ -408,7 +408,7 @@ export class RedisNode implements Required<RedisNodePort> {
     const ready = await this.#claim.ready(deadline);
     if (ready.kind !== 'ready') return ready;
     const run = async (commands: readonly Command[]): ReturnType<Pipeline> => {
-      this.#look.changing();
+      this.#probe.changing();
       return replyOf(await runWhileOpen(ready.connection, commands, deadline.left));
     };
     return { kind: 'done', value: Object.assign(run, { connection: ready.connection }) };
@@ -421,18 +421,18 @@ export class RedisNode implements Required<RedisNodePort> {
 
   async #send(
     commands: readonly Command[],
-    how?: 'looksAtIt' | 'onlyAsLookedAt',
+    how?: 'countsAsProbe' | 'onlyAsProbed',
   ): Promise<Reply<readonly Answer[]>> {
     const deadline = this.#deadline();
     const ready = await this.#claim.ready(deadline);
     if (ready.kind !== 'ready') return ready;
-    this.#look.changing();
-    const refusal = how === 'onlyAsLookedAt' ? this.#lastLook.refusal(ready.connection) : undefined;
+    this.#probe.changing();
+    const refusal = how === 'onlyAsProbed' ? this.#lastProbe.refusal(ready.connection) : undefined;
     if (refusal !== undefined) return refusal;
     const reply = await runWhileOpen(ready.connection, commands, deadline.left);
     const failure = failureOf(reply);
     if (failure !== undefined) return failure;
-    if (how === 'looksAtIt') this.#lastLook.over(ready.connection);
+    if (how === 'countsAsProbe') this.#lastProbe.over(ready.connection);
     return { kind: 'done', value: reply.kind === 'answered' ? reply.answers : [] };
   }
 }

@@ -14,7 +14,7 @@ export function pauseCommands(milliseconds: number | undefined): Command[] {
  * probe, and a connection ends with its process. Behind a new connection there may be a server that restarted without its
  * data.
  */
-export class LastLook {
+export class LastProbe {
   #connection: Wire | undefined;
 
   over(connection: Wire): void {

@@ -13,7 +13,7 @@ import { decodeSecret } from './secret-text.ts';
 import { WatchedSecret } from './watched-secret.ts';
 
 /** How often (ms) a file is checked for changes. The time and size of a link's target count, so a swapped link is noticed. */
-const lookMs = 900;
+const pollMs = 900;
 /** New content counts once it has not changed for this long (ms): before that, it may be half written. */
 const settleMs = 250;
 
@@ -102,14 +102,14 @@ export class FileSecrets implements SecretsPort {
 
   #watch(file: string, secret: WatchedSecret): Watched {
     const path = readablePath(file, this.#surroundings.env);
-    const look = (): void => this.#look(file, path);
-    watchFile(path, { interval: lookMs, persistent: false }, look);
-    const watched = { secret, stop: () => unwatchFile(path, look) };
+    const check = (): void => this.#check(file, path);
+    watchFile(path, { interval: pollMs, persistent: false }, check);
+    const watched = { secret, stop: () => unwatchFile(path, check) };
     this.#watched.set(file, watched);
     return watched;
   }
 
-  #look(file: string, path: string): void {
+  #check(file: string, path: string): void {
     const watched = this.#watched.get(file);
     const text = textIn(path);
     setTimeout(() => {

@@ -20,7 +20,7 @@ interface FileTerms {
   /** Called when a changed file cannot be used. */
   readonly warn: (detail: string) => void;
   /** How often (ms) to check whether the file has changed. */
-  readonly lookMs?: number;
+  readonly pollMs?: number;
 }
 
 export const certificateLog =
@@ -51,11 +51,11 @@ async function usablePem(file: string, option: string): Promise<string> {
 /** The certificate and its key in a file. A renewed one is used without a restart. Throws UnderstudyError. */
 export async function certificateIn(
   file: string,
-  { option, warn, lookMs = 60_000 }: FileTerms,
+  { option, warn, pollMs = 60_000 }: FileTerms,
 ): Promise<Certificate> {
   const pem = await usablePem(file, option);
   const watch: Certificate['watch'] = (changed) => {
-    watchFile(readablePath(file), { interval: lookMs, persistent: false }, () => {
+    watchFile(readablePath(file), { interval: pollMs, persistent: false }, () => {
       usablePem(file, option)
         .then(changed)
         .catch(({ message }: Error) => warn(`${message} The previous certificate stays in use.`));

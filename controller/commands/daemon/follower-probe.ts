@@ -3,9 +3,9 @@ import { commandTimeoutMs } from '../../loop/connect/connect-group.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import type { StoredGroup } from '../../ports/store.ts';
-import type { GroupDocument, Look } from '../../serve/render/look.ts';
+import type { GroupDocument, GroupView } from '../../serve/render/group-view.ts';
 import { closeNodes, connectNodes } from '../operations/connect-nodes.ts';
-import { Looker } from '../operations/look.ts';
+import { Prober } from '../operations/probe.ts';
 
 /** The connections that a controller probed over while it was a follower. */
 export interface FollowerNodes {
@@ -22,7 +22,7 @@ interface FollowerOptions {
 /** Probes a group read-only while another controller leads it. Reconnects when the group or its secrets change. */
 export class FollowerProbe {
   readonly #options: FollowerOptions;
-  #looker: Looker | undefined;
+  #prober: Prober | undefined;
   #nodes: readonly GroupNode[] = [];
   /** The group and secrets that the connections were made for. */
   #version = '';
@@ -34,7 +34,7 @@ export class FollowerProbe {
   }
 
   /** One call at a time. Throws UnderstudyError. */
-  async look(document: GroupDocument, stored: StoredGroup, hasLeader: boolean): Promise<Look> {
+  async probe(document: GroupDocument, stored: StoredGroup, hasLeader: boolean): Promise<GroupView> {
     const { group } = stored;
     [this.#stored, this.#hasLeader] = [stored, hasLeader];
     const version = this.#versionOf(group);
@@ -49,11 +49,11 @@ export class FollowerProbe {
       }),
       isControllerRunning: async () => this.#hasLeader,
     };
-    if (this.#looker === undefined) {
+    if (this.#prober === undefined) {
       this.#nodes = await connectNodes(source, { status: stored.status, commandTimeoutMs });
-      this.#looker = new Looker(source, this.#nodes);
+      this.#prober = new Prober(source, this.#nodes);
     }
-    return this.#looker.look();
+    return this.#prober.probe();
   }
 
   /** Whether the last probe was for this spec and the current secrets. */
@@ -64,7 +64,7 @@ export class FollowerProbe {
   /** Gives up its connections, which the caller must close. */
   release(): FollowerNodes {
     const [nodes, version] = [this.#nodes, this.#version];
-    [this.#nodes, this.#looker] = [[], undefined];
+    [this.#nodes, this.#prober] = [[], undefined];
     return { nodes, fit: (group) => this.#versionOf(group) === version };
   }
 

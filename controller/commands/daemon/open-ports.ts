@@ -9,7 +9,7 @@ import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { Directory, ListedGroup } from '../../serve/clients/directory.ts';
 import type { FindDocument, GroupFeed } from '../../serve/page/group-feed.ts';
-import type { GroupDocument, Look } from '../../serve/render/look.ts';
+import type { GroupDocument, GroupView } from '../../serve/render/group-view.ts';
 import { describeFault } from '../../serve/telemetry/event-log.ts';
 import { certificateLog } from './certificate-file.ts';
 import { HeldPorts } from './held-ports.ts';
@@ -33,7 +33,7 @@ interface PortTerms {
 export interface Ports {
   note(event: ControllerEvent): void;
   /** Shows a follower's own probe. */
-  show(key: string, look: Look): void;
+  show(key: string, view: GroupView): void;
   setLeading(isLeading: boolean): void;
   /** The ports that could not be opened, for status. */
   unserved(): readonly Finding[];
@@ -74,7 +74,7 @@ export async function openPorts(options: PortOptions, terms: PortTerms): Promise
   void Promise.all([terms.directory.whenRead(), ...opening]).then(() => held.markServed());
   return {
     note: (event) => (http?.side ?? sentinel?.feed)?.note(event),
-    show: (key, look) => (http?.side.feed ?? sentinel?.feed)?.show(key, look),
+    show: (key, view) => (http?.side.feed ?? sentinel?.feed)?.show(key, view),
     setLeading: (isLeading) => {
       if (http !== undefined) http.metrics.leading = isLeading;
     },
@@ -130,8 +130,8 @@ async function sentinelFor(
   const feed = shared ?? new GroupFeed(terms.find);
   const requests = pageRequests(feed, terms.choiceOf);
   const failover = async ({ key, primary = '' }: ListedGroup): Promise<void> => {
-    const look = feed.look(key);
-    const group = look && derive(look.situation);
+    const view = feed.groupView(key);
+    const group = view && derive(view.situation);
     const to = group && preferredStandby(group, nodeOf(group, primary));
     if (to === undefined) throw new UnderstudyError('EditFailed', 'No replica is in sync.');
     await requests.switchover(key, to.name);

@@ -5,7 +5,7 @@ import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { GroupFeed } from '../../serve/page/group-feed.ts';
 import type { PageRequests } from '../../serve/page/page-server.ts';
-import type { GroupDocument, Look } from '../../serve/render/look.ts';
+import type { GroupDocument, GroupView } from '../../serve/render/group-view.ts';
 import { partsOf } from '../../serve/render/wrap.ts';
 import { withGroup } from '../access/open-group.ts';
 import {
@@ -21,36 +21,36 @@ export function pageRequests(
   feed: GroupFeed,
   choiceOf: (document: GroupDocument) => GroupChoice,
 ): PageRequests {
-  const lookAt = (key: string): Look => {
-    const look = feed.look(key);
-    if (look === undefined)
+  const viewOf = (key: string): GroupView => {
+    const view = feed.groupView(key);
+    if (view === undefined)
       throw new UnderstudyError('BadUsage', `The controller has no group ${shellWord(key)}.`);
-    return look;
+    return view;
   };
-  const isNode = ({ situation }: Look, to: string): boolean =>
+  const isNode = ({ situation }: GroupView, to: string): boolean =>
     situation.spec.nodes.some(({ name }) => name === to);
   return {
     plan: (key, to) => {
-      const look = lookAt(key);
-      if (!isNode(look, to)) return { ok: false, words: partsOf(`The group has no node ${shellWord(to)}.`) };
-      if (isPrimaryAlready(look, to)) return { ok: false, words: partsOf(`${to} is already primary.`) };
-      const request = moveRequest(look.recorded, to, look.decision.verdict.current);
-      const refusal = whyRefused(look, request);
+      const view = viewOf(key);
+      if (!isNode(view, to)) return { ok: false, words: partsOf(`The group has no node ${shellWord(to)}.`) };
+      if (isPrimaryAlready(view, to)) return { ok: false, words: partsOf(`${to} is already primary.`) };
+      const request = moveRequest(view.recorded, to, view.decision.verdict.current);
+      const refusal = whyRefused(view, request);
       if (refusal !== undefined) return { ok: false, words: partsOf(refusal) };
-      const { actions } = reconcile(withRequest(look.situation, request));
+      const { actions } = reconcile(withRequest(view.situation, request));
       return { ok: true, steps: actions.map(actionText) };
     },
     switchover: async (key, to) => {
-      const look = lookAt(key);
-      const request = moveRequest(look.recorded, to, look.decision.verdict.current);
-      const refusal = isNode(look, to)
-        ? whyRefused(look, request)
+      const view = viewOf(key);
+      const request = moveRequest(view.recorded, to, view.decision.verdict.current);
+      const refusal = isNode(view, to)
+        ? whyRefused(view, request)
         : { message: `The group has no node ${shellWord(to)}.` };
       if (refusal !== undefined) throw new UnderstudyError('EditFailed', refusal.message);
-      await withGroup(choiceOf(look.document), (access) => submitMove(access, request));
+      await withGroup(choiceOf(view.document), (access) => submitMove(access, request));
     },
     pause: async (key, isPaused) => {
-      await withGroup(choiceOf(lookAt(key).document), (access) => access.editSpec({ paused: isPaused }));
+      await withGroup(choiceOf(viewOf(key).document), (access) => access.editSpec({ paused: isPaused }));
     },
   };
 }

@@ -56,8 +56,8 @@ export class StandbyPage {
     this.#busy.add(probe);
     try {
       refuseLocalHosts(document.group);
-      const look = await probe.look(document, stored, isStoreReachable());
-      if (this.#probes.get(key) === probe) feed.show(key, look);
+      const view = await probe.probe(document, stored, isStoreReachable());
+      if (this.#probes.get(key) === probe) feed.show(key, view);
     } catch (cause) {
       if (this.#probes.get(key) !== probe) return;
       this.#drop(key);

@@ -3,7 +3,7 @@ import { BotRecord, type BotSettings } from './bot-record.ts';
 
 const tickMs = 10;
 /** Number of ticks between checks that the bot's log file still exists. */
-const ticksBetweenLooks = 100;
+const ticksBetweenChecks = 100;
 
 /** A stand-in for a trading bot: it works every 10 ms, writes to the primary, and must never run twice. */
 async function run(settingsFile: string): Promise<void> {
@@ -35,7 +35,7 @@ async function run(settingsFile: string): Promise<void> {
     record.note('tick');
     ticks += 1;
     // If the folder was deleted, the demo is over. Exit, so that no bot is left behind.
-    if (ticks % ticksBetweenLooks === 0 && !existsSync(record.file)) process.exit(0);
+    if (ticks % ticksBetweenChecks === 0 && !existsSync(record.file)) process.exit(0);
     if (writing) return;
     writing = true;
     void write().then(() => {

@@ -9,7 +9,7 @@ import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { controllerFindings } from '../../serve/render/conditions.ts';
-import type { GroupDocument, Look } from '../../serve/render/look.ts';
+import type { GroupDocument, GroupView } from '../../serve/render/group-view.ts';
 
 /** The reason why a request would not be carried out now. */
 export interface RequestRefusal {
@@ -54,22 +54,22 @@ export function whyInactive(document: GroupDocument, controllerRunning: boolean)
 }
 
 /** Whether the node is primary, alive, and no change of primary is in progress. */
-export function isPrimaryAlready({ recorded, decision }: Look, node: string): boolean {
+export function isPrimaryAlready({ recorded, decision }: GroupView, node: string): boolean {
   const { current, analysis } = decision.verdict;
   return current === node && analysis?.verdict === 'alive' && recorded.transition === undefined;
 }
 
 /** Asks the controller's own planner why the request would be refused now. undefined if it would not be. */
-export function whyRefused(look: Look, request: MoveRequest): RequestRefusal | undefined {
-  if (!look.controllerRunning && look.controllers.length > 0)
-    return { reason: 'NoController', message: joined(controllerFindings(look)).message };
-  if (look.situation.problem?.reason === Reason.OtherController) return look.situation.problem;
-  const inactive = whyInactive(look.document, look.controllerRunning);
+export function whyRefused(view: GroupView, request: MoveRequest): RequestRefusal | undefined {
+  if (!view.controllerRunning && view.controllers.length > 0)
+    return { reason: 'NoController', message: joined(controllerFindings(view)).message };
+  if (view.situation.problem?.reason === Reason.OtherController) return view.situation.problem;
+  const inactive = whyInactive(view.document, view.controllerRunning);
   if (inactive !== undefined) return inactive;
   // Which node may take over from a failing primary depends on what the controller remembers of that primary.
-  if (look.decision.verdict.analysis !== undefined && look.decision.verdict.analysis.verdict !== 'alive')
-    return unreachable(look.situation, request.to);
-  return plannersRefusal(withRequest(look.situation, request), request.to);
+  if (view.decision.verdict.analysis !== undefined && view.decision.verdict.analysis.verdict !== 'alive')
+    return unreachable(view.situation, request.to);
+  return plannersRefusal(withRequest(view.situation, request), request.to);
 }
 
 function unreachable(situation: Situation, to: string): RequestRefusal | undefined {

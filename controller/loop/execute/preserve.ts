@@ -12,7 +12,7 @@ import type { ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 type Preserve = EffectOf<'preserve'>;
 
 /** An action is carried out at most this long (ms) after the probe that it is based on. */
-export const lookAgeMs = 5_000;
+export const probeAgeMs = 5_000;
 
 /**
  * One step towards a preserved snapshot of a node. No step waits for Redis or the disk: later probes show the progress. The
@@ -63,7 +63,7 @@ async function copy(
   epoch: number,
 ): Promise<Outcome> {
   const { replicationId, offset } = at;
-  if (replicationId !== data.replicationId || !isMovedByPings(data.offset, offset, lookAgeMs))
+  if (replicationId !== data.replicationId || !isMovedByPings(data.offset, offset, probeAgeMs))
     return refused(Reason.RoleChanged, `${node.name} took writes while its snapshot was written.`);
   const file = await node.redis.savedFile();
   if (file.kind !== 'done') return file;

@@ -17,7 +17,7 @@ import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
 import type { ReplicationPosition } from '../../ports/redis-node.ts';
 import { done, inOrder } from './outcomes.ts';
 import { persist, recordAfterRelease } from './persist.ts';
-import { lookAgeMs } from './preserve.ts';
+import { probeAgeMs } from './preserve.ts';
 
 /** How long writes stay paused on a node that is about to be demoted (ms). */
 const demotionPauseMs = 5_000;
@@ -186,7 +186,7 @@ async function holdsUnseen(
   if (position.kind !== 'done') return position;
   const { replicationId, offset } = position.value;
   if (replicationId === leading?.replicationId || offset <= expectedOffset) return done;
-  if (closed === true && isMovedByPings(expectedOffset, offset, lookAgeMs)) return done;
+  if (closed === true && isMovedByPings(expectedOffset, offset, probeAgeMs)) return done;
   if (await hasAcceptedNoWrite(node, terms)) return done;
   // A closed node's snapshot was preserved, so its writes stay paused: new ones would not be in the snapshot.
   if (isPrimary && closed !== true) await node.redis.resumeWrites();

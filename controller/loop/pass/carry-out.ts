@@ -25,7 +25,7 @@ interface Acting extends ActionDependencies {
   /** The nodes whose Redis answered this pass's probe. */
   readonly answering: readonly string[];
   /** When that probe ended (ms). */
-  readonly lookedAt: number;
+  readonly probedAt: number;
 }
 
 export type ActionEvent =
@@ -59,7 +59,7 @@ export async function carryOut(
   stored: StoredGroup,
   decision: Decision,
 ): Promise<{ remembered: Memory; failed: readonly Action[] }> {
-  const { clock, tell, lookedAt, slow } = dependencies;
+  const { clock, tell, probedAt, slow } = dependencies;
   const { epoch } = decision;
   const reach = { ...dependencies, nodes: slow?.suspendable(dependencies.nodes) ?? dependencies.nodes };
   let remembered = decision.memory;
@@ -70,7 +70,7 @@ export async function carryOut(
     const [action, ...later] = rest;
     if (action === undefined) break;
     const begun = { action, epoch, begunAt: clock.now() };
-    const leftMs = lookedAt + longestRestMs - begun.begunAt;
+    const leftMs = probedAt + longestRestMs - begun.begunAt;
     if (action !== decision.actions[0] && leftMs < 0) break;
     const course = { epoch, done, recheck };
     recheck = recheckAhead(reach, rest);

@@ -338,18 +338,23 @@ export class Controller {
   }
 
   /** Probes, and with them the leases, keep their pace whatever fails. */
-  #scheduleRetry(key: string, { failures }: ConnectedGroup, lookAgainInMs = Number.POSITIVE_INFINITY): void {
+  #scheduleRetry(key: string, { failures }: ConnectedGroup, probeAgainInMs = Number.POSITIVE_INFINITY): void {
     const periodMs = periodOf(this.#groups.count, this.#options.probeMs);
     // safeguard: retry-at-probe-pace
-    this.#queue.addAfter(key, Math.min(backoffMs(failures, firstBackoffMs, periodMs), lookAgainInMs));
+    this.#queue.addAfter(key, Math.min(backoffMs(failures, firstBackoffMs, periodMs), probeAgainInMs));
   }
 
-  #scheduleProbe(key: string, { phase }: ConnectedGroup, deadlineInMs: number, lookAgainInMs?: number): void {
+  #scheduleProbe(
+    key: string,
+    { phase }: ConnectedGroup,
+    deadlineInMs: number,
+    probeAgainInMs?: number,
+  ): void {
     const [{ count }, { probeMs }] = [this.#groups, this.#options];
     const periodMs = periodOf(count, probeMs);
     const dueInMs = untilPhase(batchedPhase(phase, count), periodMs, this.#timers.now());
-    if (lookAgainInMs !== undefined)
-      this.#queue.addPoll(key, lookAgainInMs, Math.min(Math.max(lookAgainInMs, deadlineInMs), dueInMs));
+    if (probeAgainInMs !== undefined)
+      this.#queue.addPoll(key, probeAgainInMs, Math.min(Math.max(probeAgainInMs, deadlineInMs), dueInMs));
     else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), yieldOf(count, probeMs));
   }
 

@@ -29,7 +29,7 @@ export class Observer {
   readonly #files: ConfigFileRoles | undefined;
   readonly #paths: PathProbes | undefined;
   #count = 0;
-  readonly #looks = new Map<string, Look<{ readonly state: string }>>();
+  readonly #probes = new Map<string, Probe<{ readonly state: string }>>();
 
   /** Callers that probe only once omit `files` and `paths`. */
   constructor(clock: Clock, files?: ConfigFileRoles, paths?: PathProbes) {
@@ -51,7 +51,7 @@ export class Observer {
       // Reading the absences ends one that came before this probe.
       this.#clock.absences?.();
       const now = this.#clock.now();
-      const since = Math.min(now, ...Array.from(this.#looks.values(), (look) => look.pendingSince ?? now));
+      const since = Math.min(now, ...Array.from(this.#probes.values(), (probe) => probe.pendingSince ?? now));
       const seen = await this.#observeOnce(all, leases);
       const absences = this.#clock.absences?.() ?? [];
       const isLate = seen.nodes.some(
@@ -60,7 +60,7 @@ export class Observer {
       const isStretched = isLate && this.#clock.now() - now > oldAfterMs.timeout;
       const isOld = isStretched || absentMs(absences, since, Infinity) > oldAfterMs.absence;
       if (attempt === 1 && isLate && absentMs(absences, now, Infinity) > 0)
-        for (const look of this.#looks.values()) look.wasSilent = false;
+        for (const probe of this.#probes.values()) probe.wasSilent = false;
       else if (!isOld || attempt === mostAttempts)
         return absences.length === 0 ? seen : { ...seen, absences };
     }
@@ -78,9 +78,9 @@ export class Observer {
     const begunAt = this.#clock.now();
     const mayRecall = this.#count % completeEvery !== 0;
     this.#count += 1;
-    const looks = all.map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) }));
+    const probes = all.map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) }));
     const askedAt = this.#clock.now();
-    const seen = await Promise.all(looks);
+    const seen = await Promise.all(probes);
     return { begunAt, askedAt, nodes: eachServerOnce(this.#paths?.take(all, seen) ?? seen) };
   }
 
@@ -92,8 +92,8 @@ export class Observer {
     const none: HostView = { state: 'none' };
     const timed = (redis: RedisView) => ({ redis, redisAt: this.#clock.now() });
     const [{ redis, redisAt }, machine] = await Promise.all([
-      this.#look<RedisView>(`${name}/redis`, () => node.redis.observe(mayRecall)).then(timed),
-      host === undefined ? none : this.#look<HostView>(`${name}/host`, () => host.observe(lease)),
+      this.#probe<RedisView>(`${name}/redis`, () => node.redis.observe(mayRecall)).then(timed),
+      host === undefined ? none : this.#probe<HostView>(`${name}/host`, () => host.observe(lease)),
     ]);
     const place = hasController === true ? { hasController } : {};
     const runId = redis.state === 'answers' ? redis.runId : undefined;
@@ -110,16 +110,16 @@ export class Observer {
     };
   }
 
-  async #look<T extends { readonly state: string }>(
+  async #probe<T extends { readonly state: string }>(
     key: string,
     begin: () => Promise<T>,
   ): Promise<T | { state: 'silent' }> {
-    const known = this.#looks.get(key) as Look<T> | undefined;
-    const look = known ?? new Look<T>();
-    if (known === undefined) this.#looks.set(key, look);
-    const answer = look.ask(begin, this.#clock.now());
-    if (!look.wasSilent) return answer;
-    const grace = this.#clock.sleep(graceForSilentMs).then(() => look.silence);
+    const known = this.#probes.get(key) as Probe<T> | undefined;
+    const probe = known ?? new Probe<T>();
+    if (known === undefined) this.#probes.set(key, probe);
+    const answer = probe.ask(begin, this.#clock.now());
+    if (!probe.wasSilent) return answer;
+    const grace = this.#clock.sleep(graceForSilentMs).then(() => probe.silence);
     const first = await Promise.race([answer, grace]);
     if (first.state === 'silent') void answer.then(({ state }) => state !== 'silent' && this.onReturn());
     return first;
@@ -146,7 +146,7 @@ function eachServerOnce(nodes: readonly NodeObservation[]): readonly NodeObserva
 }
 
 /** Probes one Redis or host. Only one request runs at a time, and a late answer goes to the next caller too. */
-class Look<T extends { readonly state: string }> {
+class Probe<T extends { readonly state: string }> {
   wasSilent = false;
   /** The last result that was unreachable, with its cause. */
   silence: T | { state: 'silent' } = { state: 'silent' };

@@ -24,27 +24,27 @@ export class PathProbes {
   }
 
   /** Adds to the observations what the hosts have answered since the last call. */
-  take(nodes: readonly GroupNode[], looks: readonly NodeObservation[]): readonly NodeObservation[] {
-    return looks.map((look) => {
-      const probe = this.#probes.of(look.name);
+  take(nodes: readonly GroupNode[], observed: readonly NodeObservation[]): readonly NodeObservation[] {
+    return observed.map((seen) => {
+      const probe = this.#probes.of(seen.name);
       const reached = probe.collect();
-      const peer = stalledPeer(look.redis, looks);
-      if (peer === undefined) return look;
+      const peer = stalledPeer(seen.redis, observed);
+      if (peer === undefined) return seen;
       const isSame = reached?.peer.host === peer.host && reached.peer.port === peer.port;
-      if (isSame && this.#clock.now() - reached.at <= freshMs) return { ...look, reachesPrimary: true };
-      const host = nodes.find(({ name }) => name === look.name)?.host;
+      if (isSame && this.#clock.now() - reached.at <= freshMs) return { ...seen, reachesPrimary: true };
+      const host = nodes.find(({ name }) => name === seen.name)?.host;
       probe.every(apartMs, async () =>
         (await host?.reaches?.(peer)) ? { peer, at: this.#clock.now() } : undefined,
       );
-      return look;
+      return seen;
     });
   }
 }
 
 /** The address of the replica's primary, if that answers and the link has stalled. */
-function stalledPeer(view: RedisView, looks: readonly NodeObservation[]): Endpoint | undefined {
+function stalledPeer(view: RedisView, observed: readonly NodeObservation[]): Endpoint | undefined {
   if (view.state !== 'answers' || view.role !== 'replica') return undefined;
   const isSource = ({ redis }: NodeObservation): boolean =>
     redis.state === 'answers' && redis.role === 'primary' && isStalled(view, redis);
-  return looks.some(isSource) ? view.of : undefined;
+  return observed.some(isSource) ? view.of : undefined;
 }

@@ -102,7 +102,7 @@ export async function reconcilePass(
     if (checked !== observation) decided = decide();
   }
   const decision = withoutSecrets(decided, situation, dependencies.masker);
-  const lookedAt = situation.now;
+  const probedAt = situation.now;
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));
   tell({ kind: 'decided', decision, situation });
   redirectClients(nodes, situation, decision);
@@ -111,13 +111,13 @@ export async function reconcilePass(
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
   const keep: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   const kept = renewals(stored.group.spec, decision.status, decision.memory);
-  const backedOff = dependencies.failing?.backedOff(decision.actions, lookedAt) ?? [];
+  const backedOff = dependencies.failing?.backedOff(decision.actions, probedAt) ?? [];
   const actions = withoutWaiting(decision.actions, [...(slow?.under(decision.epoch) ?? []), ...backedOff]);
   await renewLate(nodes, { leases: accepted(leases, observation), kept }, actions);
   const { remembered, failed } = await (actions.length === 0
     ? { remembered: decision.memory, failed: [] }
     : keep(nodes, kept, () =>
-        carryOut({ ...dependencies, answering, lookedAt }, stored, { ...decision, actions }),
+        carryOut({ ...dependencies, answering, probedAt }, stored, { ...decision, actions }),
       ));
   const hasFailed = failed.length > 0 || backedOff.length > 0;
   const lookAgainInMs = hasFailed ? decision.verdict.decidesInMs : decision.lookAgainInMs;

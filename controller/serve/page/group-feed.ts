@@ -2,7 +2,7 @@ import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import { isReady } from '../render/conditions.ts';
-import type { GroupDocument, Look } from '../render/look.ts';
+import type { GroupDocument, GroupView } from '../render/group-view.ts';
 import { describeFault } from '../telemetry/event-log.ts';
 import { LagHistory } from './lag-history.ts';
 import { type PageView, pageView, problem } from './page-view.ts';
@@ -16,7 +16,7 @@ interface Fault {
 }
 
 interface Seen {
-  readonly look: Look;
+  readonly groupView: GroupView;
   readonly lag: LagHistory;
 }
 
@@ -69,8 +69,8 @@ export class GroupFeed {
   }
 
   /** Shows a standby's own probe. */
-  show(key: string, look: Look): void {
-    this.#keep(key, look);
+  show(key: string, groupView: GroupView): void {
+    this.#keep(key, groupView);
     for (const listener of this.#listeners.keys()) listener(key);
   }
 
@@ -87,8 +87,8 @@ export class GroupFeed {
     this.#faults.clear();
   }
 
-  look(key: string): Look | undefined {
-    return this.#seen.get(key)?.look;
+  groupView(key: string): GroupView | undefined {
+    return this.#seen.get(key)?.groupView;
   }
 
   /** The group of that name, or the first one. */
@@ -96,7 +96,7 @@ export class GroupFeed {
     const chosen = key ?? this.list()[0]?.key ?? '';
     const seen = this.#seen.get(chosen);
     const fault = this.#faults.get(chosen);
-    const view = seen && pageView(seen.look, chosen, seen.lag);
+    const view = seen && pageView(seen.groupView, chosen, seen.lag);
     return fault === undefined ? view : faultView(chosen, fault, view);
   }
 
@@ -106,7 +106,7 @@ export class GroupFeed {
     return keys
       .map((key): ListedGroup => {
         const fault = this.#faults.get(key);
-        const status = this.#mirrored.get(key) ?? this.#seen.get(key)?.look.recorded;
+        const status = this.#mirrored.get(key) ?? this.#seen.get(key)?.groupView.recorded;
         const ready = status?.conditions?.find(({ type }) => type === 'Ready');
         return {
           key,
@@ -125,21 +125,22 @@ export class GroupFeed {
     this.#keep(key, { ...own, document, recorded, situation, decision });
   }
 
-  #keep(key: string, look: Look): void {
-    const { situation, decision } = look;
+  #keep(key: string, groupView: GroupView): void {
+    const { situation, decision } = groupView;
     const lag = this.#seen.get(key)?.lag ?? new LagHistory();
     for (const { name, redis } of situation.observation.nodes) {
       const known = decision.status.nodes?.find((node) => node.name === name);
       const isPrimary = name === decision.status.currentPrimary;
       lag.note(name, isPrimary ? 0 : redis.state === 'answers' ? known?.lagBytes : undefined, situation.now);
     }
-    this.#seen.set(key, { look, lag });
+    this.#seen.set(key, { groupView, lag });
     this.#faults.delete(key);
   }
 
   #recorded(key: string, status: Status): void {
     const seen = this.#seen.get(key);
-    if (seen !== undefined) this.#seen.set(key, { ...seen, look: { ...seen.look, recorded: status } });
+    if (seen !== undefined)
+      this.#seen.set(key, { ...seen, groupView: { ...seen.groupView, recorded: status } });
   }
 
   #forget(key: string): void {

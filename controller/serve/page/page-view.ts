@@ -11,8 +11,8 @@ import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/rep
 import { isPlanned } from '../../../reconcilers/transition/change.ts';
 import { accountOf } from '../render/conditions.ts';
 import { fenceSections, fenceViewOf } from '../render/fence-section.ts';
+import type { GroupView } from '../render/group-view.ts';
 import { type Headline, headlines } from '../render/headline.ts';
-import type { Look } from '../render/look.ts';
 import { type Cell, cellNames, nodeCells } from '../render/node-cells.ts';
 import {
   changeSections,
@@ -69,17 +69,17 @@ interface Step {
 
 const shownEvents = 30;
 
-export function pageView(look: Look, key: string, history: LagHistory): PageView {
-  const { recorded, situation, decision } = look;
+export function pageView(groupView: GroupView, key: string, history: LagHistory): PageView {
+  const { recorded, situation, decision } = groupView;
   const { epoch, lastTransition: last, events = [] } = recorded;
-  const account = accountOf(look);
+  const account = accountOf(groupView);
   const now = onWall(situation.wall, situation.now);
   const top = headlines(account, situation.spec, now);
   const current = decision.verdict.current;
   const sections = [
-    ...fenceSections(fenceViewOf(look)),
+    ...fenceSections(fenceViewOf(groupView)),
     ...programSections(recorded),
-    ...changeSections(recorded, { ...situation, now }, unrecordedStops(look)),
+    ...changeSections(recorded, { ...situation, now }, unrecordedStops(groupView)),
   ];
   return {
     group: key,
@@ -87,7 +87,7 @@ export function pageView(look: Look, key: string, history: LagHistory): PageView
     at: situation.now,
     isPaused: situation.spec.paused,
     headlines: top.map(({ level, text }) => ({ level, words: partsOf(text) })),
-    nodes: situation.observation.nodes.map((node) => nodeCard(look, node, history)),
+    nodes: situation.observation.nodes.map((node) => nodeCard(groupView, node, history)),
     problems: underCauses(account.findings)
       .filter((one) => !top.some(({ text }) => text === one))
       .map(problem),
@@ -115,18 +115,18 @@ export const problem = (finding: ReportedFinding): PageView['problems'][number] 
   words: partsOf(finding),
 });
 
-function nodeCard(look: Look, node: NodeObservation, history: LagHistory): NodeCard {
+function nodeCard(groupView: GroupView, node: NodeObservation, history: LagHistory): NodeCard {
   const { name } = node;
-  const isPrimary = look.decision.verdict.current === name;
-  const cells = nodeCells(look, node).map((cell, at) => ({ ...cell, name: cellNames[at] ?? '' }));
-  const lag = look.decision.status.nodes?.find((one) => one.name === name)?.lagBytes;
+  const isPrimary = groupView.decision.verdict.current === name;
+  const cells = nodeCells(groupView, node).map((cell, at) => ({ ...cell, name: cellNames[at] ?? '' }));
+  const lag = groupView.decision.status.nodes?.find((one) => one.name === name)?.lagBytes;
   return {
     name,
     isPrimary,
     ...(isPrimary ? {} : { link: linkOf(node, lag) }),
     // Omit what the card shows elsewhere: its name and programs, and on the arrow the link and the lag.
     facts: cells.filter((cell) => !['node', 'link', 'lag', 'units'].includes(cell.name) && cell.text !== '–'),
-    programs: programsOn(look, node, isPrimary),
+    programs: programsOn(groupView, node, isPrimary),
     lag: history.of(name),
   };
 }
@@ -150,13 +150,13 @@ function linkOf({ redis }: NodeObservation, lag: number | undefined): NonNullabl
 }
 
 function programsOn(
-  look: Look,
+  groupView: GroupView,
   { name: node, host }: NodeObservation,
   isPrimary: boolean,
 ): NodeCard['programs'] {
-  const { situation } = look;
+  const { situation } = groupView;
   const held = heldUnits(situation).map(({ name }) => name);
-  const { failedLoads = [] } = look.decision.status.nodes?.find(({ name }) => name === node) ?? {};
+  const { failedLoads = [] } = groupView.decision.status.nodes?.find(({ name }) => name === node) ?? {};
   return situation.spec.units.map(({ name, standby }) => {
     const unit = host.state === 'answers' ? host.units.find((one) => one.name === name) : undefined;
     if (unit === undefined) return { name, state: 'unknown', isRight: false };
@@ -170,13 +170,13 @@ function programsOn(
       name,
       state,
       isRight: isPrimary ? isRunning : !isRunning && !failsToLoad,
-      heartbeat: isPrimary ? heartbeatAge(look, name) : undefined,
+      heartbeat: isPrimary ? heartbeatAge(groupView, name) : undefined,
     };
   });
 }
 
 /** As of the last reading, since a source is read less often than a program writes. */
-function heartbeatAge({ decision, situation }: Look, unit: string): string | undefined {
+function heartbeatAge({ decision, situation }: GroupView, unit: string): string | undefined {
   const known = decision.memory.heartbeats?.[unit];
   if (known === undefined) return undefined;
   if (known.problem !== undefined) return 'heartbeat unreadable';

@@ -7,7 +7,7 @@ import { currentStatus, recordedFindings } from '../../../reconcilers/findings/c
 import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
 import { type Advice, type ConditionType, Reason } from '../../../reconcilers/reasons.ts';
 import type { RecordedStatus } from '../../ports/group-access.ts';
-import type { LastRecord, Look } from './look.ts';
+import type { GroupView, LastRecord } from './group-view.ts';
 
 /** What is wrong with a group. Headline, exit codes, `status`, `doctor`, `rehearse` and the web UI show only this. */
 export interface Account extends Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> {
@@ -16,12 +16,12 @@ export interface Account extends Pick<Status, 'currentPrimary' | 'transition' | 
   readonly unrecorded: readonly ReportedFinding[];
 }
 
-export function accountOf(look: Look): Account {
-  const { recorded, decision, situation, controllerRunning, isOwnPass } = look;
+export function accountOf(view: GroupView): Account {
+  const { recorded, decision, situation, controllerRunning, isOwnPass } = view;
   const now = onWall(situation.wall, situation.now);
   const isRecordNeeded = controllerRunning && isOwnPass !== true;
   const status = isRecordNeeded ? currentStatus(recorded, decision.status, now) : decision.status;
-  const unrecorded = [...controllerFindings(look), ...storeFindings(look.recordProblem, look.leaderProblem)];
+  const unrecorded = [...controllerFindings(view), ...storeFindings(view.recordProblem, view.leaderProblem)];
   // A command's decision may open a change of primary that nobody carries out.
   return { ...account(status, unrecorded, now), transition: recorded.transition };
 }
@@ -64,14 +64,14 @@ const absence = ({ absent, start, isStuck }: LastRecord['controllerAdvice']): Re
   );
 
 /** No controller would act on this document, or several would. */
-export function controllerFindings(look: Look): ReportedFinding[] {
-  const { controllerRunning, controllers, document, situation } = look;
+export function controllerFindings(view: GroupView): ReportedFinding[] {
+  const { controllerRunning, controllers, document, situation } = view;
   if (controllers.length > 1) {
     const advice = say`Several controllers manage this group, from ${controllers.join(' and ')}. They work against each other. Keep one, and stop the others with: ${runOn(theController, 'systemctl', 'stop', 'understudy')}`;
     return [noFailover(Reason.OtherController, advice)];
   }
   if (controllerRunning) return [];
-  if (controllers.length === 1 && look.recordProblem !== undefined) {
+  if (controllers.length === 1 && view.recordProblem !== undefined) {
     const advice = say`A controller is connected, but its record cannot be read from here, so a failover may not be possible.`;
     return [noFailover(Reason.NoController, advice)];
   }

@@ -1,20 +1,20 @@
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { type WorstDowntime, worstDowntime } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { accountOf } from './conditions.ts';
-import type { Look } from './look.ts';
+import type { GroupView } from './group-view.ts';
 
 /** The worst-case downtime. undefined unless a failover would succeed, since there is no bound otherwise. */
-export function downtimeOf(look: Look): WorstDowntime | undefined {
-  return look.controllerRunning && isTrue(accountOf(look), 'FailoverReady')
-    ? worstDowntime(look.document.group.spec, look.recorded)
+export function downtimeOf(view: GroupView): WorstDowntime | undefined {
+  return view.controllerRunning && isTrue(accountOf(view), 'FailoverReady')
+    ? worstDowntime(view.document.group.spec, view.recorded)
     : undefined;
 }
 
 /** One sentence, or none. */
-export function downtimeText(look: Look): string[] {
-  const worst = downtimeOf(look);
+export function downtimeText(view: GroupView): string[] {
+  const worst = downtimeOf(view);
   if (worst === undefined) return [];
-  const election = look.leader === undefined ? '' : ' An election comes on top if the leader runs there.';
+  const election = view.leader === undefined ? '' : ' An election comes on top if the leader runs there.';
   return [`If ${worst.node} loses power, the programs start elsewhere within ${timeText(worst)}.${election}`];
 }
 

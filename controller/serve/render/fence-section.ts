@@ -7,7 +7,7 @@ import { type Target, understudy } from '../../../reconcilers/facts/operator-com
 import { isSlow } from '../../../reconcilers/fencing/fence-speed.ts';
 import type { Advice } from '../../../reconcilers/reasons.ts';
 import { formatTime } from '../../../reconcilers/report/quantities.ts';
-import type { Look } from './look.ts';
+import type { GroupView } from './group-view.ts';
 import type { Section } from './sections.ts';
 
 interface FenceView extends Target {
@@ -18,7 +18,7 @@ interface FenceView extends Target {
 }
 
 /** Uses the decision's status, which has dropped the record of a fence edited since the controller's last write. */
-export const fenceViewOf = ({ decision, controllerRunning, situation }: Look): FenceView => ({
+export const fenceViewOf = ({ decision, controllerRunning, situation }: GroupView): FenceView => ({
   status: decision.status,
   controllerRunning,
   spec: situation.spec,

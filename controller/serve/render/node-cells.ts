@@ -2,7 +2,7 @@ import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import { type HostView, isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
-import type { Look } from './look.ts';
+import type { GroupView } from './group-view.ts';
 
 /** One cell of a node's row in the status table. */
 export interface Cell {
@@ -27,12 +27,12 @@ const none: Cell = { text: '–' };
 const bad = (text: string): Cell => ({ text, tone: 'bad' });
 
 /** What is known of a node, in the order of cellNames. */
-export function nodeCells(look: Look, node: NodeObservation): readonly Cell[] {
+export function nodeCells(groupView: GroupView, node: NodeObservation): readonly Cell[] {
   const { redis } = node;
-  const isPrimary = look.decision.verdict.current === node.name;
-  const lag = look.decision.status.nodes?.find((one) => one.name === node.name)?.lagBytes;
+  const isPrimary = groupView.decision.verdict.current === node.name;
+  const lag = groupView.decision.status.nodes?.find((one) => one.name === node.name)?.lagBytes;
   const name: Cell = isPrimary ? { text: node.name, tone: 'strong' } : { text: node.name };
-  const tail = [units(look, node.host, isPrimary), host(look, node)];
+  const tail = [units(groupView, node.host, isPrimary), host(groupView, node)];
   if (redis.state !== 'answers') return [name, none, bad(redis.state), none, none, none, none, ...tail];
   const replica = redis.role === 'replica' ? redis : undefined;
   const link = replica === undefined ? none : replica.link === 'up' ? { text: 'up' } : bad(replica.link);
@@ -51,10 +51,10 @@ export function nodeCells(look: Look, node: NodeObservation): readonly Cell[] {
   ];
 }
 
-function units(look: Look, view: HostView, isPrimary: boolean): Cell {
-  const all = look.situation.spec.units.filter(({ name }) => !isAddressUnit(name));
+function units(groupView: GroupView, view: HostView, isPrimary: boolean): Cell {
+  const all = groupView.situation.spec.units.filter(({ name }) => !isAddressUnit(name));
   if (all.length === 0) return none;
-  const held = heldUnits(look.situation);
+  const held = heldUnits(groupView.situation);
   const wanted = all.length - held.length;
   if (view.state !== 'answers') return { text: '?' };
   const mine = new Set(all.map((unit) => unit.name));
@@ -74,17 +74,18 @@ function units(look: Look, view: HostView, isPrimary: boolean): Cell {
   return isRight ? { text: `${text}${kept}` } : bad(`${text}${kept}`);
 }
 
-function host(look: Look, node: NodeObservation): Cell {
+function host(groupView: GroupView, node: NodeObservation): Cell {
   const isUp =
     node.host.state === 'answers' || (node.host.state === 'none' && node.redis.state === 'answers');
-  const fence = look.decision.status.powerFences?.find((one) => one.node === node.name);
+  const fence = groupView.decision.status.powerFences?.find((one) => one.node === node.name);
   if (isUp && fence?.order !== undefined) return { text: 'power-off pending', tone: 'warn' };
   if (node.host.state === 'none') return none;
-  if (node.host.state === 'answers') return isLocal(look, node.name) ? { text: 'local' } : watched(node.host);
+  if (node.host.state === 'answers')
+    return isLocal(groupView, node.name) ? { text: 'local' } : watched(node.host);
   return bad(node.host.state);
 }
 
-const isLocal = ({ situation }: Look, node: string): boolean =>
+const isLocal = ({ situation }: GroupView, node: string): boolean =>
   situation.spec.nodes.some(({ name, local }) => name === node && local !== undefined);
 
 /** An answering host, and whether its lease still holds. */

@@ -7,16 +7,16 @@ import type { Advice, Finding } from '../../../reconcilers/reasons.ts';
 import { formatSeconds } from '../../../reconcilers/report/quantities.ts';
 import { actionText } from '../../../reconcilers/report/timeline/action-text.ts';
 import { controllerFindings } from './conditions.ts';
-import type { Look } from './look.ts';
+import type { GroupView } from './group-view.ts';
 import type { Page } from './status-text.ts';
 import { wrap } from './wrap.ts';
 
 const indent = '  ';
 
 /** The actions that the controller would take now, in order, and what blocks others. */
-export function planText(look: Look, page: Page): string {
-  const { verdict, plan, actions } = look.decision;
-  const name = page.paint.bold(look.document.group.metadata.name);
+export function planText(view: GroupView, page: Page): string {
+  const { verdict, plan, actions } = view.decision;
+  const name = page.paint.bold(view.document.group.metadata.name);
   const analysis =
     verdict.analysis === undefined ? [] : [say`${verdict.analysis.reason}: ${verdict.analysis}`];
   const what =
@@ -27,7 +27,7 @@ export function planText(look: Look, page: Page): string {
         ];
   const blocked = [verdict.blocked, plan.blocked, plan.unitsBlocked].filter((one) => one !== undefined);
   const distinct = [...new Map(blocked.map((one) => [one.reason, one])).values()];
-  const group = derive(look.situation);
+  const group = derive(view.situation);
   const lines = [
     name,
     ...[...analysis, ...what].flatMap((text) => wrap(text, page.columns)),
@@ -40,13 +40,13 @@ export function planText(look: Look, page: Page): string {
     ...(verdict.decidesInMs === undefined
       ? []
       : [`This may change in ${formatSeconds(verdict.decidesInMs / 1000)}.`]),
-    ...[...advice(look), ...whyNothingHappens(look)].flatMap((text) => ['', ...wrap(text, page.columns)]),
+    ...[...advice(view), ...whyNothingHappens(view)].flatMap((text) => ['', ...wrap(text, page.columns)]),
   ];
   return `${lines.join('\n')}\n`;
 }
 
 /** Warns if the primary has no append-only file, which costs writes when the whole site loses power. */
-function advice({ situation, decision }: Look): string[] {
+function advice({ situation, decision }: GroupView): string[] {
   const { spec } = situation;
   const current = decision.verdict.current ?? '';
   const primary = nodeOf(derive(situation), current).primary;
@@ -57,9 +57,9 @@ function advice({ situation, decision }: Look): string[] {
   ];
 }
 
-function whyNothingHappens(look: Look): Advice[] {
-  const paused = say`The group is paused, so nothing will happen. To resume it, run: ${understudy(look.situation, 'resume')}`;
-  return [...controllerFindings(look), ...(look.situation.spec.paused ? [paused] : [])];
+function whyNothingHappens(view: GroupView): Advice[] {
+  const paused = say`The group is paused, so nothing will happen. To resume it, run: ${understudy(view.situation, 'resume')}`;
+  return [...controllerFindings(view), ...(view.situation.spec.paused ? [paused] : [])];
 }
 
 /** A list item: its number, and the lines of its text indented beside it. */

@@ -27,7 +27,7 @@ import {
 import { repairText } from '../../../reconcilers/report/repairs/repair-text.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import { freshWatchStops, isWatchStop, watchStopText } from '../../../reconcilers/transition/history.ts';
-import type { Look } from './look.ts';
+import type { GroupView } from './group-view.ts';
 
 /** A titled section of the status output. The command line and the web UI show the same. */
 export interface Section {
@@ -202,7 +202,7 @@ function passwordLine(
 }
 
 /** What the watchdogs have stopped while no controller could record it. */
-export const unrecordedStops = ({ recorded, decision, situation }: Look): readonly TransitionRecord[] =>
+export const unrecordedStops = ({ recorded, decision, situation }: GroupView): readonly TransitionRecord[] =>
   situation.isUnattended === true ? freshWatchStops(recorded, decision.status) : [];
 
 /** The change of primary in progress, the last ones, and the snapshots that they preserved. */

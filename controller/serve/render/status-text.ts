@@ -6,8 +6,8 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import { type Account, accountOf, recordedAccount } from './conditions.ts';
 import { downtimeText } from './downtime.ts';
 import { fenceSections, fenceViewOf } from './fence-section.ts';
+import type { GroupView, LastRecord } from './group-view.ts';
 import { headlines } from './headline.ts';
-import type { LastRecord, Look } from './look.ts';
 import { type Cell, cellNames, nodeCells } from './node-cells.ts';
 import type { Paint } from './paint.ts';
 import { changeSections, programSections, type Section, unrecordedStops } from './sections.ts';
@@ -23,13 +23,13 @@ const indent = '  ';
 const colours = { good: 'green', warn: 'yellow', bad: 'red' } as const;
 
 /** The output of `status`, the most important first. A pure function of its arguments. */
-export function statusText(look: Look, page: Page): string {
-  const { document, recorded, situation } = look;
+export function statusText(view: GroupView, page: Page): string {
+  const { document, recorded, situation } = view;
   const { columns, paint } = page;
   const epoch = recorded.epoch === undefined ? '' : `, epoch ${recorded.epoch}`;
-  const leader = look.leader === undefined ? '' : `, leader ${look.leader}`;
+  const leader = view.leader === undefined ? '' : `, leader ${view.leader}`;
   const title = `${paint.bold(document.group.metadata.name)}${paint.dim(`  ${document.location}${epoch}${leader}`)}`;
-  const account = accountOf(look);
+  const account = accountOf(view);
   const now = onWall(situation.wall, situation.now);
   const top = headlines(account, situation.spec, now);
   const findings = account.findings.filter((one) => !top.some(({ text }) => text === one));
@@ -38,17 +38,17 @@ export function statusText(look: Look, page: Page): string {
       title,
       ...top.flatMap(({ level, text }) => wrap(text, columns).map((line) => paint[colours[level]](line))),
     ],
-    nodeTable(look, paint),
-    downtimeText(look).flatMap((text) => wrap(text, columns).map((line) => paint.dim(line))),
+    nodeTable(view, paint),
+    downtimeText(view).flatMap((text) => wrap(text, columns).map((line) => paint.dim(line))),
     findingLines(findings, page),
     conditionLines(account, page),
-    sectionLines(fenceSections(fenceViewOf(look)), page),
+    sectionLines(fenceSections(fenceViewOf(view)), page),
     ...programSections(recorded).map((section) => sectionLines([section], page)),
     sectionLines(
       changeSections(
         { ...recorded, findings: [...account.findings] },
         { ...situation, now },
-        unrecordedStops(look),
+        unrecordedStops(view),
       ),
       page,
     ),
@@ -124,8 +124,8 @@ const sectionLines = (sections: readonly Section[], { columns, paint }: Page): s
   ]);
 
 /** A row for every node, as just seen. */
-function nodeTable(look: Look, paint: Paint): string[] {
-  const rows = look.situation.observation.nodes.map((node) => nodeCells(look, node));
+function nodeTable(view: GroupView, paint: Paint): string[] {
+  const rows = view.situation.observation.nodes.map((node) => nodeCells(view, node));
   return table(cellNames, rows, paint);
 }
 

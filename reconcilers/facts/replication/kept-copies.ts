@@ -40,7 +40,7 @@ function copiesAt(
 const pulledFrom = ({ name, pulled }: NodeFacts, wall: Wall): KeptCopy[] =>
   (pulled?.copies ?? []).map((copy) => ({ ...copy, at: madeAt(copy, wall), node: name }));
 
-type Look = Pick<GroupFacts, 'nodes' | 'now' | 'wall'>;
+type Group = Pick<GroupFacts, 'nodes' | 'now' | 'wall'>;
 
 /**
  * Whether a server has no data beyond this position (replication ID and offset), which was taken at time `at` (ms). If the
@@ -48,7 +48,7 @@ type Look = Pick<GroupFacts, 'nodes' | 'now' | 'wall'>;
  * more data: without a replica its offset does not move.
  */
 export function isWithin(
-  { nodes, now }: Look,
+  { nodes, now }: Group,
   view: ServerView,
   { replicationId, offset, at }: Pick<KeptCopy, 'replicationId' | 'offset' | 'at'>,
 ): boolean {
@@ -74,12 +74,15 @@ export function closedData(
 }
 
 /** The preserved snapshot, on whatever node, that has everything that this server holds. */
-export function copyHolding(look: Look & Pick<GroupFacts, 'status'>, view: ServerView): KeptCopy | undefined {
-  const epoch = epochOf(look.status);
+export function copyHolding(
+  group: Group & Pick<GroupFacts, 'status'>,
+  view: ServerView,
+): KeptCopy | undefined {
+  const epoch = epochOf(group.status);
   // A replica behind a snapshot gets none of its own: older node scripts would replace the fuller one with it.
-  return look.nodes
-    .flatMap((node) => [...copiesAt(node, epoch, look.wall), ...pulledFrom(node, look.wall)])
-    .find((copy) => isReplicaWithin(view, copy) || isWithin(look, view, copy));
+  return group.nodes
+    .flatMap((node) => [...copiesAt(node, epoch, group.wall), ...pulledFrom(node, group.wall)])
+    .find((copy) => isReplicaWithin(view, copy) || isWithin(group, view, copy));
 }
 
 /**

@@ -9,9 +9,9 @@ export const journalOf = (host: HostView): Journal | undefined =>
   host.state === 'answers' ? host.journal : undefined;
 
 /** The probe, with what the node's closed start and journal say about its Redis. */
-export function withOrigin(look: NodeObservation, { run, demotedFor }: NodeMemory = {}): NodeObservation {
-  const { redis, host } = look;
-  if (redis.state !== 'answers') return look;
+export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemory = {}): NodeObservation {
+  const { redis, host } = probe;
+  if (redis.state !== 'answers') return probe;
   const journal = journalOf(host) ?? [];
   // Its demotion has reset the fence, after checking that it had accepted no write.
   const isDemoted = demotedFor !== undefined && run?.runId === redis.runId && redis.role === 'replica';
@@ -19,8 +19,8 @@ export function withOrigin(look: NodeObservation, { run, demotedFor }: NodeMemor
   const loaded = kept ?? loadedBy(redis, isClosedSinceStart(redis), journal);
   const isAssigned = host.state === 'answers' && host.assignment?.role === 'primary';
   const tookOver = isAssigned ? promotedFrom(journal) : undefined;
-  if (loaded === undefined && tookOver === undefined) return look;
-  return { ...look, redis: { ...redis, loaded, tookOver } };
+  if (loaded === undefined && tookOver === undefined) return probe;
+  return { ...probe, redis: { ...redis, loaded, tookOver } };
 }
 
 /** How long (ms) after the first answer of a process its host may still be journaling the start. */

@@ -72,7 +72,7 @@ export function closedNow(
 }
 
 /** The progress after a probe. The host copies in the background, so only a probe shows that a copy failed. */
-export function preservingAfterLook(
+export function preservingAfterProbe(
   before: Preserving | undefined,
   { host, pulled }: Pick<NodeObservation, 'host' | 'pulled'>,
   now: number,

@@ -20,7 +20,7 @@ export async function untilStatus(
   signal: AbortSignal,
 ): Promise<SeenStatus> {
   return new Promise((resolve, reject) => {
-    const look = () =>
+    const check = () =>
       void readStatus(file).then((status) => {
         if (status === undefined || !passes(status)) return;
         end();
@@ -32,9 +32,9 @@ export async function untilStatus(
     };
     // The folder, not the file: the file is replaced by rename.
     const watcher = watch(dirname(file), (_, name) => {
-      if (name === null || name === basename(file)) look();
+      if (name === null || name === basename(file)) check();
     });
-    const timer = setInterval(look, REREAD_MS);
+    const timer = setInterval(check, REREAD_MS);
     const end = () => {
       watcher.close();
       clearInterval(timer);
@@ -42,7 +42,7 @@ export async function untilStatus(
     };
     if (signal.aborted) aborted();
     signal.addEventListener('abort', aborted);
-    look();
+    check();
   });
 }
 

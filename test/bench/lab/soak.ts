@@ -75,11 +75,11 @@ async function held(stage: Stage, lab: Lab): Promise<Held> {
 }
 
 /** Every probe starts a few short processes on the hosts. Only a process that is always there has leaked. */
-const looks = 5;
+const samples = 5;
 
 async function leastOn(stage: Stage, lab: Lab, node: NodeName): Promise<Held['hosts'][string]> {
   const least = { processes: Infinity, sshSessions: Infinity, redisClients: Infinity };
-  for (let look = 0; look < looks; look += 1) {
+  for (let sample = 0; sample < samples; sample += 1) {
     const clients = /connected_clients:(\d+)/.exec(await lab.redis(node, 'INFO', 'clients'))?.[1];
     const processes = Number(await stage.on(node, 'ls -d /proc/[0-9]* | wc -l'));
     const sshSessions = Number(await stage.on(node, "pgrep -fc 'sshd: .*@' || :"));

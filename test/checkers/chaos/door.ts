@@ -4,7 +4,7 @@ import { FaultProxy, onLoopback, type ProxyHosts } from '../../support/network/f
 import { fair, type Weather } from '../../support/network/passage.ts';
 
 /** How often a server that is down is polled. */
-const lookMs = 15;
+const pollMs = 15;
 
 interface Ports {
   readonly target: number;
@@ -86,7 +86,7 @@ export class Door {
       if (line === undefined) {
         // Behind a partition, a client cannot learn that the port is closed.
         if (![...this.#weathers.values()].some(({ cut }) => cut)) this.#proxy.stopListening();
-        await delay(lookMs);
+        await delay(pollMs);
         continue;
       }
       if (!this.#closed) await this.#proxy.listen(this.port);

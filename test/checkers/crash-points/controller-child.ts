@@ -5,7 +5,7 @@ import type { Between } from './effect-seam.ts';
 import { seamsThrough } from './effect-seam.ts';
 import { openController } from './open-controller.ts';
 import { PassGate } from './pass-gate.ts';
-import { ReplayedLooks } from './replayed-looks.ts';
+import { ReplayedProbes } from './replayed-probes.ts';
 import type { Order, Report } from './reports.ts';
 import { passOf } from './rest-watch.ts';
 
@@ -13,14 +13,14 @@ import { passOf } from './rest-watch.ts';
 function run(folder: string): void {
   // Written before anything else happens, unlike what goes through a stream.
   const report = (what: Report): void => void writeSync(1, `${JSON.stringify(what)}\n`);
-  const looks = new ReplayedLooks();
+  const probes = new ReplayedProbes();
   let order: Order = {};
   let turns = 0;
   const occurrences = new Map<string, number>();
   const gate = new PassGate();
   const between: Between = {
     effect: async (name, act) => {
-      const seen = looks.last;
+      const seen = probes.last;
       turns += 1;
       const turn = turns;
       const occurrence = (occurrences.get(name) ?? 0) + 1;
@@ -32,10 +32,10 @@ function run(folder: string): void {
         process.kill(process.pid, 'SIGKILL');
         for (;;); // not one step further, however long the signal takes
       }
-      if (isDeepStrictEqual(id, order.replayAfter)) looks.replay(seen);
+      if (isDeepStrictEqual(id, order.replayAfter)) probes.replay(seen);
       return answer;
     },
-    look: (witness, ask) => looks.answer(witness, ask),
+    probe: (witness, ask) => probes.answer(witness, ask),
   };
   const tell = (event: Parameters<Parameters<typeof openController>[1]>[0]): void => {
     const pass = passOf(event);

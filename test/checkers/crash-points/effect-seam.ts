@@ -15,7 +15,7 @@ export interface Between {
   /** Carries out an effect, and what is to happen when it has taken place; the answer is given on only then. */
   effect<T extends { readonly kind: string }>(name: string, act: () => Promise<T>): Promise<T>;
   /** The loop's probe of one witness (not the probe that an action makes just before it acts). */
-  look<T>(witness: string, ask: () => Promise<T>): Promise<T>;
+  probe<T>(witness: string, ask: () => Promise<T>): Promise<T>;
 }
 
 /** Every call that changes something goes through `between`, named as in `redis b promote`; so does every probe. */
@@ -30,11 +30,11 @@ export function seamsThrough(between: Between): Seams {
 function nodeThrough(between: Between, node: GroupNode): GroupNode {
   const { name, host, fence } = node;
   if (host === undefined) throw new Error(`${name} has no host: its looks could not be told apart`);
-  const looking = { now: false };
+  const probing = { now: false };
   return {
     ...node,
-    redis: redisThrough(between, { name, inner: node.redis, looking }),
-    host: hostThrough(between, { name, inner: host, looking }),
+    redis: redisThrough(between, { name, inner: node.redis, probing }),
+    host: hostThrough(between, { name, inner: host, probing }),
     ...(fence === undefined ? {} : { fence: fenceThrough(between, name, fence) }),
   };
 }
@@ -49,13 +49,13 @@ function fenceThrough(between: Between, name: string, inner: FencePort): FencePo
 }
 
 /** Distinguishes the loop's probes from an action's: the loop asks a node's Redis and host at once, an action only Redis. */
-interface Looking {
+interface Probing {
   now: boolean;
 }
 
 function redisThrough(
   between: Between,
-  { name, inner, looking }: { name: string; inner: RedisNodePort; looking: Looking },
+  { name, inner, probing }: { name: string; inner: RedisNodePort; probing: Probing },
 ): RedisNodePort {
   const effect = <T extends { readonly kind: string }>(what: string, act: () => Promise<T>): Promise<T> =>
     between.effect(`redis ${name} ${what}`, act);
@@ -67,7 +67,7 @@ function redisThrough(
         // The question to the host comes in the same turn.
         await Promise.resolve();
         const ask = () => inner.observe();
-        return looking.now ? between.look(`redis ${name}`, ask) : ask();
+        return probing.now ? between.probe(`redis ${name}`, ask) : ask();
       },
       // The adapter sends one after the other, too.
       setConfig: (settings) =>
@@ -80,7 +80,7 @@ function redisThrough(
 
 function hostThrough(
   between: Between,
-  { name, inner, looking }: { name: string; inner: HostPort; looking: Looking },
+  { name, inner, probing }: { name: string; inner: HostPort; probing: Probing },
 ): HostPort {
   const effect = <T extends { readonly kind: string }>(what: string, act: () => Promise<T>): Promise<T> =>
     between.effect(`host ${name} ${what}`, act);
@@ -90,11 +90,11 @@ function hostThrough(
     intercept: (send, method) => effect(method, send),
     replaced: {
       observe: async (lease?: LeaseTerms): Promise<HostView> => {
-        looking.now = true;
+        probing.now = true;
         queueMicrotask(() => {
-          looking.now = false;
+          probing.now = false;
         });
-        return between.look(`host ${name}`, () => inner.observe(lease));
+        return between.probe(`host ${name}`, () => inner.observe(lease));
       },
       startUnits: (units, epoch) =>
         oneByOne(units, (unit) => effect(`startUnits ${unit}`, () => inner.startUnits([unit], epoch))),

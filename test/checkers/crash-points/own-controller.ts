@@ -1,8 +1,8 @@
 import type { Status } from '../../../crd/status.ts';
 import { seamsThrough } from './effect-seam.ts';
 import { openController } from './open-controller.ts';
-import type { Looks } from './replayed-looks.ts';
-import { ReplayedLooks } from './replayed-looks.ts';
+import type { Observations } from './replayed-probes.ts';
+import { ReplayedProbes } from './replayed-probes.ts';
 import { passOf, RestWatch } from './rest-watch.ts';
 
 /**
@@ -13,13 +13,13 @@ import { passOf, RestWatch } from './rest-watch.ts';
 export async function settle(
   folder: string,
   goal: (status: Status) => boolean,
-  act: { readonly old?: Looks; readonly arrived?: () => Promise<void> } = {},
+  act: { readonly old?: Observations; readonly arrived?: () => Promise<void> } = {},
 ): Promise<void> {
   const rest = new RestWatch();
-  const looks = new ReplayedLooks(act.old);
+  const probes = new ReplayedProbes(act.old);
   const seams = seamsThrough({
     effect: (_name, carryOut) => carryOut(),
-    look: (witness, ask) => looks.answer(witness, ask),
+    probe: (witness, ask) => probes.answer(witness, ask),
   });
   const { controller, close } = openController(
     folder,

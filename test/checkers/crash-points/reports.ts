@@ -1,4 +1,4 @@
-import type { Looks } from './replayed-looks.ts';
+import type { Observations } from './replayed-probes.ts';
 import type { Pass } from './rest-watch.ts';
 
 /** An effect among those of its name: which of them, counted from 1. */
@@ -22,7 +22,7 @@ export type Report =
       /** When it was started: several may be under way at once, and end in any order. */
       readonly turn: number;
       readonly outcome: string;
-      readonly looks: Looks;
+      readonly looks: Observations;
     }
   | { readonly kind: 'pass'; readonly pass: Pass }
   /** No pass begins any more. */

@@ -18,7 +18,7 @@ export function passOf(event: ControllerEvent): Pass | undefined {
 }
 
 /** This many probes in a row must lead to no action. A change that is still in progress shows in one of them. */
-const idleLooks = 6;
+const idleProbes = 6;
 
 /** Notices when a controller has reached its goal and has nothing left to do. */
 export class RestWatch {
@@ -39,21 +39,21 @@ export class RestWatch {
   atRest(goal: (status: Status) => boolean, timeoutMs = 30_000): Promise<void> {
     this.#idle = 0;
     return new Promise((resolve, reject) => {
-      const look = (): void => {
-        if (this.#idle < idleLooks || !goal(this.#status)) return;
+      const check = (): void => {
+        if (this.#idle < idleProbes || !goal(this.#status)) return;
         clearTimeout(impatience);
         this.#patience.delete(impatience);
-        this.#waits.delete(look);
+        this.#waits.delete(check);
         resolve();
       };
       const impatience = setTimeout(() => {
-        this.#waits.delete(look);
+        this.#waits.delete(check);
         reject(
           new Error(`not at rest after ${timeoutMs} ms; the last look: ${this.#last} ${this.#conditions()}`),
         );
       }, timeoutMs);
       this.#patience.add(impatience);
-      this.#waits.add(look);
+      this.#waits.add(check);
     });
   }
 

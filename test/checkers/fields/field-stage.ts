@@ -36,7 +36,7 @@ const longestSettlingMs = 240_000;
  * The group is at rest after this many consecutive probes with nothing to do and nothing pending. If a node is
  * unreachable, leases expire and that is reported.
  */
-const quietLooks = { ready: 3, otherwise: 20 };
+const quietProbes = { ready: 3, otherwise: 20 };
 
 /** The primary addresses and lease durations that were sent to the machines. */
 type Past = Pick<Machines, 'told' | 'leases'>;
@@ -255,7 +255,7 @@ export class FieldStage {
       const isReady = this.status.conditions?.every(
         ({ type, status }) => status === (type === 'Paused' ? 'False' : 'True'),
       );
-      if (quiet >= (isReady === true ? quietLooks.ready : quietLooks.otherwise)) return true;
+      if (quiet >= (isReady === true ? quietProbes.ready : quietProbes.otherwise)) return true;
     }
     return false;
   }

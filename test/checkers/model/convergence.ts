@@ -81,8 +81,8 @@ export class Convergence {
         isAnswered = true;
       }
       // Whoever took over an open change has only recorded that, and probes again at once.
-      const looksAtOnce = wrote > 0 && decision?.lookAgainInMs === 1;
-      if (!looksAtOnce && (result !== 'acted' || acted.every(({ outcome }) => outcome.kind !== 'done')))
+      const probesAtOnce = wrote > 0 && decision?.lookAgainInMs === 1;
+      if (!probesAtOnce && (result !== 'acted' || acted.every(({ outcome }) => outcome.kind !== 'done')))
         healed.world.advance(step > hurryAfter ? tickMs * 10 : tickMs);
       const gone = held.filter((write) => !isHeld(healed, write));
       if (gone.length > 0 && !isAnswered)

@@ -249,9 +249,9 @@ export async function* successors(
   yield { label: 'pass', cost: 0, ...passed };
   if (!hasEffects(trace) || scope.amidst === 'nothing') return;
   const requests = events.filter(({ name }) => name.startsWith('request'));
-  const looks = trace.points.findIndex(({ kind }) => kind === 'effect');
+  const probes = trace.points.findIndex(({ kind }) => kind === 'effect');
   for (const { label, cost, disturbance } of disturbancesOf(trace, requests, left)) {
-    const decided = disturbance.at < looks ? undefined : trace.decision;
+    const decided = disturbance.at < probes ? undefined : trace.decision;
     const disturbed = await afterPass(scope, state, { disturbance, decided });
     yield { label, cost, ...disturbed };
   }

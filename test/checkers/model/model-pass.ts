@@ -182,7 +182,7 @@ class Pass {
     const between: Between = {
       world: this.#state.world,
       units: this.#scope.units,
-      look: (node) => this.#look(node),
+      probe: (node) => this.#probe(node),
       effect: (what, node) => this.#effect(`${what} ${node}`),
       judge: (what, node, to) => this.#judge(what, node, to),
       seen: (node) => this.#seen(node),
@@ -211,7 +211,7 @@ class Pass {
     return this.#points.push({ kind, what, possible }) - 1;
   }
 
-  #look(node: string): void {
+  #probe(node: string): void {
     const at = this.#point('look', `look at ${node}`);
     const due = this.#disturbance;
     if (due?.at === at && due.kind === 'event') due.event.apply(this.#state);

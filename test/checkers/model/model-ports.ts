@@ -30,7 +30,7 @@ export interface Between {
   readonly world: ModelWorld;
   readonly units: readonly string[];
   /** Called before a probe, only so that an event can happen there. */
-  readonly look: (node: string) => void;
+  readonly probe: (node: string) => void;
   /** Something may happen before this effect, or the process may die; `unknown`: its answer is lost. */
   readonly effect: (what: string, node: string) => Promise<'known' | 'lostAfter' | 'lostBefore'>;
   /** Judged just before it takes place. */
@@ -87,7 +87,7 @@ export class ModelRedisPort implements RedisNodePort {
   }
 
   async observe(): Promise<RedisView> {
-    this.#between.look(this.#name);
+    this.#between.probe(this.#name);
     this.#between.seen(this.#name);
     return this.#view();
   }

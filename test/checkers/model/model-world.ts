@@ -196,11 +196,11 @@ export class ModelWorld {
     // Twice, so that a chain of two replicas moves in one step.
     for (const redis of this.redis) this.#replicate(redis);
     for (const host of this.hosts) this.#watch(host);
-    for (const host of this.hosts) this.#lookAtRole(host);
+    for (const host of this.hosts) this.#probeRole(host);
   }
 
   /** What holds the address asks Redis on its own host for its role. */
-  #lookAtRole({ name, units }: ModelHost): void {
+  #probeRole({ name, units }: ModelHost): void {
     for (const unit of units) {
       if (unit.address === undefined || unit.state !== 'running') continue;
       const next = holdBeside(unit.address, this.get(name));
@@ -224,7 +224,7 @@ export class ModelWorld {
     if (unit === undefined || unit.state === 'running') return;
     unit.state = 'running';
     unit.address = 'awaited';
-    this.#lookAtRole(this.host(name));
+    this.#probeRole(this.host(name));
   }
 
   /** Whether a node's watchdog finds a replica attached after its lease has expired. */
@@ -270,7 +270,7 @@ export class ModelWorld {
     this.ids += 1;
     becomePrimary(redis, `id${this.ids}`);
     redis.wasUp = false;
-    this.#lookAtRole(this.host(name));
+    this.#probeRole(this.host(name));
   }
 
   follow(name: string, of: string): void {

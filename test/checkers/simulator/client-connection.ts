@@ -20,7 +20,7 @@ export interface ClientTerms {
 
 const timeoutMs = 500;
 /** How soon (ms) it is noticed that a server hangs no longer. */
-const hungLookMs = 1_000;
+const hungProbeMs = 1_000;
 
 interface Message {
   readonly commands: readonly Command[];
@@ -119,7 +119,7 @@ export class ClientConnection implements Wire {
     const left = server.connections.get(this.identity.id);
     if (left !== undefined) left.isHalfOpen = true;
     if (!this.#reaches()) network.time.after(deadPeerMs(server), end);
-    else if (server.process === 'hung') network.time.after(hungLookMs, () => this.#forget());
+    else if (server.process === 'hung') network.time.after(hungProbeMs, () => this.#forget());
     else end();
   }
 

@@ -21,7 +21,7 @@ import { SimRedisPort } from './sim-redis-port.ts';
 import type { SimStore } from './sim-store.ts';
 
 interface SeatElection {
-  look(): void;
+  check(): void;
   release(seat: ControllerSeat, successor?: SimProcess): void;
   died(seat: ControllerSeat): void;
 }
@@ -93,12 +93,12 @@ export class ControllerSeat {
     this.process = process;
     this.isUp = true;
     if (election === undefined) this.#begin(undefined);
-    else election.look();
+    else election.check();
   }
 
   /** What is around it has changed. */
   reconsider(): void {
-    this.#terms.election?.look();
+    this.#terms.election?.check();
   }
 
   lead(term: Term): void {
@@ -215,14 +215,14 @@ export class ControllerSeat {
     const { network, election, note } = this.#terms;
     note(`${this.name}: frozen for ${Math.round(thawsAt - network.time.now)} ms`);
     this.#terms.watcher.froze(this.name, thawsAt);
-    election?.look();
+    election?.check();
     network.time.at(thawsAt + 0.001, () => {
       if (!process.isAlive) return;
       note(`${this.name}: goes on`);
       // Its renewal comes due among all else that waited, a moment later.
       network.time.after(1, () => {
         if (this.#term?.leftMs() === 0) this.lose();
-        election?.look();
+        election?.check();
       });
     });
   }

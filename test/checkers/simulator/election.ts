@@ -76,18 +76,18 @@ export class Election {
 
   join(contender: Contender): void {
     this.#contenders.push(contender);
-    this.look();
+    this.check();
   }
 
   /** Something changed: who froze, thawed, died, lost its way or found it again. */
-  look(): void {
+  check(): void {
     const term = this.#term;
     if (this.#holder !== undefined && term !== undefined) {
       if (!this.#holder.canRenew()) {
         term.interrupt();
         this.#freeAt = term.renewedAt + leaseMs;
         this.#time.at(term.renewedAt + renewDeadlineMs, () => this.#deadline(term));
-        this.#time.at(this.#freeAt, () => this.look());
+        this.#time.at(this.#freeAt, () => this.check());
       } else if (this.#time.now - term.renewedAt >= renewDeadlineMs) this.#deadline(term);
       else term.resume();
     }
@@ -99,12 +99,12 @@ export class Election {
     if (this.#holder !== contender) return;
     this.#end();
     this.#freeAt = this.#time.now;
-    this.#time.after(1, () => this.look());
+    this.#time.after(1, () => this.check());
   }
 
   /** The contender has died, and nobody is notified. */
   died(contender: Contender): void {
-    this.look();
+    this.check();
     if (this.#holder === contender && this.#term !== undefined) this.#end();
   }
 
@@ -115,7 +115,7 @@ export class Election {
     if (this.#time.now - term.renewedAt < renewDeadlineMs) return;
     this.#end();
     holder.lose();
-    this.#time.after(1, () => this.look());
+    this.#time.after(1, () => this.check());
   }
 
   #end(): void {
@@ -125,7 +125,7 @@ export class Election {
     }
     this.#holder = undefined;
     this.#term = undefined;
-    this.#time.at(this.#freeAt, () => this.look());
+    this.#time.at(this.#freeAt, () => this.check());
   }
 
   #acquire(): void {

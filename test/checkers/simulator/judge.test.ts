@@ -6,7 +6,7 @@ import { plainUnit } from '../../support/node/plain-unit.ts';
 import { judgedStage } from './judged-stage.ts';
 
 /** a hands over to b, and accepts writes even as a replica: somebody set that this long (ms) after the last probe. */
-function ruleBrokenWhenSet(afterLook: number): string | undefined {
+function ruleBrokenWhenSet(afterProbe: number): string | undefined {
   const { stage, store, judge } = judgedStage({ names: ['a', 'b'], writesPerSecond: 0 });
   const [a, b] = [stage.server('a'), stage.server('b')];
   const startTime = '2026-01-01T00:00:00Z';
@@ -17,7 +17,7 @@ function ruleBrokenWhenSet(afterLook: number): string | undefined {
   stage.settle(stage.now + 60_000);
   for (const name of ['a', 'b']) judge.sights.heardAt.set(name, stage.now);
   a.config['replica-read-only'] = 'no';
-  a.changedAt = stage.now + afterLook;
+  a.changedAt = stage.now + afterProbe;
   judge.following(a, 'b', '@1');
   return judge.violation?.rule;
 }
@@ -28,7 +28,7 @@ test('a setting that somebody changes between the last look and the handover is 
 });
 
 /** b is promoted over a, which is cut off: a replica outside the spec came to a so long (ms) after anybody last saw a. */
-function ruleBrokenByStranger(afterLook: number): string | undefined {
+function ruleBrokenByStranger(afterProbe: number): string | undefined {
   const { stage, store, judge } = judgedStage({ names: ['a', 'b'], writesPerSecond: 0 });
   const [a, b] = [stage.server('a'), stage.server('b')];
   stage.follow(b, 'a');
@@ -36,10 +36,10 @@ function ruleBrokenByStranger(afterLook: number): string | undefined {
   const redisUnit = plainUnit('redis-server.service', 'running');
   const host = { state: 'answers', bootId: 'boot', epoch: 1, units: [], redisUnit } as const;
   const nodes = [{ name: 'a', redis: { state: 'silent' } as const, host }];
-  judge.sights.looked('@1', { nodes }, { at: stage.now, servers: stage.servers });
+  judge.sights.probed('@1', { nodes }, { at: stage.now, servers: stage.servers });
   judge.sights.heardAt.set('a', stage.now);
   a.config = { ...a.config, 'min-replicas-to-write': fenceValues.fenced, 'min-replicas-max-lag': '3' };
-  a.strangerSince = stage.now + afterLook;
+  a.strangerSince = stage.now + afterProbe;
   for (const other of ['b', '@1']) stage.cut('a', other, true);
   for (let second = 0; second < 20; second += 1) {
     stage.settle(stage.now + 1_000);
@@ -57,7 +57,7 @@ function ruleBrokenByStranger(afterLook: number): string | undefined {
   store.status = { currentPrimary: 'a', epoch: 2, transition };
   judge.promoting(b, '@1');
   stage.raise(b, 'controller');
-  for (let look = 0; look < 10; look += 1) stage.settle(stage.now + 100);
+  for (let round = 0; round < 10; round += 1) stage.settle(stage.now + 100);
   return judge.violation?.rule;
 }
 

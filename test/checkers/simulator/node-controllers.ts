@@ -79,7 +79,7 @@ export class NodeControllers {
       if (seat.canRenew() && !this.#isRolledBack) this.#copies.set(seat, store.status);
     }
     this.#noteFreezes();
-    this.#election.look();
+    this.#election.check();
     for (const follower of this.#followers) follower.advance();
     const leader = this.#handOvers?.leader;
     const due = leader?.leads === true ? this.#handOvers?.due() : undefined;

@@ -58,7 +58,7 @@ export class NodeElection {
   }
 
   /** To be called after every event. */
-  look(): void {
+  check(): void {
     for (const seat of this.#seats) this.#enrol(seat);
     for (const contender of this.#contenders.values()) this.#renew(contender);
     for (const contender of this.#contenders.values()) this.#read(contender);
@@ -164,7 +164,7 @@ export class NodeElection {
     );
   }
 
-  /** Every event is followed by `look`, so an empty one is enough. */
+  /** Every event is followed by `check`, so an empty one is enough. */
   #wake(at: number): void {
     if (this.#wakesAt > this.#now && this.#wakesAt <= at) return;
     this.#wakesAt = at;

@@ -34,7 +34,7 @@ export class Sights {
     this.#dead.add(by);
   }
 
-  looked(by: string, { nodes }: Observation, { at, servers }: { at: number; servers: Servers }): void {
+  probed(by: string, { nodes }: Observation, { at, servers }: { at: number; servers: Servers }): void {
     const own = this.#bySeat.get(by) ?? new Map<string, Data>();
     this.#bySeat.set(by, own);
     const silent = nodes.filter(({ host }) => host.state !== 'answers').map(({ name }) => name);

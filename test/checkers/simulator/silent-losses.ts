@@ -13,7 +13,7 @@ const patienceMs = 60_000;
  * A figure on record is of the last probe (ms), and clients write on until the next. Example: b was promoted, and a, back
  * from its crash, accepts writes until 09:00:40.759. The record counted them at 09:00:40.753. S3 judges the figure itself.
  */
-const lookMs = 1_000;
+const probeMs = 1_000;
 
 const afterAct = {
   answer: 'accepted-data-loss',
@@ -207,7 +207,7 @@ export class SilentLosses {
     if (toldAt >= writtenAt && !isOverdue) return true;
     const ready = conditionOf(store, 'Ready');
     let { excuse } = loss;
-    if (toldAt >= writtenAt - lookMs) excuse = isOverdue ? 'late-loss-report' : 'writes-after-report';
+    if (toldAt >= writtenAt - probeMs) excuse = isOverdue ? 'late-loss-report' : 'writes-after-report';
     if (excuse === undefined && ready?.status !== 'True') {
       loss.isOverdue = true;
       return false;

@@ -27,7 +27,7 @@ export interface HostTerms {
   readonly units: readonly string[];
 }
 
-const lookMs = 1_400;
+const probeMs = 1_400;
 const orderLimitMs = 17_500;
 /** A host that goes away before it replies misses its keepalives (controller/adapters/hosts/ssh/transport/open-session.ts). */
 const keepaliveMs = 4_000;
@@ -59,7 +59,7 @@ export class SimHostPort extends HostCalls {
         cancel();
         resolve(view);
       };
-      const cancel = network.time.after(lookMs, () => process.run(() => settle({ state: 'silent' })));
+      const cancel = network.time.after(probeMs, () => process.run(() => settle({ state: 'silent' })));
       const held = lease === undefined ? 0 : process.leaving();
       network.time.after(held + network.wayMs(), () => {
         if (!this.isReachable() || (held > 0 && !process.isAlive)) return;

@@ -1,6 +1,6 @@
 import type { Command } from '../../../controller/adapters/redis/answers.ts';
 import { EpochClaim, failureOf } from '../../../controller/adapters/redis/epoch-claim.ts';
-import { LastLook } from '../../../controller/adapters/redis/role-change.ts';
+import { LastProbe } from '../../../controller/adapters/redis/role-change.ts';
 import type { Wire } from '../../../controller/adapters/redis/transport/connection.ts';
 import { Deadline } from '../../../controller/adapters/time/deadline.ts';
 import type { RedisNodePort, ReplicationPosition, Reply } from '../../../controller/ports/redis-node.ts';
@@ -19,7 +19,7 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
   readonly #held: HeldClient;
   readonly #terms: ClientTerms;
   readonly #claim: EpochClaim;
-  readonly #lastLook = new LastLook();
+  readonly #lastProbe = new LastProbe();
 
   constructor(terms: ClientTerms, nextId: () => number) {
     super();
@@ -36,7 +36,7 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
       if (reply.kind === 'late') return { state: 'silent' };
       const answer = reply.kind === 'answered' ? reply.answers[0] : undefined;
       if (answer === undefined || !('value' in answer)) continue;
-      this.#lastLook.over(opened.connection);
+      this.#lastProbe.over(opened.connection);
       return { ...(answer.value as RedisView), ...(this.#isStopping() && { isStopping: true }) };
     }
     return { state: 'unusable', detail: 'it closes its connections' };
@@ -89,7 +89,7 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
         ? this.#claim.connected(deadline())
         : this.#claim.ready(deadline()));
       if (opened.kind !== 'ready') return opened;
-      const refusal = verb === 'replicaof' ? this.#lastLook.refusal(opened.connection) : undefined;
+      const refusal = verb === 'replicaof' ? this.#lastProbe.refusal(opened.connection) : undefined;
       outcome = refusal ?? outcomeOf(await opened.connection.run([command], 500));
       if (outcome.kind !== 'done') break;
     }
@@ -104,7 +104,7 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
     const answer = reply.kind === 'answered' ? reply.answers.at(-1) : undefined;
     if (answer === undefined || !('value' in answer))
       return { kind: 'unknown', reason: 'OutcomeUnknown', message: 'no position' };
-    this.#lastLook.over(connection);
+    this.#lastProbe.over(connection);
     return { kind: 'done', value: answer.value as ReplicationPosition };
   }
 }

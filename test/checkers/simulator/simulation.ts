@@ -113,7 +113,7 @@ export class Simulation {
   #busyAt = 0;
   /** When the last fault or action happened. */
   #stirredAt = 0;
-  #lastLookAt = 0;
+  #lastProbeAt = 0;
   /** When the last decision wanted its next probe, if that is before the regular one. */
   #awaitedAt = 0;
   #beganAt = 0;
@@ -314,11 +314,11 @@ export class Simulation {
     if (event.kind === 'decided') {
       this.#passes += 1;
       this.#store.clocks.decided(event);
-      this.#lastLookAt = this.#time.now;
+      this.#lastProbeAt = this.#time.now;
       this.#awaitedAt = this.#time.now + (event.decision.lookAgainInMs ?? Number.POSITIVE_INFINITY);
       const { observation } = event.situation;
       const { servers } = this.#stage;
-      this.#judge.sights.looked(seat, observation, { at: observation.begunAt ?? this.#time.now, servers });
+      this.#judge.sights.probed(seat, observation, { at: observation.begunAt ?? this.#time.now, servers });
       this.#onNodes?.observed(seat, observation);
       this.#isUnrecorded = event.decision.actions.some(({ kind }) => kind === 'record');
       if (event.decision.actions.length > 0) this.#stirs();
@@ -431,7 +431,7 @@ export class Simulation {
     const room = Math.min(other, this.#stage.nextEnd(), probe.due + margin + most) - probe.due - margin;
     const leap = Math.floor(room / probeMs) * probeMs;
     if (leap < probeMs) return false;
-    this.#stage.leapt(leap, this.#lastLookAt - probeMs);
+    this.#stage.leapt(leap, this.#lastProbeAt - probeMs);
     time.postpone(probe, leap);
     // Still run some probes in between.
     this.#busyAt = probe.due - (ready ? 0 : uneasyMs - (still > longestUneasyLeapMs ? briefMs : calmMs));

@@ -20,9 +20,12 @@ export async function recordJournal(root: string, release: string): Promise<void
   const { NodeScript } = await importFrom<
     typeof import('../../../controller/adapters/hosts/ssh/node-script.ts')
   >(root, 'controller/adapters/hosts/ssh/node-script.ts');
-  const { nodeLook } = await importFrom<typeof import('../../../controller/adapters/hosts/ssh/node-look.ts')>(
-    root,
-    'controller/adapters/hosts/ssh/node-look.ts',
+  type Parse = typeof import('../../../controller/adapters/hosts/ssh/node-probe.ts').parseProbe;
+  const ssh = 'controller/adapters/hosts/ssh';
+  // Until 0.5.0, the file and its function had other names.
+  const parseProbe = await importFrom<{ parseProbe: Parse }>(root, `${ssh}/node-probe.ts`).then(
+    (module) => module.parseProbe,
+    async () => (await importFrom<{ nodeLook: Parse }>(root, `${ssh}/node-look.ts`)).nodeLook,
   );
   await using cleanup = new AsyncDisposableStack();
   const a = cleanup.adopt(await RedisServer.start(journalServer), (server) => server.stop());
@@ -49,7 +52,7 @@ export async function recordJournal(root: string, release: string): Promise<void
   assert.equal(verdict(await host.run(['assign-standby', group, '5', 'redis.service'])), 'done');
 
   const { stdout } = await host.run(['observe', group, 'redis.service']);
-  const { assignment, journal } = nodeLook(stdout.split('\n'), ['redis.service']) ?? assert.fail(stdout);
+  const { assignment, journal } = parseProbe(stdout.split('\n'), ['redis.service']) ?? assert.fail(stdout);
   assert.deepEqual(
     journal?.map(({ event }) => event),
     ['promotion', 'stop', 'start'],

@@ -86,7 +86,7 @@ export function redisNodeConformance(
       await run(stage, context);
     });
   };
-  looking(suite);
+  probing(suite);
   changing(suite);
   claiming(suite);
   failing(suite);
@@ -95,7 +95,7 @@ export function redisNodeConformance(
 
 type Suite = (name: string, run: (stage: Stage, context: TestContext) => Promise<void>) => void;
 
-function looking(suite: Suite): void {
+function probing(suite: Suite): void {
   suite('an admission survives a config rewrite, but not a restart', async ({ primary }) => {
     const node = primary.node();
     const { runId } = await primaryView(node);
@@ -377,7 +377,7 @@ function failing(suite: Suite): void {
     await primary.wake();
     await until('the connection to be back', async () => (await node.observe()).state === 'answers');
     await done(node.setConfig({ maxmemory: '222' }));
-    for (let look = 0; look < 20; look += 1) {
+    for (let round = 0; round < 20; round += 1) {
       assert.equal((await primaryView(node)).config.maxmemory, '222');
     }
   });

@@ -75,7 +75,7 @@ redisNodeConformance("the model's Redis", () => {
   const between = {
     world,
     units: [],
-    look: ignore,
+    probe: ignore,
     judge: ignore,
     seen: ignore,
     effect: async () => 'known' as const,

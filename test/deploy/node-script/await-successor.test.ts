@@ -76,16 +76,16 @@ onShells('what comes before a stop of Redis', (stage) => {
   it('a look reports that Redis waits, and for a minute after that, that it stops', async () => {
     await set('role:master\n');
     await stage().put(`${run}/leaving`, '999\n');
-    const look = async () => (await stage().run(['observe', group, unit])).stdout;
-    assert.match(await look(), /^leaving waits$/m);
+    const probe = async () => (await stage().run(['observe', group, unit])).stdout;
+    assert.match(await probe(), /^leaving waits$/m);
     assert.equal(await stage().get(`${run}/leaving-seen`), '1000.00\n');
     const allowStop = await stage().run(['allow-stop', `1/1003/${bootId}`, unit]);
     assert.match(allowStop.stdout, /refused/);
     assert.match((await stage().run(['allow-stop', group, '1', unit])).stdout, /^done$/m);
-    assert.doesNotMatch(await look(), /^leaving/m);
+    assert.doesNotMatch(await probe(), /^leaving/m);
     await stage().put(`${run}/stopping`, '1060\n');
-    assert.match(await look(), /^leaving goes$/m);
+    assert.match(await probe(), /^leaving goes$/m);
     await stage().uptime(1061);
-    assert.doesNotMatch(await look(), /^leaving/m);
+    assert.doesNotMatch(await probe(), /^leaving/m);
   });
 });

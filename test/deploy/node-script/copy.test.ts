@@ -16,7 +16,7 @@ async function copy(stage: NodeStage, epoch: number, keep = 5): Promise<string> 
   return told[2] ?? '';
 }
 
-async function look(stage: NodeStage): Promise<string> {
+async function probe(stage: NodeStage): Promise<string> {
   return (await stage.run(['observe', group, 'redis-server.service'])).stdout;
 }
 
@@ -78,20 +78,20 @@ onShells('copy', (stage) => {
     const begun = await stage().run(order);
     assert.equal(verdict(begun), 'done');
     assert.match(begun.stdout, /^copying running$/m);
-    assert.match(await look(stage()), /^copying running$/m);
+    assert.match(await probe(stage()), /^copying running$/m);
     assert.match(verdict(await stage().run(order)), /^refused HostBusy /);
     // Other commands do not wait for it.
     assert.equal(verdict(await stage().run(['stop', group, '7', 'bot.service'])), 'done');
     await stage().put('gate', '');
     const listed = await until(
       'it is listed',
-      async () => /^copy .*$/m.exec(await look(stage())) ?? undefined,
+      async () => /^copy .*$/m.exec(await probe(stage())) ?? undefined,
     );
     assert.match(
       listed[0],
       /^copy 9 7 a1b2 17 \S+Z \/var\/lib\/understudy\/quantshift\/preserved\/\S+-epoch7\.rdb$/,
     );
-    await until('it is over', async () => !(await look(stage())).includes('copying'));
+    await until('it is over', async () => !(await probe(stage())).includes('copying'));
   });
 
   it('holds up no other order while an older controller waits for it', async () => {
@@ -103,7 +103,7 @@ onShells('copy', (stage) => {
     );
     await stage().command('sleep', '#!/bin/sh\nexec /bin/sleep "$@"\n');
     const waited = copy(stage(), 7);
-    await until('the copy is under way', async () => /^copying running$/m.test(await look(stage())));
+    await until('the copy is under way', async () => /^copying running$/m.test(await probe(stage())));
     assert.equal(verdict(await stage().run(['stop', group, '7', 'bot.service'])), 'done');
     await stage().put('gate', '');
     assert.match(await waited, /-epoch7\.rdb$/);
@@ -113,7 +113,7 @@ onShells('copy', (stage) => {
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
     await copy(stage(), 7);
     await stage().put(`root/run/understudy/${group}/copying`, 'running\n');
-    assert.doesNotMatch(await look(stage()), /^copying/m);
+    assert.doesNotMatch(await probe(stage()), /^copying/m);
   });
 
   it('that fails in the background says why, until the next one begins', async () => {
@@ -122,10 +122,10 @@ onShells('copy', (stage) => {
     await stage().command('cp', '#!/bin/sh\nexit 1\n');
     const order = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17'];
     assert.match(verdict(await stage().run(order)), /^refused PreserveImpossible the copy to /);
-    assert.match(await look(stage()), /^copying failed the copy to /m);
+    assert.match(await probe(stage()), /^copying failed the copy to /m);
     await stage().command('cp', '#!/bin/sh\nexec /bin/cp "$@"\n');
     assert.equal(verdict(await stage().run(order)), 'done');
-    assert.doesNotMatch(await look(stage()), /^copying/m);
+    assert.doesNotMatch(await probe(stage()), /^copying/m);
   });
 
   it('takes the place of older ones of the same history alone', async () => {
@@ -135,7 +135,7 @@ onShells('copy', (stage) => {
       await stage().run(['copy', group, '7', '2', '/var/lib/redis/dump.rdb', history, '17']);
       // On a busy machine it may take longer than the command waits.
       const listed = await until('it is over', async () => {
-        const seen = await look(stage());
+        const seen = await probe(stage());
         return !seen.includes('copying') && seen;
       });
       made.push(/^copy .*\/(\S+)$/m.exec(listed)?.[1]);
@@ -149,7 +149,7 @@ onShells('copy', (stage) => {
     for (const epoch of epochs.slice(1)) await stage().put(`${folder}/${nameOf(epoch)}`, 'data');
     const lines = epochs.map((epoch) => `4 ${epoch} id${epoch} 0 2026-01-01T00:00:00Z ${nameOf(epoch)}\n`);
     await stage().put(`${folder}/index`, lines.join(''));
-    const seen = await look(stage());
+    const seen = await probe(stage());
     assert.deepEqual(
       [...seen.matchAll(/^copy 4 (\d+) /gm)].map(([, epoch]) => Number(epoch)),
       [...epochs.slice(1, 41), ...epochs.slice(-10)],
@@ -167,7 +167,7 @@ onShells('copy', (stage) => {
     assert.deepEqual(await copies(), [second.split('/').at(-1)]);
     assert.match((await stage().get(`${folder}/index`)) ?? '', /^9 8 .*-epoch8\.rdb\n$/);
     assert.equal(await remove(second), 'done');
-    assert.match(await look(stage()), /^copies$/m);
+    assert.match(await probe(stage()), /^copies$/m);
 
     const gate = join(stage().folder, 'gate');
     await stage().command(
@@ -177,7 +177,7 @@ onShells('copy', (stage) => {
     await stage().run(['copy', group, '8', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17']);
     assert.match(await remove(first), /^refused HostBusy /);
     await stage().put('gate', '');
-    await until('the end of the copy', async () => !(await look(stage())).includes('copying'));
+    await until('the end of the copy', async () => !(await probe(stage())).includes('copying'));
   });
 
   const skip = process.getuid?.() !== 0 && 'only root can give files away';
@@ -217,7 +217,7 @@ onShells('copy', (stage) => {
     );
     await stage().run(order);
     await until('the copy is given up', async () =>
-      /^copying failed the copy to /m.test(await look(stage())),
+      /^copying failed the copy to /m.test(await probe(stage())),
     );
     assert.deepEqual(await copies(), []);
   });

@@ -79,18 +79,18 @@ onShells('gates', (stage) => {
 
   it('a look tells where each unit with a gate stands', async () => {
     await set();
-    const look = async () => {
+    const probe = async () => {
       const { stdout } = await stage().run(['observe', group, redis, equity, crypto]);
       return stdout.split('\n').filter((line) => line.startsWith('gate '));
     };
-    assert.deepEqual(await look(), ['gate 1 open']);
+    assert.deepEqual(await probe(), ['gate 1 open']);
     await run('warm', '1', equity);
-    assert.deepEqual(await look(), ['gate 1 closed']);
+    assert.deepEqual(await probe(), ['gate 1 closed']);
     await stage().unit(equity, 'active', { MainPID: '77' });
     await stage().put('root/proc/77/task/78/wchan', 'wait_for_partner');
-    assert.deepEqual(await look(), ['gate 1 waiting']);
+    assert.deepEqual(await probe(), ['gate 1 waiting']);
     assert.equal(await run('shut-out', '1', equity), 'done');
-    assert.deepEqual(await look(), ['gate 1 ignored']);
+    assert.deepEqual(await probe(), ['gate 1 ignored']);
     assert.match(await run('warm', '1', equity), /^refused GateIgnored/);
   });
 

@@ -8,7 +8,7 @@ import { onShells } from './on-shells.ts';
 
 const unit = 'quantshift-equity.service';
 const redis = 'redis-server.service';
-const look = ['observe', group, redis, unit].join(' ');
+const probe = ['observe', group, redis, unit].join(' ');
 
 /** For what would otherwise wait for ever when it fails (ms). */
 const timeout = 60_000;
@@ -36,17 +36,20 @@ onShells('the held channel', (stage) => {
     const held = await serve(context);
     // The disk of the machine that the tests run on is in use.
     const withoutDisk = (said: string) => said.replace(/^disk \d+$/m, '');
-    const { stdout } = await stage().forced(`understudy-node ${look}`);
+    const { stdout } = await stage().forced(`understudy-node ${probe}`);
     for (const number of [7, 8, 9])
-      assert.equal(withoutDisk(await held.ask(`${number} ${look}`)), withoutDisk(`${stdout}end ${number}\n`));
+      assert.equal(
+        withoutDisk(await held.ask(`${number} ${probe}`)),
+        withoutDisk(`${stdout}end ${number}\n`),
+      );
   });
 
   it('sees what has changed since, and leaves no lock to the orders', async (context) => {
     const held = await serve(context);
-    await held.ask(`1 ${look}`);
+    await held.ask(`1 ${probe}`);
     assert.equal(verdict(await stage().forced(`understudy-node start ${group} 5 ${unit}`)), 'done');
     await stage().put(`root/etc/understudy/${group}.conf`, `unit ${unit}\n`);
-    const seen = await held.ask(`2 ${look}`);
+    const seen = await held.ask(`2 ${probe}`);
     assert.match(seen, /^epoch 5$[\s\S]*^not-set-up redis-server.service$[\s\S]*^ActiveState=active$/m);
   });
 
@@ -66,11 +69,11 @@ onShells('the held channel', (stage) => {
     const held = await serve(context);
     const words = [group, '1', '1010', bootId, 'ab', '3', '6379', '-', unit];
     await stage().forced(`understudy-node arm ${words.join(' ')}`, { stdin: '\n\n' });
-    const renewed = await held.ask(`1 ${look} --lease 1011 ${bootId} 1`);
+    const renewed = await held.ask(`1 ${probe} --lease 1011 ${bootId} 1`);
     assert.match(renewed, /^lease armed 1011 ab$/m);
     await stage().forced(`understudy-node stop ${group} 2 ${unit}`);
-    assert.match(await held.ask(`2 ${look} --lease 1012 ${bootId} 1`), /^lease armed 1011 ab$/m);
-    assert.match(await held.ask(`3 ${look} --lease 1012 ${bootId} 2`), /^lease armed 1012 ab$/m);
+    assert.match(await held.ask(`2 ${probe} --lease 1012 ${bootId} 1`), /^lease armed 1011 ab$/m);
+    assert.match(await held.ask(`3 ${probe} --lease 1012 ${bootId} 2`), /^lease armed 1012 ab$/m);
   });
 
   it('has priority, like a probe of its own and the watchdog, but a copy has none', async (context) => {
@@ -78,10 +81,10 @@ onShells('the held channel', (stage) => {
     await stage().run(['read-copy', group, '/var/lib/redis/dump.rdb']);
     const held = await serve(context);
     const reniced = async () => ((await stage().get('state/reniced')) ?? '').split('\n').filter(Boolean);
-    await held.ask(`1 ${look}`);
-    await held.ask(`2 ${look}`);
+    await held.ask(`1 ${probe}`);
+    await held.ask(`2 ${probe}`);
     assert.deepEqual(await reniced(), [`-15 -p ${held.pid}`]);
-    await stage().forced(`understudy-node ${look}`);
+    await stage().forced(`understudy-node ${probe}`);
     assert.equal((await reniced()).length, 2);
     await stage().run(['watch', group]);
     assert.equal((await reniced()).length, 3);
@@ -90,13 +93,13 @@ onShells('the held channel', (stage) => {
   it('works without priority where that is not permitted', async (context) => {
     await stage().command('renice', '#!/bin/sh\necho denied; echo denied >&2; exit 1\n');
     const held = await serve(context);
-    assert.match(await held.ask(`1 ${look}`), /^understudy-node 2\nboot [\s\S]*\ndone\nend 1\n$/);
+    assert.match(await held.ask(`1 ${probe}`), /^understudy-node 2\nboot [\s\S]*\ndone\nend 1\n$/);
   });
 
   it('checks every word as the forced command does, and evaluates nothing', async (context) => {
     const held = await serve(context);
     for (const mark of ['$(touch hit)', '`touch hit`', ';touch', '*', "'a'", '\t', 'ä']) {
-      const said = await held.ask(`1 ${look} ${mark}`);
+      const said = await held.ask(`1 ${probe} ${mark}`);
       assert.match(said, /\nrefused InvalidArgument the command has characters .*\nend 1\n$/, mark);
     }
     assert.match(await held.ask(`2 observe another ${redis}`), /\nrefused NotAllowed .*\nend 2\n$/);
@@ -111,9 +114,9 @@ onShells('the held channel', (stage) => {
     `1 understudy-node stop ${group} 1 ${unit}`,
     '1 serve',
     '1 hello',
-    `1  ${look}`,
-    look,
-    `01 ${look}`,
+    `1  ${probe}`,
+    probe,
+    `01 ${probe}`,
     '',
   ])
     it(`takes nothing but numbered looks and such orders: ${JSON.stringify(line)}`, {
@@ -127,7 +130,7 @@ onShells('the held channel', (stage) => {
 
   it('ends with its connection, and leaves no process behind', { timeout }, async (context) => {
     const held = await serve(context);
-    await held.ask(`1 ${look}`);
+    await held.ask(`1 ${probe}`);
     const [sleeping] = await until('it waits for silence', async () => {
       const all = await sleeps();
       return all.length > 0 && all;
@@ -142,7 +145,7 @@ onShells('the held channel', (stage) => {
     const held = await serve(context);
     for (const round of [1, 2, 3]) {
       await until('it waits for silence', async () => (await sleeps()).length === round);
-      assert.match(await held.ask(`${round} ${look}`), /\nend \d\n$/);
+      assert.match(await held.ask(`${round} ${probe}`), /\nend \d\n$/);
       await stage().put('state/tick', '');
     }
     await until('it waits again', async () => (await sleeps()).length === 4);
@@ -152,9 +155,9 @@ onShells('the held channel', (stage) => {
 
   it('answers no more when its file was replaced or removed', { timeout }, async (context) => {
     const held = await serve(context);
-    assert.match(await held.ask(`1 ${look}`), /\nend 1\n$/);
+    assert.match(await held.ask(`1 ${probe}`), /\nend 1\n$/);
     await stage().installed((text) => `${text}# a newer one\n`);
-    assert.equal(await held.ask(`2 ${look}`), '');
+    assert.equal(await held.ask(`2 ${probe}`), '');
     await held.ended();
   });
 });

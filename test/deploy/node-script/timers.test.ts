@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rm, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { nodeLook } from '../../../controller/adapters/hosts/ssh/node-look.ts';
+import { parseProbe } from '../../../controller/adapters/hosts/ssh/node-probe.ts';
 import { bootId, group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
@@ -21,7 +21,7 @@ onShells('a timer', (stage) => {
     verdict(await stage().run([verb, group, '1', ...units]));
   const observed = async () => {
     const { stdout } = await stage().run(['observe', group, redis, timer]);
-    return nodeLook(stdout.split('\n'), [redis, timer])?.units[0];
+    return parseProbe(stdout.split('\n'), [redis, timer])?.units[0];
   };
   const expireLease = async () => {
     const terms = ['1001', bootId, 'abc1', '3', '6379', '-', timer];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { nodeLook } from '../../../controller/adapters/hosts/ssh/node-look.ts';
+import { parseProbe } from '../../../controller/adapters/hosts/ssh/node-probe.ts';
 import { unguardedUnits } from '../../../reconcilers/findings/unguarded-units.ts';
 import { groupOf, machine } from '../../reconcilers/group-of.ts';
 import { group } from './node-stage.ts';
@@ -15,9 +15,9 @@ onShells('the guard of a program', (stage) => {
     stage().put(`root/etc/systemd/system/${unit}.d/${name}.conf`, text);
   const warnings = async () => {
     const { stdout } = await stage().forced(`observe ${group} ${redis} ${unit}`);
-    const look = nodeLook(stdout.split('\n'), [redis, unit]);
-    assert.ok(look);
-    const nodes = { ct101: { host: machine('stopped', { units: look.units }) } };
+    const observation = parseProbe(stdout.split('\n'), [redis, unit]);
+    assert.ok(observation);
+    const nodes = { ct101: { host: machine('stopped', { units: observation.units }) } };
     return unguardedUnits(groupOf({ nodes })).map(({ subject }) => subject);
   };
 

@@ -97,7 +97,7 @@ describe('The API server', () => {
         assert.equal(await stage.role('b'), 'master');
       }
       console.log(`# API server back: failed over after ${Math.round(performance.now() - from)} ms`);
-      await steady.stage.looked(steady.controller, 3, 'a');
+      await steady.stage.probed(steady.controller, 3, 'a');
       assert.deepEqual(await steady.stage.effects(steady.controller, marks), []);
     }));
 
@@ -149,7 +149,7 @@ describe('The API server', () => {
       await server.restartEtcd();
       await stage.untilLed('b');
       assert.equal(await stage.lost(traffic, 'b'), 0);
-      await steady.stage.looked(steady.controller, 2, 'a');
+      await steady.stage.probed(steady.controller, 2, 'a');
       assert.deepEqual(await steady.stage.effects(steady.controller, marks), []);
       await steady.stage.patchSpec({ primary: 'b' });
       await steady.stage.untilLed('b');

@@ -22,7 +22,7 @@ export class Bots {
     return this.#stage.hostDirectory(node);
   }
 
-  async look(): Promise<{ readonly on: readonly string[]; readonly everTwo: boolean }> {
+  async probe(): Promise<{ readonly on: readonly string[]; readonly everTwo: boolean }> {
     const on: string[] = [];
     for (const { name } of this.#stage.nodes) {
       const host = new LocalHost({

@@ -48,7 +48,7 @@ describe('in a cluster', { concurrency: 3 }, () => {
     const shown = await run('status');
     assert.equal(shown.code, 1);
     assert.match(shown.out, /timeZone/);
-    await stage.looked(restarted, 2, 'a');
+    await stage.probed(restarted, 2, 'a');
     await stage.server('a').kill();
     const status = await stage.untilStatus(
       'a failover',
@@ -107,7 +107,7 @@ test('an unreachable API server is notified, and so is its return', async (conte
   await editSecret({ url: sink.url });
   const urlFrom = { secret: { name: 'redis-auth', key: 'url' } };
   await stage.patchSpec({ notify: [{ afterSeconds: 1, webhook: { urlFrom } }] });
-  await stage.looked(leader, 2, 'a');
+  await stage.probed(leader, 2, 'a');
   await server.killApiServer();
   await sink.gets(/status cannot be saved.*API server/s);
   await server.startApiServer();

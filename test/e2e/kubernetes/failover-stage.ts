@@ -210,7 +210,7 @@ export class FailoverStage extends RedisStage {
   async untilCalm(controller: ClusterController): Promise<void> {
     for (let round = 1; ; round += 1) {
       const marks = await this.marks();
-      await this.looked(controller, 2, 'a');
+      await this.probed(controller, 2, 'a');
       const effects = await this.effects(controller, marks);
       if (effects.length === 0) return;
       if (round === 12) throw new Error(`the controller keeps acting: ${JSON.stringify(effects)}`);
@@ -292,11 +292,11 @@ export class FailoverStage extends RedisStage {
   }
 
   /** Resolves when the controller has probed the node this many times since the mark. Time is measured in passes. */
-  async looked({ address, identity }: ClusterController, times: number, at: NodeName): Promise<void> {
+  async probed({ address, identity }: ClusterController, times: number, at: NodeName): Promise<void> {
     const witness = new RedisWitness(this.server(at));
     const after = await witness.mark();
     try {
-      const enough = async () => (await witness.looks({ after, from: address })) >= times;
+      const enough = async () => (await witness.probes({ after, from: address })) >= times;
       await until(`${identity} to look at ${at} ${times} times`, enough, {
         timeoutMs: patienceMs,
         everyMs: 250,
@@ -309,7 +309,7 @@ export class FailoverStage extends RedisStage {
   /** The nodes on which the bot runs now, and whether there were ever two at once. */
   async bots(): Promise<{ readonly on: readonly string[]; readonly everTwo: boolean }> {
     if (this.#bots === undefined) throw new Error('the group has no units');
-    return this.#bots.look();
+    return this.#bots.probe();
   }
 
   role(node: NodeName): Promise<string | undefined> {

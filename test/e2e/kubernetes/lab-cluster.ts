@@ -87,11 +87,11 @@ export class LabCluster {
   async untilStatus(what: string, fits: (status: Status) => boolean): Promise<Status> {
     let last: Status = {};
     try {
-      const look = async () => {
+      const check = async () => {
         last = await this.status();
         return fits(last) && last;
       };
-      return await until(what, look, { timeoutMs: patienceMs, everyMs: 200 });
+      return await until(what, check, { timeoutMs: patienceMs, everyMs: 200 });
     } catch (cause) {
       throw new Error(`${String(cause)}\n${JSON.stringify(last)}\n${this.log()}`);
     }

@@ -33,7 +33,7 @@ test('a controller that is newer than the CRD says so with the command that help
     await stage.untilCalm(controller);
     const { mark } = controller;
     // Every probe finds the field missing.
-    await stage.looked(controller, 5, 'a');
+    await stage.probed(controller, 5, 'a');
     assert.deepEqual(controller.since(mark).filter(acted('record')), []);
     await followAdviceOf('CrdTooOld', told, ({ args }) => server.kubectl(args.slice(1)));
     await stage.untilStatus(

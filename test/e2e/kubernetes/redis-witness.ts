@@ -21,7 +21,7 @@ export interface Effect {
 export const witnessed = { 'slowlog-log-slower-than': '0', 'slowlog-max-len': '1000000' } as const;
 
 /** Commands that only read or identify the client. Every other command counts as an effect. */
-const looks = new Set(
+const probeCommands = new Set(
   'info pubsub|numsub config|get acl|list client|setinfo client|id client|list client|info client|getname hello auth ping role select command'.split(
     ' ',
   ),
@@ -50,11 +50,11 @@ export class RedisWitness {
 
   /** What came from that address after the mark and was more than a probe, oldest first. */
   async effects(since: Since): Promise<Effect[]> {
-    return (await this.#since(since)).filter((one) => !isLook(one)).reverse();
+    return (await this.#since(since)).filter((one) => !isProbe(one)).reverse();
   }
 
   /** How often that address has probed the server since. Each probe asks once for the Sentinels that listen. */
-  async looks(since: Since): Promise<number> {
+  async probes(since: Since): Promise<number> {
     return (await this.#since(since)).filter(({ command }) => /^pubsub numsub /i.test(command)).length;
   }
 
@@ -90,10 +90,10 @@ interface Since {
 /** id, unix time, microseconds, command and arguments, client address, client name. */
 type Entry = [number, number, number, string[], string, string];
 
-function isLook({ command, from }: Effect): boolean {
+function isProbe({ command, from }: Effect): boolean {
   if (trials.has(command)) return true;
   const [name = '', sub = '', value = ''] = command.toLowerCase().split(' ');
-  if (looks.has(name) || looks.has(`${name}|${sub}`)) return true;
+  if (probeCommands.has(name) || probeCommands.has(`${name}|${sub}`)) return true;
   // The controller kills a connection that it has abandoned, so that no command arrives late over it.
   if (name === 'client' && sub === 'kill' && command.includes(` ADDR ${from}:`)) return true;
   // A name without an epoch claims nothing, nor does the tripwire's.

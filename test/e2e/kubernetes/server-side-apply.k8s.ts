@@ -67,7 +67,7 @@ async function untilSettled(primary: NodeName): Promise<void> {
   // At first a replica may be idle for longer than is tolerated: the primary is only now set to ping it every second.
   for (let before = ''; ; ) {
     await stage.untilCalm(controller);
-    await stage.looked(controller, 5, primary);
+    await stage.probed(controller, 5, primary);
     const { metadata } = await stage.call({ method: 'GET', path: stage.path });
     if (metadata.resourceVersion === before) return;
     before = metadata.resourceVersion ?? '';
@@ -85,8 +85,8 @@ async function assertNothingComesOfIt(text: string, primary: NodeName = 'a'): Pr
     mark: controller.mark,
   };
   assert.equal(await apply(text, times), times);
-  await stage.looked(controller, 3, 'a');
-  await stage.looked(controller, 3, 'b');
+  await stage.probed(controller, 3, 'a');
+  await stage.probed(controller, 3, 'b');
   assert.deepEqual(await object(), before.object, 'not one field of the object, nor its version');
   assert.deepEqual(await writes(), before.writes, 'no write to the API server');
   assert.deepEqual(await stage.effects(controller, before.marks), [], 'no command that changes a Redis');

@@ -78,7 +78,7 @@ async function move(
   await stage.patchSpec({ primary: 'b' });
   await stage.untilLed('b');
   await steps.recover?.();
-  await stage.looked(next, 1, 'b');
+  await stage.probed(next, 1, 'b');
   assert.equal(await holderOf(stage), shardOf('shard=two', stage.namespace).id);
   assert.notDeepEqual(await stage.effects(next, marks), []);
   // Neither a late command nor the clean-up of a deleted group.
@@ -197,7 +197,7 @@ describe('Shards', { concurrency: 4 }, () => {
       await stage.patchSpec({ primary: 'b' });
       await begun;
       await label(stage, 'two');
-      await stage.looked(next, 1, 'b');
+      await stage.probed(next, 1, 'b');
       await stage.untilLed('b');
       await stage.patchSpec({ primary: 'a' });
       await stage.untilLed('a');

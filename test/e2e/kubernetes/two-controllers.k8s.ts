@@ -155,7 +155,7 @@ async function wakesDeposed({ stage, leader, standby }: Pair): Promise<void> {
   const { detail = '' } = await leader.line('following', ({ msg }) => msg === 'following', { mark });
   assert.match(detail, /^standby_/);
   // If the old leader were still to act, it would have done so by then.
-  await stage.looked(standby, 3, 'b');
+  await stage.probed(standby, 3, 'b');
   assert.deepEqual(await stage.effects(leader, marks), []);
   // What it had sent before it froze, it may hear of only now; a record would be a new one.
   assert.deepEqual(leader.since(mark).filter(acted('record')), []);

@@ -150,17 +150,17 @@ export class Stage extends Installation {
   logged(what: string, isIt: LineFilter, atOnce?: () => void): Promise<LogLine> {
     return new Promise((resolve, reject) => {
       const impatience = setTimeout(() => {
-        this.#listeners.delete(look);
+        this.#listeners.delete(check);
         reject(new Error(`waited ${patienceMs} ms in vain for ${what} in the log`));
       }, patienceMs);
-      const look = (line: LogLine) => {
+      const check = (line: LogLine) => {
         if (!isIt(line)) return;
         atOnce?.();
         clearTimeout(impatience);
-        this.#listeners.delete(look);
+        this.#listeners.delete(check);
         resolve(line);
       };
-      this.#listeners.add(look);
+      this.#listeners.add(check);
     });
   }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdir, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type NodeLook, nodeLook } from '../../../controller/adapters/hosts/ssh/node-look.ts';
+import { type NodeProbe, parseProbe } from '../../../controller/adapters/hosts/ssh/node-probe.ts';
 import { group, NodeStage } from '../../deploy/node-script/node-stage.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 
@@ -86,9 +86,9 @@ export class HookedNode {
     return Object.values((await this.redis.call('CONFIG', 'GET', 'min-replicas-to-write')) as object).at(-1);
   }
 
-  async probe(): Promise<NodeLook> {
+  async probe(): Promise<NodeProbe> {
     const { stdout } = await this.host.run(['observe', group, 'redis.service']);
-    return nodeLook(stdout.split('\n'), ['redis.service']) ?? assert.fail(stdout);
+    return parseProbe(stdout.split('\n'), ['redis.service']) ?? assert.fail(stdout);
   }
 
   async admits(node: string): Promise<boolean> {

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { askFences } from '../../../controller/commands/operations/doctor/ask-fences.ts';
 import { accountOf } from '../../../controller/serve/render/conditions.ts';
-import type { Look } from '../../../controller/serve/render/look.ts';
+import type { GroupView } from '../../../controller/serve/render/group-view.ts';
 import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import { examine } from '../../../reconcilers/doctor/examine.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
-import { agentFence, fencedLook, fencedNodes } from '../../controller/commands/cli/fenced-look.ts';
-import { healthyNodes, lookAt } from '../../controller/commands/cli/look-fixture.ts';
+import { agentFence, fencedNodes, fencedView } from '../../controller/commands/cli/fenced-view.ts';
+import { groupView, healthyNodes } from '../../controller/commands/cli/view-fixture.ts';
 
 const on = refused('FenceNotConfirmed', 'It is on.');
 const off: Outcome = { kind: 'done' };
@@ -16,11 +16,11 @@ const failing = { state: 'Failing', message: 'It timed out.' } as const;
 
 /** The reasons about fences that fail doctor, if the fence of ct101 gives this answer. */
 async function ailmentsOf(
-  look: Look,
+  view: GroupView,
   answer: Outcome,
-  { after = look, isOwnView = true } = {},
+  { after = view, isOwnView = true } = {},
 ): Promise<string[]> {
-  const group = derive(look.situation);
+  const group = derive(view.situation);
   const unused = (): never => assert.fail('doctor switches nothing');
   const ports = group.nodes.map(({ name }) => ({
     name,
@@ -40,29 +40,29 @@ async function ailmentsOf(
     fence: fences.get(facts.name),
   }));
   const patient = { group, nodes, refusedLogins: [], openSecrets: [], isOwnView };
-  return examine(patient, accountOf(look).findings)
+  return examine(patient, accountOf(view).findings)
     .ailments.map(({ reason, about }) => `${reason}/${about}`)
     .filter((name) => /fence/i.test(name));
 }
 
 test('a fence that is refused or unreachable fails doctor before the controller has noticed', async () => {
-  assert.deepEqual(await ailmentsOf(fencedLook(), on), []);
+  assert.deepEqual(await ailmentsOf(fencedView(), on), []);
   for (const answer of [keyRefused, unknown('It timed out.')])
-    assert.deepEqual(await ailmentsOf(fencedLook(), answer), ['fence/ct101']);
+    assert.deepEqual(await ailmentsOf(fencedView(), answer), ['fence/ct101']);
 });
 
 test('a failure that the controller knows too is listed once, and either name acknowledges it', async () => {
-  assert.deepEqual(await ailmentsOf(fencedLook({ ct101: failing }), keyRefused), ['fence/ct101']);
+  assert.deepEqual(await ailmentsOf(fencedView({ ct101: failing }), keyRefused), ['fence/ct101']);
   for (const reason of ['fence', 'FenceFailing']) {
-    const look = fencedLook({ ct101: failing }, { spec: { acknowledge: [{ reason }] } });
-    assert.deepEqual(await ailmentsOf(look, keyRefused), []);
+    const view = fencedView({ ct101: failing }, { spec: { acknowledge: [{ reason }] } });
+    assert.deepEqual(await ailmentsOf(view, keyRefused), []);
   }
 });
 
 test("a good answer ends a recorded failure, unless it came with a command's own permissions", async () => {
-  const look = fencedLook({ ct101: failing });
-  assert.deepEqual(await ailmentsOf(look, on), []);
-  assert.deepEqual(await ailmentsOf(look, on, { isOwnView: false }), ['FenceFailing/ct101']);
+  const view = fencedView({ ct101: failing });
+  assert.deepEqual(await ailmentsOf(view, on), []);
+  assert.deepEqual(await ailmentsOf(view, on, { isOwnView: false }), ['FenceFailing/ct101']);
 });
 
 test('"off" is wrong only for a node that runs before and after it', async () => {
@@ -70,20 +70,20 @@ test('"off" is wrong only for a node that runs before and after it', async () =>
   const nodes = healthyNodes.map((node) =>
     node.name === 'ct101' ? { ...node, redis: silent, host: silent } : node,
   );
-  const dark = fencedLook({}, { nodes });
-  assert.deepEqual(await ailmentsOf(fencedLook(), off), ['FenceWrong/ct101']);
-  assert.deepEqual(await ailmentsOf(fencedLook({ ct101: { state: 'Wrong' } }), off), ['FenceWrong/ct101']);
-  assert.deepEqual(await ailmentsOf(fencedLook(), off, { after: dark }), []);
-  assert.deepEqual(await ailmentsOf(dark, off, { after: fencedLook() }), []);
+  const dark = fencedView({}, { nodes });
+  assert.deepEqual(await ailmentsOf(fencedView(), off), ['FenceWrong/ct101']);
+  assert.deepEqual(await ailmentsOf(fencedView({ ct101: { state: 'Wrong' } }), off), ['FenceWrong/ct101']);
+  assert.deepEqual(await ailmentsOf(fencedView(), off, { after: dark }), []);
+  assert.deepEqual(await ailmentsOf(dark, off, { after: fencedView() }), []);
 });
 
 test('without a controller, doctor reports identical fences and those on record as wrong or misdirected', async () => {
   const alone = { controllerRunning: false };
-  const copied = lookAt({ ...alone, spec: { nodes: fencedNodes(() => agentFence('100')) } });
+  const copied = groupView({ ...alone, spec: { nodes: fencedNodes(() => agentFence('100')) } });
   assert.deepEqual(await ailmentsOf(copied, on), ['FencesIdentical/ct100', 'FencesIdentical/ct101']);
-  assert.deepEqual(await ailmentsOf(fencedLook({ ct101: { state: 'Wrong' } }, alone), on), [
+  assert.deepEqual(await ailmentsOf(fencedView({ ct101: { state: 'Wrong' } }, alone), on), [
     'FenceWrong/ct101',
   ]);
-  const swapped = fencedLook({ ct100: { state: 'Misdirected', hit: { node: 'ct101' } } }, alone);
+  const swapped = fencedView({ ct100: { state: 'Misdirected', hit: { node: 'ct101' } } }, alone);
   assert.deepEqual(await ailmentsOf(swapped, on), ['FenceMisdirected/ct100', 'FenceMisdirected/ct101']);
 });

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import { hostTrouble, redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
-import { lookAt, machine, replicaOf } from '../../controller/commands/cli/look-fixture.ts';
+import { groupView, machine, replicaOf } from '../../controller/commands/cli/view-fixture.ts';
 
 const refusing: HostView = { state: 'unusable', detail: 'root@10.92.3.27 does not take the key.' };
 const lost = { ...replicaOf('10.92.3.27'), link: 'down' as const, lastIoSeconds: 43, linkDownSeconds: 40 };
 
 function messagesWith(host: HostView): string {
-  const { decision } = lookAt({
+  const { decision } = groupView({
     nodes: [
       { name: 'ct100', redis: { state: 'silent' }, host },
       { name: 'ct101', redis: lost, host: machine('stopped') },

@@ -172,8 +172,8 @@ for (const [what, { beside, ...known }, runId, isRelied] of runs)
     const redis = runId === undefined ? ({ state: 'silent' } as const) : primaryView({ runId });
     const memory = { ...known, hostSilentSince: before(60), aloneSince: before(60) };
     const recorded = { lease: { state: 'armed', seconds: 15, runId: beside } } as const;
-    const look = { redis, host: { state: 'silent' }, memory, recorded } as const;
-    const node = nodeOf(groupOf({ nodes: { ct100: look } }), 'ct100');
+    const probe = { redis, host: { state: 'silent' }, memory, recorded } as const;
+    const node = nodeOf(groupOf({ nodes: { ct100: probe } }), 'ct100');
     const after = { ...node, memory: { ...memory, mayLackWatch: mayLackWatchNow(node) } };
     assert.equal(refusesWritesInMs(after, now) !== undefined, isRelied);
     // Its programs have ended with the machine, if that was restarted.

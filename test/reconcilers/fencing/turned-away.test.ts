@@ -7,7 +7,7 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { cannotBeClosed } from '../../../reconcilers/fencing/lease.ts';
 import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
-import { noteLook } from '../../../reconcilers/note-look.ts';
+import { noteProbe } from '../../../reconcilers/note-probe.ts';
 import { failedStops, replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
 import { ofAnotherNode } from '../../../reconcilers/transition/progress.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
@@ -310,7 +310,7 @@ test('a replaced primary that still replies long after its stop is killed, and o
 test("after any node has rejected the credentials, no promotion counts on the watchdog's stop of Redis", () => {
   const host = machine('running', { lease: { state: 'armed', stopsRedis: true } });
   const full: NodeTerms = { redis: { state: 'unusable', detail: 'maxclients' }, host };
-  const afterProbe = (nodes: Record<string, NodeTerms>) => nodeMemory(noteLook(groupOf({ nodes })), 'ct100');
+  const afterProbe = (nodes: Record<string, NodeTerms>) => nodeMemory(noteProbe(groupOf({ nodes })), 'ct100');
   const waitsInPartition = (nodes: Record<string, NodeTerms>): boolean => {
     const cutOff = { redis: { state: 'silent' }, host: { state: 'silent' } } as const;
     const memory = afterProbe({ ct100: { ...cutOff, memory: afterProbe(nodes) } });

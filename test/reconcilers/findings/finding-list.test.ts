@@ -9,7 +9,7 @@ import { closedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { withMemory } from '../../../reconcilers/facts/derive.ts';
 import type { GroupFacts } from '../../../reconcilers/facts/group-facts.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
-import { noteLook } from '../../../reconcilers/note-look.ts';
+import { noteProbe } from '../../../reconcilers/note-probe.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
@@ -27,7 +27,7 @@ import {
 } from '../group-of.ts';
 
 function judged(facts: GroupFacts) {
-  const group = withMemory(facts, noteLook(facts));
+  const group = withMemory(facts, noteProbe(facts));
   return conditionsOf(group, decidePrimary(group), { actions: [] });
 }
 

@@ -4,7 +4,7 @@ import { withMemory } from '../../../reconcilers/facts/derive.ts';
 import { persistenceFindings } from '../../../reconcilers/findings/persistence.ts';
 import { redisFindings } from '../../../reconcilers/findings/redis-limits.ts';
 import { setbackFindings } from '../../../reconcilers/findings/setbacks.ts';
-import { noteLook } from '../../../reconcilers/note-look.ts';
+import { noteProbe } from '../../../reconcilers/note-probe.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { groupOf, machine, type NodeTerms, primaryView, replicaOf } from '../group-of.ts';
 
@@ -16,7 +16,7 @@ function reasonsAfter(probes: readonly Probe[]): string[] {
     const probed = groupOf({
       nodes: { ct100: ct100 ?? {}, ct101: { ...ct101, memory: group.memory.nodes.ct101 ?? {} } },
     });
-    group = withMemory(probed, noteLook(probed));
+    group = withMemory(probed, noteProbe(probed));
   }
   return [...setbackFindings(group), ...persistenceFindings(group), ...redisFindings(group, undefined)].map(
     ({ reason }) => reason,

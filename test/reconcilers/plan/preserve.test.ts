@@ -19,7 +19,7 @@ async function returned(): Promise<SimGroup> {
   old.snapshot = old.data;
   endProcess(old, 'crashed', world.now);
   world.cut('a', 'b', false);
-  for (let look = 0; look < 10; look += 1) {
+  for (let round = 0; round < 10; round += 1) {
     await group.pass();
     world.advance(500);
   }

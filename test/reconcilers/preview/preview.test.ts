@@ -5,22 +5,22 @@ import type { FenceSpec } from '../../../crd/spec/fence-spec.ts';
 import type { Overrides } from '../../../reconcilers/facts/situation.ts';
 import { changedFields } from '../../../reconcilers/preview/changed-fields.ts';
 import { preview } from '../../../reconcilers/preview/preview.ts';
-import { agentFence, fencedNodes, sshFence } from '../../controller/commands/cli/fenced-look.ts';
+import { agentFence, fencedNodes, sshFence } from '../../controller/commands/cli/fenced-view.ts';
 import {
+  groupView,
   healthyNodes,
-  type LookTerms,
-  lookAt,
   settledStatus,
-} from '../../controller/commands/cli/look-fixture.ts';
+  type ViewOptions,
+} from '../../controller/commands/cli/view-fixture.ts';
 
 interface Case {
-  readonly live?: LookTerms;
+  readonly live?: ViewOptions;
   readonly spec?: Partial<FailoverGroupSpec>;
   readonly overrides?: Overrides;
 }
 
 function previewOf({ live, spec, overrides = {} }: Case) {
-  const { situation } = lookAt(live);
+  const { situation } = groupView(live);
   return preview(situation, { spec: { ...situation.spec, ...spec }, overrides });
 }
 
@@ -29,7 +29,7 @@ const kindsOf = (one: Case): string =>
     .disruptions.map(({ kind, when }) => `${kind} ${when}`)
     .join(', ');
 
-const { nodes, units, failback, redis } = lookAt().situation.spec;
+const { nodes, units, failback, redis } = groupView().situation.spec;
 const replaced = (name: string) =>
   nodes.map((node) => (node.name === name ? { name: 'other', redis: { host: 'other', port: 6379 } } : node));
 const pending = { spec: { primary: 'ct101', paused: true } };
@@ -132,7 +132,7 @@ test('a changed fence is noted as untried, and a copied one as unused', () => {
 test("an agent's powerOn is shown, but not the arguments of a command", () => {
   const changes = (from: FenceSpec, to: FenceSpec): unknown[] => {
     const groupWith = (fence: FenceSpec) =>
-      lookAt({ spec: { nodes: fencedNodes(() => fence) } }).document.group;
+      groupView({ spec: { nodes: fencedNodes(() => fence) } }).document.group;
     return changedFields(groupWith(from), groupWith(to)).map((change) => change.to);
   };
   const agent = { name: 'fence_pve' };

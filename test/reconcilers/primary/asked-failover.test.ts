@@ -7,7 +7,7 @@ import { endProcess, startProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
-async function look(group: SimGroup, passes: number): Promise<void> {
+async function probe(group: SimGroup, passes: number): Promise<void> {
   for (let pass = 0; pass < passes; pass += 1) {
     await group.pass();
     group.world.advance(100);
@@ -19,13 +19,13 @@ async function secondFailure(failover: Partial<SimGroup['spec']['failover']>): P
   const group = await settledGroup(['ct100', 'ct101']);
   const { world } = group;
   endProcess(world.get('ct100'), 'crashed', world.now);
-  await look(group, 20);
+  await probe(group, 20);
   startProcess(world.get('ct100'), world.now);
   assert.ok(await group.settle());
   assert.equal(group.status.currentPrimary, 'ct101');
   group.edit({ failover: { ...group.spec.failover, ...failover } });
   endProcess(world.get('ct101'), 'crashed', world.now);
-  await look(group, 20);
+  await probe(group, 20);
   assert.equal(group.status.currentPrimary, 'ct101', 'nobody has asked yet');
   return group;
 }
@@ -37,7 +37,7 @@ const askForFailback = (group: SimGroup): void => {
 test('in mode Manual, a failover to the node that spec.primary names already is made when it is asked for', async () => {
   const group = await secondFailure({ mode: 'Manual' });
   askForFailback(group);
-  await look(group, 20);
+  await probe(group, 20);
   assert.equal(group.status.currentPrimary, 'ct100');
 });
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import { withMemory } from '../../../reconcilers/facts/derive.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
-import { noteLook } from '../../../reconcilers/note-look.ts';
+import { noteProbe } from '../../../reconcilers/note-probe.ts';
 import { makeReplicas } from '../../../reconcilers/plan/followers.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
@@ -26,7 +26,7 @@ const asReplica = (of: string, view: Partial<ReplicaView>): NodeTerms => ({
 /** The first pass of a new controller. */
 function decided(terms: GroupTerms) {
   const before = groupOf({ status, ...terms });
-  const group = withMemory(before, noteLook(before));
+  const group = withMemory(before, noteProbe(before));
   const verdict = decidePrimary(group);
   const next = verdict.change?.to ?? verdict.blocked?.reason ?? verdict.current;
   return { next, actions: planFor(group, verdict).actions };

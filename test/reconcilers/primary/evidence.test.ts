@@ -138,9 +138,9 @@ test('a replica that was promoted by hand since the last look may have heard its
     previousReplicationId: 'id-1',
     previousEndOffset: 5_001,
   });
-  const lost = (lookedSecondsAgo: number) => {
+  const lost = (probedSecondsAgo: number) => {
     const memory = {
-      redisHeardAt: now - lookedSecondsAgo * 1000,
+      redisHeardAt: now - probedSecondsAgo * 1000,
       heard: { of: 'ct100:6379', at: now - 5_000 },
     };
     const group = groupOf({ nodes: { ct100: silentFor(60), ct101: { redis: promoted, memory } } });

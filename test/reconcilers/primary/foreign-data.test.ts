@@ -5,7 +5,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
 import type { Change } from '../../../reconcilers/transition/change.ts';
 import { openTransition } from '../../../reconcilers/transition/open-transition.ts';
-import { lookAt, machine, now, replicaOf } from '../../controller/commands/cli/look-fixture.ts';
+import { groupView, machine, now, replicaOf } from '../../controller/commands/cli/view-fixture.ts';
 
 const offset = 52_000;
 const lastSeen = { replicationId: 'id-1', offset, time: new Date(now - 1_000).toISOString() };
@@ -20,7 +20,7 @@ const change: Change = {
 /** ct100 is dead, and what ct101 holds is of another history. */
 function foreign(more: Partial<Situation> = {}): Situation {
   const other = { ...replicaOf('10.92.3.27'), replicationId: 'id-9', link: 'down' as const };
-  const { situation } = lookAt({
+  const { situation } = groupView({
     nodes: [
       { name: 'ct100', redis: { state: 'refused' }, host: machine('stopped') },
       { name: 'ct101', redis: other, host: machine('stopped') },

@@ -12,7 +12,7 @@ import type {
 } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
-import { noteLook } from '../../../reconcilers/note-look.ts';
+import { noteProbe } from '../../../reconcilers/note-probe.ts';
 import { analyse } from '../../../reconcilers/primary/analysis.ts';
 import { evidenceOf } from '../../../reconcilers/primary/evidence.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
@@ -56,7 +56,7 @@ function after(moments: readonly (readonly [at: number, Moment])[]): ReturnType<
       { name: 'a', redis, host },
       { name: 'b', redis: { ...follower, ...replica }, host: { state: 'none' } },
     ];
-    const look: Situation = {
+    const situation: Situation = {
       spec: simSpec(['a', 'b']),
       generation: 1,
       overrides: {},
@@ -66,8 +66,8 @@ function after(moments: readonly (readonly [at: number, Moment])[]): ReturnType<
       now,
       wall: agreedWall,
     };
-    const group = derive(look);
-    memory = noteLook(group);
+    const group = derive(situation);
+    memory = noteProbe(group);
     last = withMemory(group, memory);
   }
   assert.ok(last);
@@ -116,14 +116,14 @@ test('a replica that waits for a full copy is no proof of a silent primary', () 
 });
 
 test('a silent process that uses processor time works, and one that uses none hangs', () => {
-  const looks = (used: number) =>
+  const probes = (used: number) =>
     after([
       [0, { redis: mute, host: machine('running', 10) }],
       [400, { redis: mute, host: machine('running', 10 + used) }],
       [800, { redis: mute, host: machine('running', 10 + 2 * used) }],
     ]).host;
-  assert.equal(looks(0.4), 'processWorks');
-  assert.equal(looks(0), 'processThere');
+  assert.equal(probes(0.4), 'processWorks');
+  assert.equal(probes(0), 'processThere');
 });
 
 test('a silent process that systemd counts as starting loads its data, whatever else is known of it (seed 110128)', () => {

@@ -39,11 +39,11 @@ export class Transcript {
       const result = await this.#group.pass();
       for (const event of this.#group.events) this.#note(at, event);
       this.#noteConditions(at);
-      world.advance(result === 'idle' || result === 'failed' ? Math.min(500, this.#lookAgain()) : 1);
+      world.advance(result === 'idle' || result === 'failed' ? Math.min(500, this.#probeAgain()) : 1);
     }
   }
 
-  #lookAgain(): number {
+  #probeAgain(): number {
     const decided = this.#group.events.find((event) => event.kind === 'decided');
     return decided?.decision.lookAgainInMs ?? 500;
   }

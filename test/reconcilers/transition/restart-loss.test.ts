@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import { nodeOf, withMemory } from '../../../reconcilers/facts/derive.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
-import { noteLook } from '../../../reconcilers/note-look.ts';
+import { noteProbe } from '../../../reconcilers/note-probe.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { lossByRestart, lossFound } from '../../../reconcilers/transition/restart-loss.ts';
 import { emptyData } from '../../support/node/history.ts';
@@ -442,7 +442,7 @@ test('a primary that comes back empty while its replica is off has lost what was
         ct101: { redis: { state: 'silent' }, recorded: { inSync: undefined } },
       },
     });
-    const probed = withMemory(group, noteLook(group));
+    const probed = withMemory(group, noteProbe(group));
     return lossByRestart(probed, nodeOf(probed, 'ct100'))?.lostBytes;
   };
   assert.deepEqual([lossOf(200), lossOf()], [200, undefined]);

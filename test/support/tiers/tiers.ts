@@ -113,7 +113,7 @@ const slow: readonly string[] = [
   'deploy/{image,node-script/{address,broken-commands,config-file,copy,gates,install,resume,start-hook,unchanged,watch}}',
   'deploy/node-script/{clock-set-back,dormant-fence,last-resort,redis-alone,redis-config,rest,script-text,survey-sentinels}',
   'controller/{adapters/backup/preserved/stored-snapshots,commands/{cli/{answers,controller-view,slow-probe},git/repository}}',
-  'controller/adapters/{hosts/ssh/{held-looks,ssh-host},secrets/password-rotation,stores/file/request-files}',
+  'controller/adapters/{hosts/ssh/{held-probes,ssh-host},secrets/password-rotation,stores/file/request-files}',
   'deploy/node-script/{address-orders,await-successor,epochs,forced,lease,rehearsal,serve,take-over,timers,units}',
   'deploy/redis-chart/{exporter,revision,sizes,values,written-values}',
   'deploy/pods/*',

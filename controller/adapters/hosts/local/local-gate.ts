@@ -68,7 +68,7 @@ export class LocalGate {
   }
 
   /** The gate's state, including whether the program waits at it. `someProcess` applies a check to its processes. */
-  async look(
+  async probe(
     someProcess: (passes: (pid: number) => boolean) => Promise<boolean>,
   ): Promise<NonNullable<UnitView['gate']>> {
     if (!this.isShut) {

@@ -33,7 +33,7 @@ import {
 } from './redis/start-record.ts';
 import { type ParsedUnit, parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { acceptEpoch, readEpoch, UnitFolder, type UnitPlace } from './unit-folder.ts';
-import { lastExitOf, lookAtUnit } from './unit-look.ts';
+import { lastExitOf, probeUnit } from './unit-probe.ts';
 import { someProcessOf } from './unit-processes.ts';
 import type { UnitRecord } from './unit-record.ts';
 import { prepareUnit, startPrepared } from './unit-start.ts';
@@ -216,7 +216,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       const place = folder.place(redisUnit);
       const known = statSync(place.file, { throwIfNoEntry: false }) !== undefined;
       // This host never started the unit, so it can neither stop it nor prove it stopped.
-      if (!known && (await lookAtUnit(place)).record === undefined)
+      if (!known && (await probeUnit(place)).record === undefined)
         throw new HostFault(
           'UnknownUnit',
           `There is no unit file ${place.file}: Redis is run by somebody else.`,
@@ -353,33 +353,35 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   async #view(folder: UnitFolder, name: string): Promise<UnitView> {
     const place = folder.place(name);
     const parsed = this.#parsed(place);
-    const look = await lookAtUnit(place);
-    const down = look.state === 'stopped' || look.state === 'failed';
+    const probe = await probeUnit(place);
+    const down = probe.state === 'stopped' || probe.state === 'failed';
     const definition = parsed?.ok === true ? parsed.definition : undefined;
     const isAsked = !down && this.#ending.has(name);
-    const isEnding = isAsked || (look.state === 'stopping' && look.result !== 'unrecorded');
+    const isEnding = isAsked || (probe.state === 'stopping' && probe.result !== 'unrecorded');
     const common = {
       name,
-      restarts: look.restarts,
-      ...lastExitOf(look.record),
+      restarts: probe.restarts,
+      ...lastExitOf(probe.record),
       enabledAtBoot: false,
       restartsItself: definition !== undefined && definition.restart !== 'no',
       ...(definition?.runsOnce === true ? { runsOnce: true } : {}),
-      ...(this.#options.units.includes(name) ? { gate: await this.#gate(place, look.record) } : {}),
+      ...(this.#options.units.includes(name) ? { gate: await this.#gate(place, probe.record) } : {}),
       ...(isEnding ? { stopSeconds: stopTermsOf(place).stopSeconds } : {}),
-      ...(look.cpuSeconds === undefined ? {} : { cpuSeconds: look.cpuSeconds }),
-      ...(look.state === 'running' && look.record?.main !== undefined ? { life: look.record.main.pid } : {}),
-      ...(look.ended === undefined ? {} : { endedSeconds: Math.max(uptimeSeconds() - look.ended, 0) }),
+      ...(probe.cpuSeconds === undefined ? {} : { cpuSeconds: probe.cpuSeconds }),
+      ...(probe.state === 'running' && probe.record?.main !== undefined
+        ? { life: probe.record.main.pid }
+        : {}),
+      ...(probe.ended === undefined ? {} : { endedSeconds: Math.max(uptimeSeconds() - probe.ended, 0) }),
     };
     // A running unit is reported as running, whatever its file says. A stopped one without a valid file is unknown.
     if (down && definition === undefined)
       return { ...common, state: 'unknownUnit', result: parsed === undefined ? 'success' : 'bad-setting' };
-    return { ...common, state: isAsked ? 'stopping' : look.state, result: look.result };
+    return { ...common, state: isAsked ? 'stopping' : probe.state, result: probe.result };
   }
 
   async #gate(place: UnitPlace, record: UnitRecord | undefined): Promise<NonNullable<UnitView['gate']>> {
     if (this.#ignoring.has(place.name)) return 'ignored';
-    return new LocalGate(place.gate).look((passes) => someProcessOf(place, record, passes));
+    return new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes));
   }
 
   /** undefined when there is no file. */

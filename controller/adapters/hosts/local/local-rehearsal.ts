@@ -7,7 +7,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { CheckView } from '../../../../reconcilers/facts/observation.ts';
 import { uptimeSeconds } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
-import { lookAtUnit } from './unit-look.ts';
+import { probeUnit } from './unit-probe.ts';
 
 /** How many characters of a failed check's log are reported. */
 const longestLog = 500;
@@ -16,7 +16,7 @@ const longestLog = 500;
 export async function checkIn(place: UnitPlace): Promise<CheckView> {
   const unit = place.name;
   if (statSync(place.file, { throwIfNoEntry: false }) === undefined) return { unit, state: 'missing' };
-  const { state, record, ended } = await lookAtUnit(place);
+  const { state, record, ended } = await probeUnit(place);
   if (record === undefined) return { unit, state: 'never' };
   if (state !== 'stopped' && state !== 'failed') return { unit, state: 'running' };
   const endedSeconds = ended === undefined ? {} : { endedSeconds: Math.max(0, uptimeSeconds() - ended) };

@@ -11,7 +11,7 @@ import { processStat } from './process-stat.ts';
 import { takesRedisOptions } from './redis/start-record.ts';
 import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { UnitFolder, type UnitPlace } from './unit-folder.ts';
-import { isLaunched, lookAtUnit, recordOf } from './unit-look.ts';
+import { isLaunched, probeUnit, recordOf } from './unit-probe.ts';
 import { processesOf } from './unit-processes.ts';
 import { usualCleanCodes } from './unit-record.ts';
 import { stopProcesses } from './unit-stop.ts';
@@ -70,8 +70,8 @@ export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): Start
  */
 export async function startPrepared(unit: StartableUnit): Promise<void> {
   const { place } = unit;
-  const look = await lookAtUnit(place);
-  if (look.state === 'running') return;
+  const probe = await probeUnit(place);
+  if (probe.state === 'running') return;
   // First stop what is left of an earlier run, such as a supervisor that waits to restart the unit.
   if (processesOf(place, recordOf(place)).length > 0) await stopProcesses(place, unit.definition);
   await untilLaunched(place, launch(unit));

@@ -8,7 +8,7 @@ import { HostFault } from './host-fault.ts';
 import { livingProcess, type ProcessId, uptimeSeconds } from './process-stat.ts';
 import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import type { UnitPlace } from './unit-folder.ts';
-import { recordOf } from './unit-look.ts';
+import { recordOf } from './unit-probe.ts';
 import { processesOf } from './unit-processes.ts';
 import { type UnitRecord, writeRecord } from './unit-record.ts';
 

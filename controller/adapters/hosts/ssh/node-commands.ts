@@ -24,14 +24,14 @@ const leastShare = 0.25;
 /** Starts the long-running program that answers probes, where the script is installed. */
 const serve = 'understudy-node serve';
 /** The read-only verbs that it accepts. */
-const looks = ['observe', 'role-at-start'];
+const probeVerbs = ['observe', 'role-at-start'];
 /** The commands that it also accepts in the current version: those for which clients and programs wait. */
 const orders = ['start', 'stop', 'begin-stop', 'start-redis', 'stop-redis', 'expect-address', 'allow-stop'];
 
 /** How the script runs at the other end of a connection, and whether it answers probes over a held channel. */
 interface ScriptEnd {
   readonly mode: ScriptMode;
-  readonly servesLooks: boolean;
+  readonly servesProbes: boolean;
   readonly servesOrders: boolean;
   /** It is one version older: `node install` was not run again yet. */
   readonly isFormer: boolean;
@@ -121,7 +121,7 @@ export class NodeCommands {
     { verb, words }: ScriptCall,
     deadline: Deadline,
   ): Promise<Ran | undefined> {
-    if (!end.servesLooks || session.isAsked) return undefined;
+    if (!end.servesProbes || session.isAsked) return undefined;
     const line = [verb, ...words].join(' ');
     if (end.servesOrders && orders.includes(verb)) {
       const done = await session.order(line, limitOf(session, deadline));
@@ -129,16 +129,16 @@ export class NodeCommands {
       if (done?.kind === 'lost') this.#ends.delete(session);
       return done;
     }
-    if (!looks.includes(verb)) return undefined;
+    if (!probeVerbs.includes(verb)) return undefined;
     const ran = await session.ask(line, serve, limitOf(session, deadline));
     if (ran === undefined)
-      this.#ends.set(session, { ...end, servesLooks: false, foundAt: performance.now() });
+      this.#ends.set(session, { ...end, servesProbes: false, foundAt: performance.now() });
     return ran;
   }
 
   async #endOf(session: SshSession, deadline: Deadline): Promise<ScriptEnd | Unreached> {
     const known = this.#ends.get(session);
-    if (known !== undefined && (known.servesLooks || performance.now() - known.foundAt < refusalMs))
+    if (known !== undefined && (known.servesProbes || performance.now() - known.foundAt < refusalMs))
       return known;
     const greeted =
       this.#greetings.get(session) ?? this.#greet(session).finally(() => this.#greetings.delete(session));
@@ -168,13 +168,13 @@ export class NodeCommands {
     if (reply.kind === 'done' && reply.value.includes('mode forced'))
       return {
         mode: 'forced',
-        servesLooks: reply.value.includes('serves looks'),
+        servesProbes: reply.value.includes('serves looks'),
         servesOrders: reply.value.includes('serves orders'),
         isFormer,
         foundAt,
       };
     if (reply.kind === 'done' || ran.code === notFound)
-      return { mode: 'piped', servesLooks: false, servesOrders: false, isFormer: false, foundAt };
+      return { mode: 'piped', servesProbes: false, servesOrders: false, isFormer: false, foundAt };
     const why = ran.code === 0 ? reply.message : failureOf(ran.code, ran.stderr);
     const installed = ran.stdout.startsWith('understudy-node ') && !ran.stdout.startsWith(`${greeting}\n`);
     const detail = `${this.#connection.name}: ${why}.`;

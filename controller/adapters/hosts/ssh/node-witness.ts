@@ -5,7 +5,7 @@ import type { LeaseTerms } from '../../../ports/host.ts';
 import type { Deadline } from '../../time/deadline.ts';
 import { type LeaseOptions, type LeaseOrder, leaseOrder } from './lease-order.ts';
 import type { NodeCommands } from './node-commands.ts';
-import { type NodeLook, nodeLook } from './node-look.ts';
+import { type NodeProbe, parseProbe } from './node-probe.ts';
 import type { NodeScript } from './node-script.ts';
 import type { ScriptReply } from './script-reply.ts';
 import { isEpoch } from './script-words.ts';
@@ -21,10 +21,10 @@ export interface WitnessOptions {
   /** Without it no watchdog is armed on the node. */
   readonly lease?: LeaseOptions;
   /** Probe timeout (ms); default 1.4 s. A probe in its own session also gets the time that the host needs to start it. */
-  readonly lookMs?: number;
+  readonly probeMs?: number;
 }
 
-const usualLookMs = 1_400;
+const defaultProbeMs = 1_400;
 const scriptSeconds = 2;
 
 /** A requested lease renewal. It counts from `askedAt`, not from its arrival at the node. */
@@ -39,7 +39,7 @@ export class NodeWitness {
   readonly #commands: NodeCommands;
   readonly #options: WitnessOptions;
   readonly #refused = new RefusedUnits();
-  readonly #onLook: (look: NodeLook | undefined) => void;
+  readonly #onProbe: (probe: NodeProbe | undefined) => void;
   readonly #time = new NodeTime();
   /** From the last reply. An older script lacks this feature, and refuses a hold on the write fence. */
   #wakesFence = false;
@@ -51,8 +51,12 @@ export class NodeWitness {
   /** Units that the script may report but not start or stop, as of the last probe. */
   #notSetUp: ReadonlySet<string> = new Set();
 
-  constructor(commands: NodeCommands, options: WitnessOptions, onLook: (look: NodeLook | undefined) => void) {
-    this.#onLook = onLook;
+  constructor(
+    commands: NodeCommands,
+    options: WitnessOptions,
+    onProbe: (probe: NodeProbe | undefined) => void,
+  ) {
+    this.#onProbe = onProbe;
     this.#commands = commands;
     this.#options = options;
   }
@@ -62,8 +66,8 @@ export class NodeWitness {
     return units.filter((name) => !this.#notSetUp.has(name));
   }
 
-  /** Never rejects; see `lookMs` for the timeout. */
-  async look(terms: LeaseTerms | undefined): Promise<HostView> {
+  /** Never rejects; see `probeMs` for the timeout. */
+  async probe(terms: LeaseTerms | undefined): Promise<HostView> {
     const deadline = this.#deadline().patient();
     const askedAt = performance.now();
     const options = this.#options.lease;
@@ -72,33 +76,33 @@ export class NodeWitness {
         ? undefined
         : { terms, askedAt, lease: options };
     const first = await this.#ask(renewal, deadline);
-    this.#onLook('state' in first ? undefined : first.look);
+    this.#onProbe('state' in first ? undefined : first.probe);
     if ('state' in first)
       return first.state === 'silent' ? { state: 'silent' } : { ...first, state: 'unusable' };
-    if (terms?.seconds === 0 && first.look.lease.state !== 'absent')
+    if (terms?.seconds === 0 && first.probe.lease.state !== 'absent')
       return this.#view(
-        first.look,
-        this.#arming === undefined && (await this.#disarm(terms)) ? { state: 'absent' } : first.look.lease,
+        first.probe,
+        this.#arming === undefined && (await this.#disarm(terms)) ? { state: 'absent' } : first.probe.lease,
       );
-    if (renewal === undefined) return this.#view(first.look, first.look.lease);
-    const { lease } = first.look;
+    if (renewal === undefined) return this.#view(first.probe, first.probe.lease);
+    const { lease } = first.probe;
     const watched = this.setUp(this.#options.units);
-    const isTooOld = watched.length === 0 && this.#needsUnits && first.look.isOutdated === true;
+    const isTooOld = watched.length === 0 && this.#needsUnits && first.probe.isOutdated === true;
     // An older script cannot start a watchdog on a machine that shuts down.
-    if (isTooOld || first.look.leaving !== undefined) return this.#view(first.look, lease);
+    if (isTooOld || first.probe.leaving !== undefined) return this.#view(first.probe, lease);
     const order = leaseOrder(renewal.lease, watched, this.#options.script.version);
     if (lease.state === 'absent' || lease.terms !== order.terms || !this.#isToldByUs) {
       const isArmed = await this.#armBy(deadline, renewal, order);
       // Until a probe reports the new watchdog, assume it is like the last, or the slowest kind if the options changed.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
       const next = lease.terms === order.terms ? lease : slowest;
-      return this.#view(first.look, isArmed ? { ...next, state: 'armed' } : next);
+      return this.#view(first.probe, isArmed ? { ...next, state: 'armed' } : next);
     }
-    if (first.isRenewed || deadline.left === 0) return this.#view(first.look, lease);
+    if (first.isRenewed || deadline.left === 0) return this.#view(first.probe, lease);
     // The first probe could not renew the lease, since the node's uptime was not known yet.
     const second = await this.#ask(renewal, deadline);
-    const { look } = 'state' in second ? first : second;
-    return this.#view(look, look.lease);
+    const { probe } = 'state' in second ? first : second;
+    return this.#view(probe, probe.lease);
   }
 
   /**
@@ -108,7 +112,7 @@ export class NodeWitness {
   async until(seconds: number): Promise<string | undefined> {
     const from = performance.now();
     const known = this.#time.after(from, seconds);
-    if (known === undefined) await this.look(undefined);
+    if (known === undefined) await this.probe(undefined);
     const time = known ?? this.#time.after(from, seconds);
     return time === undefined ? undefined : `${time.until}/${time.bootId}`;
   }
@@ -116,7 +120,7 @@ export class NodeWitness {
   async #ask(
     renewal: Renewal | undefined,
     deadline: Deadline,
-  ): Promise<{ readonly look: NodeLook; readonly isRenewed: boolean } | Unreached> {
+  ): Promise<{ readonly probe: NodeProbe; readonly isRenewed: boolean } | Unreached> {
     const { group, redisUnit, units } = this.#options;
     const names = [redisUnit, ...this.#refused.without(units)];
     const lease = renewal === undefined ? [] : this.#leaseWords(renewal);
@@ -130,7 +134,7 @@ export class NodeWitness {
     if (ran.kind === 'lost') return { state: 'silent', detail: ran.detail };
     if (this.#refused.note(reply, names.slice(1))) return this.#ask(renewal, deadline);
     if (reply.kind !== 'done') return { state: 'unusable', detail: `Its node script: ${reply.message}` };
-    const seen = nodeLook(reply.value, names);
+    const seen = parseProbe(reply.value, names);
     if (seen === undefined) return { state: 'unusable', detail: 'Its node script gave half an answer.' };
     this.#time.note(seen.bootId, seen.uptime, ran);
     this.#wakesFence = seen.lease.wakesFence === true;
@@ -140,7 +144,7 @@ export class NodeWitness {
       reply.value.includes(`script ${one}`),
     );
     return {
-      look: { ...seen, units: all, ...(!isCurrent && { isOutdated: true }) },
+      probe: { ...seen, units: all, ...(!isCurrent && { isOutdated: true }) },
       isRenewed: lease.length > 0,
     };
   }
@@ -154,7 +158,7 @@ export class NodeWitness {
   }
 
   #deadline(): Deadline {
-    return this.#commands.deadline(this.#options.lookMs ?? usualLookMs);
+    return this.#commands.deadline(this.#options.probeMs ?? defaultProbeMs);
   }
 
   /**
@@ -191,8 +195,8 @@ export class NodeWitness {
     return !('state' in asked) && asked.reply.kind === 'done';
   }
 
-  #view(look: NodeLook, { terms: _terms, ...lease }: NodeLook['lease']): HostView {
-    const { uptime: uptimeSeconds, lease: _before, startRecord: _record, ...facts } = look;
+  #view(probe: NodeProbe, { terms: _terms, ...lease }: NodeProbe['lease']): HostView {
+    const { uptime: uptimeSeconds, lease: _before, startRecord: _record, ...facts } = probe;
     return {
       state: 'answers',
       ...facts,
@@ -213,7 +217,7 @@ interface Reading {
  * The uptime in a reply that took longer (ms) is too imprecise to use. This must not be below the probe timeout, or a
  * slow host would answer every probe, and get no renewal.
  */
-const longestTripMs = usualLookMs;
+const longestTripMs = defaultProbeMs;
 /** An older reading (ms) is not relied on: a machine that was suspended meanwhile has counted less. */
 const longestAgeMs = 5_000;
 

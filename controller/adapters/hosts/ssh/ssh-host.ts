@@ -91,11 +91,11 @@ export class SshHost implements Required<HostPort> {
         send: (words, input) => this.#ask('save-start', words, limits.record, input),
         probe: () => this.observe(),
       });
-    this.#witness = new NodeWitness(this.#commands, options, (look) => this.#recorder?.noteProbe(look));
+    this.#witness = new NodeWitness(this.#commands, options, (probe) => this.#recorder?.noteProbe(probe));
   }
 
   async observe(lease?: LeaseTerms): Promise<HostView> {
-    return this.#witness.look(lease);
+    return this.#witness.probe(lease);
   }
 
   async startUnits(units: readonly string[], epoch: number): Promise<Outcome> {

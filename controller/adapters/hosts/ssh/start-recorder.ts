@@ -3,7 +3,7 @@ import { fenceNamed } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import type { StartHook, StartRecord } from '../../../ports/host.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
 import { loginInput, type RedisAccess } from './lease-order.ts';
-import type { NodeLook } from './node-look.ts';
+import type { NodeProbe } from './node-probe.ts';
 
 /** How long (ms) to wait after a host has failed to store its record. */
 const retryMs = 10_000;
@@ -46,10 +46,10 @@ export class StartRecorder implements StartHook {
   }
 
   /** undefined: the host did not answer. */
-  noteProbe(look: Pick<NodeLook, 'startRecord'> | undefined): void {
-    this.#isAnswering = look !== undefined;
-    this.#reported = look?.startRecord;
-    if (look !== undefined) this.#mayHaveHook = look.startRecord !== undefined;
+  noteProbe(probe: Pick<NodeProbe, 'startRecord'> | undefined): void {
+    this.#isAnswering = probe !== undefined;
+    this.#reported = probe?.startRecord;
+    if (probe !== undefined) this.#mayHaveHook = probe.startRecord !== undefined;
   }
 
   async save(record: StartRecord, epoch: number): Promise<Outcome | 'no hook'> {

@@ -15,9 +15,9 @@ const trials: readonly (readonly [command: string, trial: Command])[] = [
 ];
 
 /** While a right is missing, only one probe in this many asks again: each refusal adds an entry to the server's ACL LOG. */
-const looksBetween = 30;
+const probesBetween = 30;
 /** The same for a user who may not list users, and so cannot see its rules change. Each trial counts in INFO errorstats. */
-const looksBetweenBlind = 600;
+const probesBetweenBlind = 600;
 
 /** Whether the server would accept the commands of a failover. Asked for each connection, and when its ACL has changed. */
 export class CommandTrial {
@@ -28,7 +28,7 @@ export class CommandTrial {
   /** The connection over which the server has answered every question. */
   #settledOver: object | undefined;
   #acl: object | undefined;
-  #looksLeft = 0;
+  #probesLeft = 0;
 
   /** Commands that the user has no right to, and those that redis.conf renames. */
   get found(): { readonly deniedCommands?: readonly string[]; readonly renamedCommands?: readonly string[] } {
@@ -42,8 +42,8 @@ export class CommandTrial {
   isDue(connection: object, acl: object | undefined): boolean {
     if (this.#settledOver !== connection || this.#acl !== acl) return true;
     if (this.#denied.length === 0 && acl !== undefined) return false;
-    this.#looksLeft -= 1;
-    return this.#looksLeft < 0;
+    this.#probesLeft -= 1;
+    return this.#probesLeft < 0;
   }
 
   /** The answers to `questions`, in their order. */
@@ -57,6 +57,6 @@ export class CommandTrial {
     this.#renamed = commandsWith(/^ERR unknown command/);
     this.#settledOver = connection;
     this.#acl = acl;
-    this.#looksLeft = this.#denied.length > 0 ? looksBetween : looksBetweenBlind;
+    this.#probesLeft = this.#denied.length > 0 ? probesBetween : probesBetweenBlind;
   }
 }

@@ -5,9 +5,9 @@ import { type Answer, type Command, list } from '../answers.ts';
 import { impliedRules, isGuardUser } from '../guard/guard-users.ts';
 
 /** Users change rarely, so only one probe in this many asks for them, unless the resync guard has read them meanwhile. */
-const looksBetween = 30;
+const probesBetween = 30;
 /** After a refusal the list is skipped for an hour of probes: each refusal adds an entry to the server's ACL LOG. */
-const looksAfterRefusal = 3600;
+const probesAfterRefusal = 3600;
 
 /** The ACL users of a server. Some of the probes update the list. */
 export class UserList {
@@ -15,7 +15,7 @@ export class UserList {
 
   #known: AclUsers | undefined;
   #lines: readonly string[] = [];
-  #looksLeft = 0;
+  #probesLeft = 0;
 
   /** The same object until a user changes. undefined when the server has not been asked yet, or refuses to answer. */
   get known(): AclUsers | undefined {
@@ -24,13 +24,13 @@ export class UserList {
 
   /** Call this exactly once for each probe, since it counts them. */
   isDue(): boolean {
-    this.#looksLeft -= 1;
-    return this.#looksLeft < 0;
+    this.#probesLeft -= 1;
+    return this.#probesLeft < 0;
   }
 
   take(answer: Answer | undefined): void {
     const isRefused = answer !== undefined && 'error' in answer && /^(NOPERM|ERR)\b/.test(answer.error);
-    this.#looksLeft = isRefused ? looksAfterRefusal : looksBetween;
+    this.#probesLeft = isRefused ? probesAfterRefusal : probesBetween;
     if (isRefused) this.#known = undefined;
     const lines = list(answer);
     if (lines.length === 0 || (this.#known !== undefined && isDeepStrictEqual(lines, this.#lines))) return;

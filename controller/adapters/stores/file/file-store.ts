@@ -60,31 +60,31 @@ export class FileStore implements StorePort {
   readonly #watch: FolderWatch;
   #onChange: (key: string) => void = () => undefined;
   #timer: NodeJS.Timeout | undefined;
-  #looking: Promise<unknown> | undefined;
-  #lookOnceMore = false;
+  #polling: Promise<unknown> | undefined;
+  #pollOnceMore = false;
   #stopped = false;
 
   constructor(path: string, options: FileStoreOptions = {}) {
     this.#options = options;
     this.#path = resolve(path);
-    this.#watch = new FolderWatch(() => this.#lookNow());
+    this.#watch = new FolderWatch(() => this.#pollNow());
   }
 
   /** Rejects when the path cannot be read at all. */
   async start(onChange: (key: string) => void): Promise<void> {
     this.#folder = (await stat(this.#path)).isDirectory() ? this.#path : dirname(this.#path);
     // While this is set, the folder watch starts no poll of its own.
-    this.#looking = this.#lookUntilSettled();
-    await this.#looking.finally(() => {
-      this.#looking = undefined;
+    this.#polling = this.#pollUntilSettled();
+    await this.#polling.finally(() => {
+      this.#polling = undefined;
     });
     this.#onChange = onChange;
-    this.#schedule(this.#lookOnceMore ? movingMs : untilBeat(pollMs));
+    this.#schedule(this.#pollOnceMore ? movingMs : untilBeat(pollMs));
   }
 
   /** The first poll may find a file that is still being written. */
-  async #lookUntilSettled(): Promise<void> {
-    for (let checks = 0; (await this.#look()) === 'moving' && checks < maxStartChecks; checks += 1)
+  async #pollUntilSettled(): Promise<void> {
+    for (let checks = 0; (await this.#poll()) === 'moving' && checks < maxStartChecks; checks += 1)
       await delay(movingMs);
   }
 
@@ -157,7 +157,7 @@ export class FileStore implements StorePort {
     this.#stopped = true;
     clearTimeout(this.#timer);
     this.#watch.close();
-    await this.#looking;
+    await this.#polling;
     await Promise.all([...this.#files.values()].map((file) => file.kept.settled()));
     await Promise.all([...this.#owners.values()].map((owner) => owner.settled()));
   }
@@ -166,32 +166,32 @@ export class FileStore implements StorePort {
     return this.#options.dirs ?? { current: this.#folder, previous: [] };
   }
 
-  #lookNow(): void {
-    if (this.#looking === undefined) this.#schedule(0);
-    else this.#lookOnceMore = true;
+  #pollNow(): void {
+    if (this.#polling === undefined) this.#schedule(0);
+    else this.#pollOnceMore = true;
   }
 
   #schedule(milliseconds: number): void {
     clearTimeout(this.#timer);
     if (this.#stopped) return;
     this.#timer = setTimeout(() => {
-      this.#looking = this.#look().finally(() => {
-        this.#looking = undefined;
-        this.#schedule(this.#lookOnceMore ? movingMs : untilBeat(pollMs));
+      this.#polling = this.#poll().finally(() => {
+        this.#polling = undefined;
+        this.#schedule(this.#pollOnceMore ? movingMs : untilBeat(pollMs));
       });
     }, milliseconds);
   }
 
-  async #look(): Promise<'moving' | 'settled'> {
-    this.#lookOnceMore = false;
+  async #poll(): Promise<'moving' | 'settled'> {
+    this.#pollOnceMore = false;
     let isMoving = false;
     for (const file of await this.#listed())
       if (!this.#files.has(file)) this.#files.set(file, new GroupFile(file, this.#dirs));
     const touched = new Set<string>();
     for (const file of [...this.#files.values()]) {
       const before = file.group?.metadata.name;
-      const taken = await file.look(performance.now());
-      if (taken === 'lookAgain') isMoving = true;
+      const taken = await file.poll(performance.now());
+      if (taken === 'pollAgain') isMoving = true;
       if (taken === 'gone') {
         this.#files.delete(file.file);
         await file.kept.forget();
@@ -208,7 +208,7 @@ export class FileStore implements StorePort {
     }
     await this.#watch.follow(this.#watched(), [...this.#files.values()].map(({ inode }) => inode).join());
     for (const key of touched) this.#onChange(key);
-    this.#lookOnceMore ||= isMoving;
+    this.#pollOnceMore ||= isMoving;
     return isMoving ? 'moving' : 'settled';
   }
 

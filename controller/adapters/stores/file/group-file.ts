@@ -17,7 +17,7 @@ const goneMs = 200;
 /** Keeps log and status short; `validate` lists them all. */
 const maxProblems = 20;
 
-export type Taken = 'changed' | 'same' | 'gone' | 'lookAgain';
+export type Taken = 'changed' | 'same' | 'gone' | 'pollAgain';
 
 /** One YAML file: the last valid document, and the problem of a newer one. */
 export class GroupFile {
@@ -57,23 +57,23 @@ export class GroupFile {
   }
 
   /** Checks the file; costs one stat while nothing changes. `now` in ms of a monotonic clock. Never rejects. */
-  async look(now: number): Promise<Taken> {
+  async poll(now: number): Promise<Taken> {
     const found = await stampOf(this.file);
     if (found === 'missing') return this.#missing(now);
     this.#missingSince = undefined;
     if ('fault' in found) return this.#cannotRead(found.fault);
     if (isDeepStrictEqual(found, this.#stamp)) return this.#readable();
     const replaced = found.inode !== this.#stamp?.inode;
-    if (!replaced && !this.#hasSettled(found, now)) return 'lookAgain';
+    if (!replaced && !this.#hasSettled(found, now)) return 'pollAgain';
     let text: string;
     try {
       text = await readGroupText(this.file);
     } catch (error) {
-      if (isMissing(error)) return 'lookAgain';
+      if (isMissing(error)) return 'pollAgain';
       return this.#cannotRead((error as Error).message);
     }
     const after = await stampOf(this.file);
-    if (after === 'missing' || 'fault' in after || !isDeepStrictEqual(found, after)) return 'lookAgain';
+    if (after === 'missing' || 'fault' in after || !isDeepStrictEqual(found, after)) return 'pollAgain';
     const healed = this.#readable() === 'changed';
     const taken = await this.#take(text, found, now);
     return healed && taken === 'same' ? 'changed' : taken;
@@ -81,7 +81,7 @@ export class GroupFile {
 
   async #missing(now: number): Promise<Taken> {
     this.#missingSince ??= now;
-    if (now - this.#missingSince < goneMs) return 'lookAgain';
+    if (now - this.#missingSince < goneMs) return 'pollAgain';
     return (await isLink(this.file)) ? this.#cannotRead(danglingLink) : 'gone';
   }
 
@@ -110,7 +110,7 @@ export class GroupFile {
     const parsed = this.#parsed.result;
     // A file that is invalid, or does not end with a newline, may be half written. It counts once it has not changed
     // for a while.
-    if (!(parsed.ok && text.endsWith('\n')) && !this.#hasSettled(stamp, now)) return 'lookAgain';
+    if (!(parsed.ok && text.endsWith('\n')) && !this.#hasSettled(stamp, now)) return 'pollAgain';
     this.#stamp = stamp;
     this.#moving = undefined;
     if (text === this.#text) return 'same';

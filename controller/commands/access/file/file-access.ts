@@ -89,7 +89,7 @@ async function stored(
     location: file,
     commandOptions: await optionsHere(file, name),
     controllerAdvice: fileAdvice(path),
-    isControllerRunning: () => isLookedAfter(file),
+    isControllerRunning: () => hasLocalController(file),
     isUnresponsive: () => onFileOrFolder(file, isControllerSilent),
   };
 }
@@ -112,7 +112,8 @@ const onFileOrFolder = async (file: string, is: (path: string) => Promise<boolea
   (await Promise.all([file, dirname(file)].map((path) => is(path).catch(() => false)))).includes(true);
 
 /** Whether a controller on this machine works on the file, or on the folder that it is in. */
-export const isLookedAfter = (file: string): Promise<boolean> => onFileOrFolder(file, isControllerRunning);
+export const hasLocalController = (file: string): Promise<boolean> =>
+  onFileOrFolder(file, isControllerRunning);
 
 /** Reads the status file of a group. The status is empty if no controller has written one. Never rejects. */
 export async function readRecordedStatus(

@@ -23,7 +23,7 @@ interface DrainOptions {
 }
 
 /** Without --wait: how long (s) to check whether the node can already be shut down. */
-const lookSeconds = 2;
+const checkSeconds = 2;
 /** Time (ms) that the controller gets for the actions that follow a drain. */
 const settleMs = 1_000;
 
@@ -42,7 +42,7 @@ export async function drainCommand(access: GroupAccess, options: DrainOptions): 
   );
   const { name: _node, ...until } = drained;
   const nobody = await nobodyActs(access);
-  const seconds = options.wait === true ? options.timeout : lookSeconds;
+  const seconds = options.wait === true ? options.timeout : checkSeconds;
   const isFree =
     nobody === undefined && (await untilTrue(access, seconds, (status) => canBeShutDown(status, node)));
   // The controller writes status before it acts. Give it time to make the other node independent of this one.

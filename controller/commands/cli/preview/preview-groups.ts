@@ -19,7 +19,7 @@ import {
   type ProposedGroup,
   readProposed,
 } from '../../access/proposed-group.ts';
-import { knowsLessThanController, reliableLook } from '../../operations/look.ts';
+import { knowsLessThanController, reliableProbe } from '../../operations/probe.ts';
 
 export interface GroupPreview extends Preview {
   readonly group: string;
@@ -148,12 +148,12 @@ interface Known {
 async function probed(access: GroupAccess): Promise<Known> {
   // Only a controller shows that a document is in force. Any other file may have come with the proposed one.
   if (!(await access.isControllerRunning())) return recorded(access, `${access.controllerAdvice.absent}.`);
-  const look = await reliableLook(access);
-  const { situation, recordProblem } = look;
+  const view = await reliableProbe(access);
+  const { situation, recordProblem } = view;
   if (recordProblem !== undefined || situation.status.currentPrimary === undefined)
     return recorded(access, 'The planner needs a current record.');
   if (
-    knowsLessThanController(look) ||
+    knowsLessThanController(view) ||
     situation.observation.nodes.every(({ redis }) => redis.state !== 'answers')
   )
     return recorded(access, 'This machine cannot reach all nodes.');

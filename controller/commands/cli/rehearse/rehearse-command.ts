@@ -10,10 +10,10 @@ import type { GroupAccess } from '../../../ports/group-access.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { HostPort, RehearsalQuestion, Rehearsed } from '../../../ports/host.ts';
 import { type Account, accountOf, recordedAccount } from '../../../serve/render/conditions.ts';
-import type { GroupDocument } from '../../../serve/render/look.ts';
+import type { GroupDocument } from '../../../serve/render/group-view.ts';
 import { withNodes } from '../../operations/connect-nodes.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
-import { HiddenNodesError, reliableLook } from '../../operations/look.ts';
+import { HiddenNodesError, reliableProbe } from '../../operations/probe.ts';
 import { type CommandOutcome, done, refused } from '../outcome.ts';
 
 /** Runs the checks of all programs on the standbys now, and says whether a failover would succeed. */
@@ -29,16 +29,16 @@ const catchUpSeconds = 10;
 /** If the checks ran and only this command's probe failed, the controller's record is enough. */
 async function accountAfter(access: GroupAccess, rehearsal: Rehearsal): Promise<Account> {
   const { results } = rehearsal;
-  const look = await reliableLook(access).catch((error: unknown) => {
+  const view = await reliableProbe(access).catch((error: unknown) => {
     if (!(error instanceof HiddenNodesError) || results.some(({ problem }) => problem !== undefined))
       throw error;
   });
-  const probed = look?.decision.status ?? {};
+  const probed = view?.decision.status ?? {};
   const mayBeFixed = problemsOf(access, rehearsal).length === 0 && obstaclesIn(probed, true).length === 0;
-  if (mayBeFixed && look?.controllerRunning !== false)
+  if (mayBeFixed && view?.controllerRunning !== false)
     await untilTrue(access, catchUpSeconds, (status) => obstaclesIn(status, false).length === 0);
   const { status } = await access.record();
-  if (look !== undefined) return accountOf({ ...look, recorded: status });
+  if (view !== undefined) return accountOf({ ...view, recorded: status });
   return recordedAccount({ ...access, controllerRunning: true, status }, Date.now());
 }
 

@@ -9,11 +9,11 @@ import { hasTrait } from '../../../../reconcilers/plan/action-order.ts';
 import { endLoginBackoff } from '../../../adapters/hosts/ssh/transport/connect-ssh.ts';
 import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import type { Look } from '../../../serve/render/look.ts';
+import type { GroupView } from '../../../serve/render/group-view.ts';
 import { planText } from '../../../serve/render/plan-text.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
-import { lookBeforeChange } from '../../operations/look.ts';
+import { probeBeforeChange } from '../../operations/probe.ts';
 import { confirmed } from '../confirmed.ts';
 import { diagnose, doctorText } from '../doctor/doctor-command.ts';
 import { ExitCode } from '../exit-code.ts';
@@ -104,16 +104,16 @@ async function awaitController(access: GroupAccess): Promise<void> {
   }
 }
 
-const unreachableIn = ({ situation }: Look): string[] =>
+const unreachableIn = ({ situation }: GroupView): string[] =>
   situation.observation.nodes
     .filter(({ redis, host }) => redis.state !== 'answers' || host.state !== 'answers')
     .map(({ name }) => name);
 
 /** A plan says nothing about the programs of a node that timed out, so the probe is repeated. */
-async function completeLook(access: GroupAccess): Promise<Look> {
+async function completeProbe(access: GroupAccess): Promise<GroupView> {
   for (let attempt = 1; ; attempt += 1) {
-    const look = await lookBeforeChange(access);
-    if (unreachableIn(look).length === 0 || attempt === probeAttempts) return look;
+    const view = await probeBeforeChange(access);
+    if (unreachableIn(view).length === 0 || attempt === probeAttempts) return view;
     await delay(1_000);
   }
 }
@@ -123,17 +123,17 @@ async function resumeAfterPlan(
   { terminal, flags }: Session,
   access: GroupAccess,
 ): Promise<CommandOutcome | undefined> {
-  const look = asResumed(await completeLook(access));
-  const situation = { ...look.situation, spec: { ...look.situation.spec, paused: false } };
-  terminal.out(`\n${planText({ ...look, situation }, terminal)}\n`);
+  const view = asResumed(await completeProbe(access));
+  const situation = { ...view.situation, spec: { ...view.situation.spec, paused: false } };
+  terminal.out(`\n${planText({ ...view, situation }, terminal)}\n`);
   const stayPaused = (why: string): CommandOutcome => {
     const message = `The group is installed but stays paused, because ${why}. Repeat the setup, or carry out the plan as it is: ${operatorCommand(access, 'resume')}`;
     return { code: ExitCode.refused, text: message, document: { outcome: 'paused', message } };
   };
-  const unreachable = unreachableIn(look);
+  const unreachable = unreachableIn(view);
   if (unreachable.length > 0)
     return stayPaused(`the plan is incomplete: Redis or SSH is unreachable on ${unreachable.join(', ')}`);
-  if (look.decision.actions.some((action) => hasTrait(action, 'disruptive')))
+  if (view.decision.actions.some((action) => hasTrait(action, 'disruptive')))
     return stayPaused('this plan stops a program or moves the primary');
   if (
     flags.yes !== true &&

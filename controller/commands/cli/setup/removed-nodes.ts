@@ -8,7 +8,7 @@ import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
-import { lookBeforeChange } from '../../operations/look.ts';
+import { probeBeforeChange } from '../../operations/probe.ts';
 import { sshConfigOf } from '../../operations/survey/ssh-program.ts';
 import { type CommandOutcome, refused, timedOut } from '../outcome.ts';
 import { asRoot, knownLogin, type Session } from './admin-logins.ts';
@@ -155,7 +155,7 @@ export async function awaitHandOver(
 /** The primary must be among the nodes that stay, and none of them may replicate from a removed one. */
 async function checkIndependent(choice: GroupChoice, removed: readonly NodeState[]): Promise<void> {
   await checkSettled(choice);
-  const { situation, recorded } = await withGroup(choice, (access) => lookBeforeChange(access));
+  const { situation, recorded } = await withGroup(choice, (access) => probeBeforeChange(access));
   const { nodes } = situation.observation;
   const answers = nodes.flatMap(({ redis }) => (redis.state === 'answers' ? redis : []));
   const hasPrimary = nodes.some(
@@ -229,7 +229,7 @@ export async function refuseAttached(
 ): Promise<CommandOutcome | undefined> {
   const removed = await removedFrom(access.group, record);
   if (removed.length === 0) return undefined;
-  const { nodes } = (await lookBeforeChange(access)).situation.observation;
+  const { nodes } = (await probeBeforeChange(access)).situation.observation;
   const replicas = nodes
     .flatMap(({ redis }) => (redis.state === 'answers' && redis.role === 'primary' ? redis.replicas : []))
     .filter(({ lagSeconds }) => lagSeconds <= maxLagSeconds);

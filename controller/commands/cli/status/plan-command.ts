@@ -5,10 +5,10 @@ import { editCosts } from '../../../../reconcilers/plan/settings/costly-settings
 import { keepalive } from '../../../../reconcilers/plan/settings/imposed-keepalive.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
-import type { Look } from '../../../serve/render/look.ts';
+import type { GroupView } from '../../../serve/render/group-view.ts';
 import { planText } from '../../../serve/render/plan-text.ts';
 import { withGroup } from '../../access/open-group.ts';
-import { reliableLook } from '../../operations/look.ts';
+import { reliableProbe } from '../../operations/probe.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { OutputOptions } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
@@ -18,20 +18,20 @@ export async function planCommand(
   terminal: Terminal,
   options: GroupChoice & OutputOptions,
 ): Promise<ExitCode> {
-  const look = asResumed(await withGroup(options, reliableLook));
-  if (options.json === true) terminal.out(`${JSON.stringify(planDocument(look))}\n`);
-  else terminal.out(planText(look, terminal));
+  const view = asResumed(await withGroup(options, reliableProbe));
+  if (options.json === true) terminal.out(`${JSON.stringify(planDocument(view))}\n`);
+  else terminal.out(planText(view, terminal));
   return ExitCode.done;
 }
 
 /** A paused group has no plan; this gives the plan that starts when it is resumed. */
-export function asResumed(look: Look): Look {
-  const { situation } = look;
-  if (!situation.spec.paused) return look;
-  return { ...look, decision: reconcile({ ...situation, spec: { ...situation.spec, paused: false } }) };
+export function asResumed(view: GroupView): GroupView {
+  const { situation } = view;
+  if (!situation.spec.paused) return view;
+  return { ...view, decision: reconcile({ ...situation, spec: { ...situation.spec, paused: false } }) };
 }
 
-function planDocument({ document, controllerRunning, situation, decision }: Look): object {
+function planDocument({ document, controllerRunning, situation, decision }: GroupView): object {
   const { verdict, epoch, plan, actions, lookAgainInMs } = decision;
   const costs = editCosts(derive(situation));
   return {

@@ -5,11 +5,11 @@ import type { GroupAccess, GroupChoice, ListedDocument } from '../../../ports/gr
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type Account, accountOf, isReady, recordedAccount } from '../../../serve/render/conditions.ts';
 import { downtimeOf } from '../../../serve/render/downtime.ts';
+import type { GroupDocument, GroupView, LastRecord } from '../../../serve/render/group-view.ts';
 import { headlines } from '../../../serve/render/headline.ts';
-import type { GroupDocument, LastRecord, Look } from '../../../serve/render/look.ts';
 import { type Page, recordText, statusText } from '../../../serve/render/status-text.ts';
 import { listDocuments, openGroup } from '../../access/open-group.ts';
-import { HiddenNodesError, reliableLook } from '../../operations/look.ts';
+import { HiddenNodesError, reliableProbe } from '../../operations/probe.ts';
 import { ExitCode, exitCodeOf } from '../exit-code.ts';
 import { type CommandOutcome, type OutputOptions, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
@@ -25,7 +25,7 @@ export async function statusCommand(
   let access: GroupAccess | undefined;
   try {
     access = await openGroup(options);
-    const { code, text, document } = lookReport(await reliableLook(access), terminal);
+    const { code, text, document } = probeReport(await reliableProbe(access), terminal);
     terminal.out(options.json === true ? `${JSON.stringify(document)}\n` : text);
     return code;
   } catch (error) {
@@ -46,9 +46,9 @@ interface StatusReport extends CommandOutcome {
 
 const codeOf = (account: Account): ExitCode => (isReady(account) ? ExitCode.done : ExitCode.failed);
 
-export function lookReport(look: Look, page: Page): StatusReport {
-  const { document, controllerRunning, recorded: status, recordProblem, leader, situation, decision } = look;
-  const account = accountOf(look);
+export function probeReport(view: GroupView, page: Page): StatusReport {
+  const { document, controllerRunning, recorded: status, recordProblem, leader, situation, decision } = view;
+  const account = accountOf(view);
   const nodes = (decision.status.nodes ?? []).map((node) => {
     const seen = situation.observation.nodes.find((one) => one.name === node.name);
     return { ...node, redis: seen?.redis.state, host: seen?.host.state };
@@ -56,7 +56,7 @@ export function lookReport(look: Look, page: Page): StatusReport {
   const { current: currentPrimary, analysis } = decision.verdict;
   return {
     code: codeOf(account),
-    text: statusText(look, page),
+    text: statusText(view, page),
     document: {
       ...groupDocument(
         document,
@@ -66,7 +66,7 @@ export function lookReport(look: Look, page: Page): StatusReport {
       ),
       recordProblem,
       leader,
-      worstDowntime: downtimeOf(look),
+      worstDowntime: downtimeOf(view),
       observation: { currentPrimary, analysis, conditions: account.conditions, nodes },
     },
   };

@@ -3,10 +3,10 @@ import { isDeepStrictEqual } from 'node:util';
 import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import { terminalOutput } from '../../../ports/terminal-text.ts';
 import { openGroup } from '../../access/open-group.ts';
-import { Looker, reliableLook } from '../../operations/look.ts';
+import { Prober, reliableProbe } from '../../operations/probe.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { Terminal } from '../terminal.ts';
-import { lookReport, recordReport } from './status-command.ts';
+import { probeReport, recordReport } from './status-command.ts';
 
 const everyMs = 1_000;
 // ECMA-48 and xterm: alternate screen, no cursor, no wrapping; home, clear to the end of the line, clear below.
@@ -24,7 +24,7 @@ export async function watchStatus(terminal: Terminal, choice: GroupChoice): Prom
   const release = terminal.isInteractive ? listenForEnd(ended) : () => undefined;
   if (terminal.isInteractive) terminal.raw('stdout', screen.open);
   let last: { text: string; code: ExitCode } = { text: '', code: ExitCode.failed };
-  const source = new LookSource(choice);
+  const source = new StatusSource(choice);
   try {
     while (!ended.signal.aborted && !terminal.isClosed) {
       last = await source.page(terminal);
@@ -48,10 +48,10 @@ function frame(text: string, rows: number): string {
 }
 
 /** Keeps the connections between probes, and opens new ones when the group has changed. */
-class LookSource {
+class StatusSource {
   readonly #choice: GroupChoice;
   #access: GroupAccess | undefined;
-  #looker: Looker | undefined;
+  #prober: Prober | undefined;
 
   constructor(choice: GroupChoice) {
     this.#choice = choice;
@@ -62,9 +62,9 @@ class LookSource {
       const current = await this.#access?.read().catch(() => undefined);
       if (!isDeepStrictEqual(current, this.#access?.group)) this.close();
       this.#access ??= await openGroup(this.#choice);
-      this.#looker ??= await Looker.connect(this.#access);
-      const looker = this.#looker;
-      return lookReport(await reliableLook(this.#access, () => looker.look()), terminal);
+      this.#prober ??= await Prober.connect(this.#access);
+      const prober = this.#prober;
+      return probeReport(await reliableProbe(this.#access, () => prober.probe()), terminal);
     } catch (error) {
       const report = await recordReport(this.#choice, this.#access, error, terminal);
       return { ...report, text: `${report.text}${report.error?.message}\n` };
@@ -72,9 +72,9 @@ class LookSource {
   }
 
   close(): void {
-    this.#looker?.close();
+    this.#prober?.close();
     this.#access?.close();
-    this.#looker = undefined;
+    this.#prober = undefined;
     this.#access = undefined;
   }
 }

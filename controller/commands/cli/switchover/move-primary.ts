@@ -6,9 +6,8 @@ import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
 import { formatTime } from '../../../../reconcilers/report/quantities.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import type { GroupDocument } from '../../../serve/render/look.ts';
+import type { GroupDocument } from '../../../serve/render/group-view.ts';
 import { followStatus, type Unfinished } from '../../operations/follow-status.ts';
-import { knowsLessThanController, lookBeforeChange, reliableLook } from '../../operations/look.ts';
 import {
   isPrimaryAlready,
   type MoveRequest,
@@ -18,6 +17,7 @@ import {
   whyInactive,
   whyRefused,
 } from '../../operations/move-request.ts';
+import { knowsLessThanController, probeBeforeChange, reliableProbe } from '../../operations/probe.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
 import { type CommandOutcome, done, refused } from '../outcome.ts';
@@ -37,13 +37,13 @@ interface CheckedMove {
 /** Runs the planner on a fresh probe. A caller that sees less than the running controller leaves the decision to it. */
 export async function checkMove(access: GroupAccess, to: string): Promise<CheckedMove> {
   try {
-    const look = await (access.isRemote === true ? reliableLook(access) : lookBeforeChange(access));
-    if (knowsLessThanController(look)) return await checkByRecord(access, to);
-    const { recorded } = look;
-    const from = look.decision.verdict.current;
+    const view = await (access.isRemote === true ? reliableProbe(access) : probeBeforeChange(access));
+    if (knowsLessThanController(view)) return await checkByRecord(access, to);
+    const { recorded } = view;
+    const from = view.decision.verdict.current;
     const request = moveRequest(recorded, to, from);
-    const isThere = isPrimaryAlready(look, to);
-    return { recorded, from, request, isThere, refusal: whyRefused(look, request) };
+    const isThere = isPrimaryAlready(view, to);
+    return { recorded, from, request, isThere, refusal: whyRefused(view, request) };
   } catch (error) {
     if (access.isRemote === true && error instanceof UnderstudyError) return checkByRecord(access, to);
     throw error;

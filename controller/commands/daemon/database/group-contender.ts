@@ -30,7 +30,7 @@ import { ownNode } from '../../../loop/pass/own-machine.ts';
 import type { FindingSource } from '../../../ports/finding-source.ts';
 import type { SpecSource } from '../../../ports/store.ts';
 import type { FindDocument } from '../../../serve/page/group-feed.ts';
-import type { Look } from '../../../serve/render/look.ts';
+import type { GroupView } from '../../../serve/render/group-view.ts';
 import { describeFault, EventLog } from '../../../serve/telemetry/event-log.ts';
 import { performTask } from '../../operations/tasks/perform-task.ts';
 import { FollowerProbe } from '../follower-probe.ts';
@@ -56,7 +56,7 @@ export interface ContenderOptions {
   readonly flapping: () => string | undefined;
   /** Gets the events of the loop, and `waiting` when a term has ended. */
   readonly note: (event: ControllerEvent) => void;
-  readonly onLook: (key: string, look: Look) => void;
+  readonly onView: (key: string, view: GroupView) => void;
   readonly onElection: (event: ElectionEvent<DatabaseFault>) => void;
 }
 
@@ -75,7 +75,7 @@ export class GroupContender {
   readonly #sightings = new Sightings();
   readonly #roster: Roster;
   #member: Member = { identity: '', reach: nowhere };
-  #look: Look | undefined;
+  #view: GroupView | undefined;
   #leadership: 'leading' | 'following' | 'none' = 'none';
 
   constructor(key: string, options: ContenderOptions) {
@@ -143,20 +143,20 @@ export class GroupContender {
   }
 
   async #follow(): Promise<void> {
-    const { store, find, onLook, note } = this.#options;
+    const { store, find, onView, note } = this.#options;
     const [stored, document] = [store.get(this.#key), find(this.#key)];
     if (stored === undefined || document === undefined)
       return this.#noteReach(nowhere, 'Its release cannot read the spec.');
     try {
-      const look = await this.#probe.look(document, stored, this.#leadership === 'following');
+      const view = await this.#probe.probe(document, stored, this.#leadership === 'following');
       if (this.isLeading) return;
-      this.#look = look;
-      this.#sightings.note(look.situation);
-      this.#noteReach(reachOf(look.situation.observation));
-      onLook(this.#key, look);
+      this.#view = view;
+      this.#sightings.note(view.situation);
+      this.#noteReach(reachOf(view.situation.observation));
+      onView(this.#key, view);
     } catch (cause) {
       if (this.isLeading) return;
-      this.#look = undefined;
+      this.#view = undefined;
       this.#noteReach(nowhere, describeFault(cause).split('\n')[0]);
       note({ kind: 'fault', key: this.#key, cause, findings: stored.status.findings });
     }
@@ -169,8 +169,8 @@ export class GroupContender {
   async #lead(term: Term): Promise<void> {
     const { mirror, log, probeMs, over, note, findingSources, portFindings, specSource } = this.#options;
     const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
-    const seen = this.#look?.situation.observation.nodes ?? [];
-    [this.#leadership, this.#look] = ['leading', undefined];
+    const seen = this.#view?.situation.observation.nodes ?? [];
+    [this.#leadership, this.#view] = ['leading', undefined];
     const shared = { hasPeers: true, databaseFolder: foldersIn(mirror.table.database) };
     const logins = keepingLogins(
       connectGroups({ secrets, commandTimeoutMs, ...shared, connectionPrefix: controllerPrefix }),

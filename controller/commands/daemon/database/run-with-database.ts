@@ -125,9 +125,9 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     namesOf: (stored) => directory.names.report(stored, 'warning'),
     hasDatabase: () => watch.isHere,
     flapping: () => outage.flapping,
-    onLook: (key, look) => {
-      ports.show(key, look);
-      alarm.noteProbe(key, look.situation);
+    onView: (key, view) => {
+      ports.show(key, view);
+      alarm.noteProbe(key, view.situation);
     },
     onElection: (event) => {
       outage.note(event);

@@ -23,7 +23,7 @@ import type { TaskContext } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { accountOf } from '../../../serve/render/conditions.ts';
 import { fileAdvice } from '../../../serve/render/controller-advice.ts';
-import { Looker, whyUnreliable } from '../look.ts';
+import { Prober, whyUnreliable } from '../probe.ts';
 import { refusedClients } from '../redis-clients.ts';
 import { askFences } from './ask-fences.ts';
 import { machineExam } from './machine-exam.ts';
@@ -55,17 +55,17 @@ export async function examineGroup(
     record: async () => ({ status, generation: status.observedGeneration ?? 0 }),
     isControllerRunning: async () => isControllerRunning,
   };
-  const looker = new Looker(source, all);
-  const look = await looker.lookBeforeChange();
-  const rejection = whyUnreliable({ ...look, recorded: context.latestStatus?.() ?? status });
+  const prober = new Prober(source, all);
+  const view = await prober.probeBeforeChange();
+  const rejection = whyUnreliable({ ...view, recorded: context.latestStatus?.() ?? status });
   if (rejection !== undefined) return fromRecord(context.latestStatus?.() ?? status, rejection);
-  const group = derive({ ...look.situation, status: look.decision.status });
-  const primary = look.decision.verdict.current;
+  const group = derive({ ...view.situation, status: view.decision.status });
+  const primary = view.decision.verdict.current;
   const script = (await NodeScript.read()).version;
   const askable = all.map((node) => withoutSilentRedis(node, group));
   const [nodes, fences] = await Promise.all([
     Promise.all(askable.map((node) => examined(node, group, { primary, script, all }))),
-    askFences(all, group, async () => derive((await looker.look()).situation)),
+    askFences(all, group, async () => derive((await prober.probe()).situation)),
   ]);
   const patient: Patient = {
     group,
@@ -80,7 +80,7 @@ export async function examineGroup(
     context.runBy === 'controller' ? backupStoreFindings(document, context.secrets) : [],
   ]);
   // The controller has probed again in the meantime.
-  const { findings } = accountOf({ ...look, recorded: context.latestStatus?.() ?? status });
+  const { findings } = accountOf({ ...view, recorded: context.latestStatus?.() ?? status });
   return examine(patient, findings, [...secretFindings, ...storeFindings, ...portFindings]);
 }
 

@@ -30,7 +30,7 @@ export class NotifyStage {
     this.services = others.services;
     this.#mail = others.mail;
     this.#database = others.database;
-    this.#watch = setInterval(() => void this.#look().catch(() => undefined), 15);
+    this.#watch = setInterval(() => void this.#poll().catch(() => undefined), 15);
   }
 
   static async start(): Promise<NotifyStage> {
@@ -119,7 +119,7 @@ export class NotifyStage {
     ]);
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     this.#expected.note(await this.group.status(), group);
   }
 

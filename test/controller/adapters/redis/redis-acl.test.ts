@@ -198,7 +198,7 @@ describe('the ACL user of docs/redis-acl.md', () => {
     assert.deepEqual(view.state === 'answers' && view.deniedCommands, lacking);
   });
 
-  for (const [how, more, looks] of [
+  for (const [how, more, probes] of [
     ['may list the users', ['+acl|list'], 32],
     ['may not list the users', [], 601],
   ] as const)
@@ -213,7 +213,7 @@ describe('the ACL user of docs/redis-acl.md', () => {
       };
       assert.equal(await denied(), undefined);
       await trial.pair.replica.call('ACL', 'SETUSER', 'understudy', '-replicaof');
-      for (let look = 1; look < looks; look += 1) await denied();
+      for (let round = 1; round < probes; round += 1) await denied();
       assert.deepEqual(await denied(), ['replicaof']);
     });
 

@@ -175,10 +175,10 @@ test('a probe for which this process had no time is sent late, and answered', as
   const one = node(t, server.address, { connectTimeoutMs: 10, commandTimeoutMs: 500 });
   await until('a look is quick enough', async () => (await one.observe()).state === 'answers');
   const overMs = 520 + (one.allowanceMs() / commandTrips) * connectTrips;
-  const look = one.observe();
+  const probe = one.observe();
   // Busy with other groups until the time for this probe is over.
   for (const begun = performance.now(); performance.now() - begun < overMs; );
-  assert.equal((await look).state, 'answers');
+  assert.equal((await probe).state, 'answers');
 });
 
 test('what does not speak the Redis protocol, or closes at once, cannot be used', async (t) => {

@@ -156,7 +156,7 @@ describe('TLS to Redis', () => {
 
   it('trusts the authorities of the system when none is given', async () => {
     const { host, password } = primary.server;
-    const look = `
+    const probe = `
       import { RedisNode } from ${JSON.stringify(import.meta.resolve('../../../../controller/adapters/redis/redis-node.ts'))};
       import { Secret } from ${JSON.stringify(import.meta.resolve('../../../../controller/ports/secret.ts'))};
       const node = new RedisNode({ host: '${host}', port: ${primary.tlsPort}, password: new Secret(process.env.PASSWORD),
@@ -164,7 +164,7 @@ describe('TLS to Redis', () => {
       console.log((await node.observe()).state);
       node.close();`;
     const env = { ...process.env, PASSWORD: password, SSL_CERT_FILE: authority.certificateFile };
-    const child = spawn(process.execPath, ['--input-type=module', '--eval', look], { env, stdio: 'pipe' });
+    const child = spawn(process.execPath, ['--input-type=module', '--eval', probe], { env, stdio: 'pipe' });
     let said = '';
     child.stdout.on('data', (data) => {
       said += String(data);

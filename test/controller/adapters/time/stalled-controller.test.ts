@@ -93,7 +93,7 @@ test('a host is not unreachable because the controller stalled in its first prob
   const server = await startServer(t, {
     answer: forcedNode({ uptime: 1000, epoch: 3, lease: 'absent - -' }),
   });
-  const host = hostAt(t, server.login(), { lookMs: 2_000 });
+  const host = hostAt(t, server.login(), { probeMs: 2_000 });
   assert.equal((await starved(2_100, () => host.observe(), 1)).state, 'answers');
 });
 

@@ -20,7 +20,7 @@ const onBackups = ({ deployment, folder }: SyncedGroup, line: string) =>
   jsonOf([...line.split(' '), '--to', join(folder, 'backups'), ...deployment.options]);
 const statusOf = async ({ access }: SyncedGroup) => (await access.record()).status;
 const botsOn = async ({ bots }: SyncedGroup, ...on: string[]) =>
-  assert.deepEqual(await bots.look(), { on, everTwo: false });
+  assert.deepEqual(await bots.probe(), { on, everTwo: false });
 const ready = (group: SyncedGroup) =>
   group.until(
     (status) => status.transition === undefined && isTrue(status, 'Ready') && isTrue(status, 'FailoverReady'),

@@ -12,13 +12,13 @@ import { followGroup } from '../../../../controller/commands/cli/sync/sync-comma
 import { closeNodes, connectNodes } from '../../../../controller/commands/operations/connect-nodes.ts';
 import { examineGroup } from '../../../../controller/commands/operations/doctor/examine-group.ts';
 import { untilTrue } from '../../../../controller/commands/operations/follow-status.ts';
-import { Looker } from '../../../../controller/commands/operations/look.ts';
+import { Prober } from '../../../../controller/commands/operations/probe.ts';
 import type { GroupAccess } from '../../../../controller/ports/group-access.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import { clusterAdvice } from '../../../../controller/serve/render/controller-advice.ts';
 import { until } from '../../../support/redis/until.ts';
 import { GroupStage } from './group-stage.ts';
-import { verdictOf } from './look-fixture.ts';
+import { verdictOf } from './view-fixture.ts';
 
 let stage: GroupStage;
 
@@ -46,17 +46,17 @@ const idleFor = <T>(idleSeconds: number, work: (access: GroupAccess, nodes: Grou
     return work(access, aged).finally(() => closeNodes(nodes));
   });
 
-const lookAfter = (idleSeconds: number) =>
-  idleFor(idleSeconds, (access, nodes) => new Looker(access, nodes).patientLook());
+const viewAfter = (idleSeconds: number) =>
+  idleFor(idleSeconds, (access, nodes) => new Prober(access, nodes).probeWithRetry());
 
 test('status fails while the controller holds its lock but has stopped probing', async () => {
-  const look = await lookAfter(48);
-  assert.deepEqual([look.controllerRunning, verdictOf(look).ready], [false, false]);
-  assert.match(verdictOf(look).headline, /^The controller is stuck.*48 s.*systemctl restart understudy/);
+  const view = await viewAfter(48);
+  assert.deepEqual([view.controllerRunning, verdictOf(view).ready], [false, false]);
+  assert.match(verdictOf(view).headline, /^The controller is stuck.*48 s.*systemctl restart understudy/);
 });
 
 test('a controller that is a few seconds late is not called stuck', async () => {
-  assert.equal((await lookAfter(8)).controllerRunning, true);
+  assert.equal((await viewAfter(8)).controllerRunning, true);
 });
 
 test('doctor advises a restart of a stuck controller', async () => {
@@ -116,7 +116,7 @@ test('no command trusts a stopped controller or waits for it, even while no Redi
         { code: 'ControllerStuck' },
       );
     });
-    const { headline } = verdictOf(await new Looker(access, []).look());
+    const { headline } = verdictOf(await new Prober(access, []).probe());
     assert.match(headline, /^The controller is stuck.*systemctl restart understudy/);
     await Promise.all([wait, sync]);
   });

@@ -60,7 +60,7 @@ test('a renewed file is taken, and a broken one reported', async () => {
   await writeFile(file, one.certificate + one.key);
   const warned = Promise.withResolvers<string>();
   const renewed = Promise.withResolvers<string>();
-  const { watch } = await certificateIn(file, { option, warn: warned.resolve, lookMs: 10 });
+  const { watch } = await certificateIn(file, { option, warn: warned.resolve, pollMs: 10 });
   watch(renewed.resolve);
   // Polling a file keeps no process alive.
   const alive = setInterval(() => undefined, 1_000);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { adviceIfStuck } from '../../../../controller/commands/access/frozen-controller.ts';
-import { addressesOf } from '../../../../controller/commands/operations/look.ts';
+import { addressesOf } from '../../../../controller/commands/operations/probe.ts';
 import {
   clusterAdvice,
   databaseAdvice,

@@ -4,7 +4,7 @@ import { LocalHost } from '../../../../controller/adapters/hosts/local/local-hos
 import { withGroup } from '../../../../controller/commands/access/open-group.ts';
 import { recordReport } from '../../../../controller/commands/cli/status/status-command.ts';
 import { checkMove } from '../../../../controller/commands/cli/switchover/move-primary.ts';
-import { Looker, reliableLook } from '../../../../controller/commands/operations/look.ts';
+import { Prober, reliableProbe } from '../../../../controller/commands/operations/probe.ts';
 import { plainPaint } from '../../../../controller/serve/render/paint.ts';
 import { leakClients } from '../../../support/redis/leaked-clients.ts';
 import { GroupStage } from './group-stage.ts';
@@ -20,7 +20,7 @@ after(() => stage.stop());
 /** Only this process loses the hosts, and it does not wait for them. */
 function hideHosts(t: TestContext): void {
   t.mock.method(LocalHost.prototype, 'observe', async () => ({ state: 'silent' }));
-  t.mock.method(Looker.prototype, 'lookBeforeChange', Looker.prototype.patientLook);
+  t.mock.method(Prober.prototype, 'probeBeforeChange', Prober.prototype.probeWithRetry);
 }
 
 test('a switchover is not refused because of a host that only the command cannot reach', async (t) => {
@@ -33,7 +33,7 @@ test("status answers with the controller's record then", async (t) => {
   hideHosts(t);
   const choice = { file: stage.file };
   const report = await withGroup(choice, (access) =>
-    reliableLook(access).then(
+    reliableProbe(access).then(
       () => assert.fail('the probe was trusted'),
       (error: unknown) => recordReport(choice, access, error, { columns: 80, paint: plainPaint }),
     ),

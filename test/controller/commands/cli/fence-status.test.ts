@@ -9,57 +9,57 @@ import { validateCommand } from '../../../../controller/commands/cli/validate/va
 import { LagHistory } from '../../../../controller/serve/page/lag-history.ts';
 import { pageView } from '../../../../controller/serve/page/page-view.ts';
 import { accountOf } from '../../../../controller/serve/render/conditions.ts';
-import type { Look } from '../../../../controller/serve/render/look.ts';
+import type { GroupView } from '../../../../controller/serve/render/group-view.ts';
 import { plainPaint } from '../../../../controller/serve/render/paint.ts';
 import { recordText, statusText } from '../../../../controller/serve/render/status-text.ts';
 import type { NodeSpec } from '../../../../crd/failover-group.ts';
-import { agentFence, fencedLook, fencedNodes, sshFence } from './fenced-look.ts';
-import { ago, lookAt, now, verdictOf } from './look-fixture.ts';
+import { agentFence, fencedNodes, fencedView, sshFence } from './fenced-view.ts';
+import { ago, groupView, now, verdictOf } from './view-fixture.ts';
 
 const page = { columns: 200, paint: plainPaint };
-const textOf = (look: Look): string => statusText(look, page);
+const textOf = (view: GroupView): string => statusText(view, page);
 const drilled = { drillTime: ago(3_600) };
 const failing = { state: 'Failing', message: 'the key was refused' } as const;
 
 test('status names the next command for each fence that has passed no drill', () => {
-  const text = textOf(fencedLook());
+  const text = textOf(fencedView());
   assert.match(text, /ct100: works; no power-off drill passed.* run: understudy drill power-off\n/);
   assert.match(text, /ct101: works; no power-off drill passed.* run: understudy switchover ct101\n/);
 });
 
 test('a drill counts until the fence points elsewhere', () => {
-  const look = fencedLook({ ct100: drilled, ct101: drilled });
-  assert.equal(textOf(look).match(/works; passed a power-off drill on 2026-11-22/g)?.length, 2);
+  const view = fencedView({ ct100: drilled, ct101: drilled });
+  assert.equal(textOf(view).match(/works; passed a power-off drill on 2026-11-22/g)?.length, 2);
   const nodes = fencedNodes((id) => agentFence(id.replace('101', '102')));
-  const edited = textOf(lookAt({ spec: { nodes }, status: look.recorded }));
+  const edited = textOf(groupView({ spec: { nodes }, status: view.recorded }));
   assert.match(edited, /ct100: works; passed.*\n +ct101: not checked yet; no power-off drill passed\n/);
 });
 
 test('a fence that cannot power its node on is not offered a drill', () => {
-  const text = textOf(fencedLook({}, { spec: { nodes: fencedNodes(sshFence) } }));
+  const text = textOf(fencedView({}, { spec: { nodes: fencedNodes(sshFence) } }));
   assert.match(text, /ct100: works; .*add powerOn/);
   assert.doesNotMatch(text, /understudy drill/);
 });
 
 test('without a controller, status does not say that a fence works', () => {
-  const text = textOf(fencedLook({}, { controllerRunning: false }));
+  const text = textOf(fencedView({}, { controllerRunning: false }));
   assert.match(text, /ct100: worked when it was last checked; no power-off drill passed\n/);
 });
 
 test('status promises no time by a fence that fails, and gives its error once', () => {
-  assert.match(textOf(fencedLook()), /plus the time of its fence/);
-  const text = textOf(fencedLook({ ct100: failing }));
+  assert.match(textOf(fencedView()), /plus the time of its fence/);
+  const text = textOf(fencedView({ ct100: failing }));
   assert.doesNotMatch(text, /plus the time of its fence|Healthy/);
   assert.match(text, /ct100: fails;/);
   assert.equal(text.match(/the key was refused/g)?.length, 1);
 });
 
 test('rehearse warns of a fence that fails', () => {
-  const outcomeOf = (look: Look) =>
-    rehearsalOutcome(look.document, accountOf(look), { results: [], model: undefined });
-  assert.doesNotMatch(outcomeOf(fencedLook()).text, /fence/);
+  const outcomeOf = (view: GroupView) =>
+    rehearsalOutcome(view.document, accountOf(view), { results: [], model: undefined });
+  assert.doesNotMatch(outcomeOf(fencedView()).text, /fence/);
   assert.match(
-    outcomeOf(fencedLook({ ct100: failing })).text,
+    outcomeOf(fencedView({ ct100: failing })).text,
     /Warning: The fence of ct100 .*key was refused/,
   );
 });
@@ -67,22 +67,22 @@ test('rehearse warns of a fence that fails', () => {
 test('a node that may still be powered off is not called healthy, even if that is acknowledged', () => {
   const order = { time: ago(20), up: ['ct100'], until: ago(-280) };
   for (const acknowledge of [[], [{ reason: 'PowerOffPending' }]]) {
-    const look = fencedLook({ ct101: { order } }, { spec: { acknowledge } });
-    assert.doesNotMatch(verdictOf(look).headline, /Healthy/);
-    assert.match(textOf(look), /\nct101 +replica .* power-off pending\n/);
+    const view = fencedView({ ct101: { order } }, { spec: { acknowledge } });
+    assert.doesNotMatch(verdictOf(view).headline, /Healthy/);
+    assert.match(textOf(view), /\nct101 +replica .* power-off pending\n/);
   }
-  assert.match(verdictOf(fencedLook()).headline, /^Healthy/);
+  assert.match(verdictOf(fencedView()).headline, /^Healthy/);
 });
 
 test('the web UI and the record alone show the fences too, and a group without any has no such section', () => {
-  const look = fencedLook({ ct100: drilled });
-  const fences = pageView(look, 'quantshift', new LagHistory()).sections.find(
+  const view = fencedView({ ct100: drilled });
+  const fences = pageView(view, 'quantshift', new LagHistory()).sections.find(
     ({ title }) => title === 'Fences',
   );
   assert.deepEqual(fences?.lines[1]?.at(-1), { text: 'understudy switchover ct101', isCommand: true });
-  const record = { ...look.document, controllerRunning: true, status: look.recorded };
+  const record = { ...view.document, controllerRunning: true, status: view.recorded };
   assert.match(recordText(record, now, page), /Fences\n +ct100: works; passed/);
-  assert.doesNotMatch(textOf(lookAt()), /Fences/);
+  assert.doesNotMatch(textOf(groupView()), /Fences/);
 });
 
 test('validate accepts a fence that was copied to both nodes, with a warning', async (t) => {
@@ -90,7 +90,7 @@ test('validate accepts a fence that was copied to both nodes, with a warning', a
   t.after(() => rm(folder, { recursive: true }));
   const file = join(folder, 'group.yaml');
   const validated = async (nodes: NodeSpec[]): Promise<string> => {
-    await writeFile(file, JSON.stringify(lookAt({ spec: { nodes } }).document.group));
+    await writeFile(file, JSON.stringify(groupView({ spec: { nodes } }).document.group));
     let text = '';
     const print = (more: string): void => {
       text += more;

@@ -9,7 +9,7 @@ import { holdAnnotation } from '../../../../crd/annotations.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { jsonOf } from '../access/synced-group.ts';
 import { GroupStage } from './group-stage.ts';
-import { lookAt } from './look-fixture.ts';
+import { groupView } from './view-fixture.ts';
 
 test('preview compares a changed file with the running group', async (t) => {
   const stage = await GroupStage.start({ unit: true });
@@ -96,7 +96,7 @@ test('preview compares a changed file with the running group', async (t) => {
 });
 
 test('in a cluster, an omitted hold or pause stays unless a manifest has set it', () => {
-  const { group } = lookAt().document;
+  const { group } = groupView().document;
   const annotations = { [holdAnnotation]: 'equity.service' };
   const fieldsV1 = {
     'f:spec': { 'f:paused': {} },

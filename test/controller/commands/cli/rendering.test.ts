@@ -6,21 +6,21 @@ import { planText } from '../../../../controller/serve/render/plan-text.ts';
 import { statusText } from '../../../../controller/serve/render/status-text.ts';
 import type { PrimaryView } from '../../../../reconcilers/facts/observation.ts';
 import { assertGolden } from './golden.ts';
-import { looks } from './looks.ts';
+import { views } from './views.ts';
 
 const page = { columns: 80, paint: plainPaint };
 
-for (const [name, look] of Object.entries(looks)) {
+for (const [name, view] of Object.entries(views)) {
   test(`status of ${name} reads as in its golden file`, () => {
-    assertGolden(`status-${name}`, statusText(look, page));
+    assertGolden(`status-${name}`, statusText(view, page));
   });
 
   test(`plan of ${name} reads as in its golden file`, () => {
-    assertGolden(`plan-${name}`, planText(look, page));
+    assertGolden(`plan-${name}`, planText(view, page));
   });
 
   test(`${name} fits a terminal of 80 columns and leaves no colour in it`, () => {
-    for (const line of [statusText(look, page), planText(look, page)].join('\n').split('\n')) {
+    for (const line of [statusText(view, page), planText(view, page)].join('\n').split('\n')) {
       assert.ok(line.length <= 80, line);
       assert.ok(!line.includes('\u001b'), line);
     }
@@ -28,15 +28,15 @@ for (const [name, look] of Object.entries(looks)) {
 }
 
 test('only a group that is well and has one controller is ready', () => {
-  const ready = Object.keys(looks).filter((name) => {
-    const look = looks[name];
-    return look !== undefined && isReady(accountOf(look));
+  const ready = Object.keys(views).filter((name) => {
+    const view = views[name];
+    return view !== undefined && isReady(accountOf(view));
   });
   assert.deepEqual(ready, ['healthy', 'paused', 'failed-over', 'put-back']);
 });
 
 test('plan says what a power cut of all nodes would cost where no append-only file is kept', () => {
-  const { healthy } = looks;
+  const { healthy } = views;
   assert.ok(healthy !== undefined);
   const nodes = healthy.situation.observation.nodes.map((node) => {
     const { aofBytes: _kept, ...redis } = node.redis as PrimaryView;
@@ -50,7 +50,7 @@ test('plan says what a power cut of all nodes would cost where no append-only fi
 });
 
 test('status says until when the former password is taken, and how to end that', () => {
-  const { healthy } = looks;
+  const { healthy } = views;
   assert.ok(healthy !== undefined);
   const passwordRotation = { startTime: '2026-01-01T00:00:00Z', formerUntil: '2026-01-02T03:04:05Z' };
   const text = statusText({ ...healthy, recorded: { ...healthy.recorded, passwordRotation } }, page);
@@ -61,17 +61,17 @@ test('status says until when the former password is taken, and how to end that',
 });
 
 test('status advises a failback once, whether or not the headline is about it', () => {
-  for (const look of [looks['failed-over'], looks['split-brain']]) {
-    assert.ok(look !== undefined);
-    assert.equal(statusText(look, page).match(/understudy failback/g)?.length, 1);
+  for (const view of [views['failed-over'], views['split-brain']]) {
+    assert.ok(view !== undefined);
+    assert.equal(statusText(view, page).match(/understudy failback/g)?.length, 1);
   }
 });
 
 test('status shows a preserved snapshot in one place, with or without a finding', () => {
-  const look = looks['failed-over'];
-  assert.ok(look !== undefined);
+  const view = views['failed-over'];
+  assert.ok(view !== undefined);
   const places = (text: string) => text.match(/DataPreserved|Preserved snapshots|is kept at/g);
-  assert.deepEqual(places(statusText(look, page)), ['DataPreserved']);
-  const recorded = { ...look.decision.status, findings: [] };
-  assert.deepEqual(places(statusText({ ...look, recorded }, page)), ['Preserved snapshots']);
+  assert.deepEqual(places(statusText(view, page)), ['DataPreserved']);
+  const recorded = { ...view.decision.status, findings: [] };
+  assert.deepEqual(places(statusText({ ...view, recorded }, page)), ['Preserved snapshots']);
 });

@@ -8,15 +8,15 @@ import {
   withFenceDrills,
 } from '../../../../controller/commands/cli/setup/fence-drills.ts';
 import type { Terminal } from '../../../../controller/commands/cli/terminal.ts';
-import { fencedLook, fencedNodes, sshFence } from './fenced-look.ts';
-import { ago, lookAt } from './look-fixture.ts';
+import { fencedNodes, fencedView, sshFence } from './fenced-view.ts';
+import { ago, groupView } from './view-fixture.ts';
 
 const [drill, there, back] = ['drill power-off', 'switchover ct101', 'switchover ct100'];
 const drilled = { drillTime: ago(60) };
 
 /** A setup whose operator agrees to everything, and whose commands fail from the `failsAt`th on. */
 async function offered(change: Partial<FenceOffer>, failsAt = Number.POSITIVE_INFINITY) {
-  const { situation, recorded } = fencedLook();
+  const { situation, recorded } = fencedView();
   const ran: string[] = [];
   const outcome = await withFenceDrills(done('Protected.'), {
     spec: situation.spec,
@@ -30,13 +30,13 @@ async function offered(change: Partial<FenceOffer>, failsAt = Number.POSITIVE_IN
 }
 
 test('setup drills each fence that has passed none, and leaves the primary where it was', async () => {
-  const stepsWith = async (records: Parameters<typeof fencedLook>[0]) =>
-    (await offered({ status: fencedLook(records).recorded })).ran;
+  const stepsWith = async (records: Parameters<typeof fencedView>[0]) =>
+    (await offered({ status: fencedView(records).recorded })).ran;
   assert.deepEqual(await stepsWith({}), [drill, there, drill, back]);
   assert.deepEqual(await stepsWith({ ct100: drilled }), [there, drill, back]);
   assert.deepEqual(await stepsWith({ ct101: drilled }), [drill]);
   assert.deepEqual(await stepsWith({ ct100: drilled, ct101: drilled }), []);
-  assert.equal((await offered({ spec: lookAt().situation.spec })).text, 'Protected.');
+  assert.equal((await offered({ spec: groupView().situation.spec })).text, 'Protected.');
 });
 
 test('with --yes or without a terminal, setup prints the commands and runs none', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import { withGroup } from '../../../../controller/commands/access/open-group.ts';
-import { Looker, lookBeforeChange, lookOnce } from '../../../../controller/commands/operations/look.ts';
+import { Prober, probeBeforeChange, probeOnce } from '../../../../controller/commands/operations/probe.ts';
 import { GroupStage } from './group-stage.ts';
 
 let stage: GroupStage;
@@ -17,19 +17,23 @@ after(() => stage.stop());
 /** The replica's state as `probe` reports it, when the replica is frozen for the first `timeouts` probes. */
 async function replicaState(
   t: TestContext,
-  probe: typeof lookOnce,
+  probe: typeof probeOnce,
   timeouts: number,
 ): Promise<string | undefined> {
   const { pid } = stage.pair.replica;
   assert.ok(pid);
-  const { look } = Looker.prototype;
+  const { probe: original } = Prober.prototype;
   let probes = 0;
   t.after(() => process.kill(pid, 'SIGCONT'));
-  t.mock.method(Looker.prototype, 'look', async function (this: Looker, ...options: Parameters<typeof look>) {
-    probes += 1;
-    process.kill(pid, probes <= timeouts ? 'SIGSTOP' : 'SIGCONT');
-    return look.apply(this, options);
-  });
+  t.mock.method(
+    Prober.prototype,
+    'probe',
+    async function (this: Prober, ...options: Parameters<typeof original>) {
+      probes += 1;
+      process.kill(pid, probes <= timeouts ? 'SIGSTOP' : 'SIGCONT');
+      return original.apply(this, options);
+    },
+  );
   const { situation } = await withGroup({ file: stage.file }, (access) =>
     probe({ ...access, isControllerRunning: async () => true }),
   );
@@ -37,13 +41,13 @@ async function replicaState(
 }
 
 test('a switchover or failback keeps probing a Redis that the controller reaches', async (t) => {
-  assert.equal(await replicaState(t, lookBeforeChange, 2), 'answers');
+  assert.equal(await replicaState(t, probeBeforeChange, 2), 'answers');
 });
 
 test('status probes again while the controller reports a healthy group', async (t) => {
-  assert.equal(await replicaState(t, lookOnce, 2), 'answers');
+  assert.equal(await replicaState(t, probeOnce, 2), 'answers');
 });
 
 test('status reports a Redis that keeps timing out', async (t) => {
-  assert.equal(await replicaState(t, lookOnce, Number.POSITIVE_INFINITY), 'silent');
+  assert.equal(await replicaState(t, probeOnce, Number.POSITIVE_INFINITY), 'silent');
 });

@@ -3,16 +3,16 @@ import { test } from 'node:test';
 import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../reconcilers/report/unconnected.ts';
-import { lookAt, now, verdictOf } from './look-fixture.ts';
+import { groupView, now, verdictOf } from './view-fixture.ts';
 
 for (const reason of [Reason.Unconnected, Reason.ShardHandover, Reason.NoShard])
   test(`healthy nodes do not make a group ready while the controller records ${reason}`, () => {
-    const healthy = lookAt().decision.status;
-    assert.equal(verdictOf(lookAt({ status: healthy })).ready, true);
+    const healthy = groupView().decision.status;
+    assert.equal(verdictOf(groupView({ status: healthy })).ready, true);
     const status = unconnectedStatus(
       healthy,
       { reason, message: 'It cannot work.' },
       { generation: 3, now, wall: agreedWall },
     );
-    assert.deepEqual(verdictOf(lookAt({ status })), { headline: 'It cannot work.', ready: false });
+    assert.deepEqual(verdictOf(groupView({ status })), { headline: 'It cannot work.', ready: false });
   });

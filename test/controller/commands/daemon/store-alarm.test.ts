@@ -4,7 +4,7 @@ import { FileSecrets } from '../../../../controller/adapters/secrets/file-secret
 import { monotonicClock } from '../../../../controller/adapters/time/monotonic-clock.ts';
 import { StoreAlarm } from '../../../../controller/commands/daemon/store-alarm.ts';
 import type { HostView, LeaseView, UnitState } from '../../../../reconcilers/facts/observation.ts';
-import { lookAt, machine, primary, settledStatus } from '../cli/look-fixture.ts';
+import { groupView, machine, primary, settledStatus } from '../cli/view-fixture.ts';
 import { webhook } from './webhook.ts';
 
 /** The primary's host, whose watchdog has stopped the programs at some time. */
@@ -14,7 +14,7 @@ const host = (units: UnitState, state: LeaseView['state']): HostView =>
 test('without a store, the sinks hear that the programs have stopped, and that they run again', async (context) => {
   const sink = await webhook(context);
   const notify = [{ afterSeconds: 0, webhook: { urlFrom: { env: 'URL' } } }];
-  const { group } = lookAt({ spec: { notify } }).document;
+  const { group } = groupView({ spec: { notify } }).document;
   let problem: string | undefined = 'The database is down.';
   const alarm = new StoreAlarm({
     store: { keys: () => ['g'], get: (key) => ({ key, group, status: settledStatus, version: '1' }) },
@@ -24,7 +24,7 @@ test('without a store, the sinks hear that the programs have stopped, and that t
   });
   context.after(() => alarm.stop());
   const probe = (view: HostView): void => {
-    alarm.noteProbe('g', lookAt({ nodes: [{ name: 'ct100', redis: primary, host: view }] }).situation);
+    alarm.noteProbe('g', groupView({ nodes: [{ name: 'ct100', redis: primary, host: view }] }).situation);
     alarm.check();
   };
   alarm.check();
@@ -50,7 +50,7 @@ test('a store that stays away is reminded of daily, to people who want it, at th
     { afterSeconds: 0, webhook: { urlFrom: { env: 'HOOK' } } },
     { afterSeconds: 0, remind: false, slack: { urlFrom: { env: 'SILENT' } } },
   ];
-  const { group } = lookAt({ spec: { notify } }).document;
+  const { group } = groupView({ spec: { notify } }).document;
   let now = 0;
   let problem: string | undefined = 'The database is down.';
   const alarm = new StoreAlarm({

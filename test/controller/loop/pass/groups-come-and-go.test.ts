@@ -26,23 +26,23 @@ function controllerOf(store: GroupsStore, connect: ConnectGroup, now: () => numb
 
 test('a group that is created and deleted a second time waits the full time again for an unreachable node', async () => {
   const store = new GroupsStore();
-  const looks: string[] = [];
+  const probes: string[] = [];
   let now = 0;
   const { controller, events } = controllerOf(
     store,
-    async () => ['a', 'b'].map((name) => awayNode(name, looks)),
+    async () => ['a', 'b'].map((name) => awayNode(name, probes)),
     () => now,
   );
   store.put('prod/bots', { retiring: true });
   await controller.start();
-  await until('two looks at both hosts', async () => looks.length >= 4);
+  await until('two looks at both hosts', async () => probes.length >= 4);
   // Somebody took its finalizer away by hand.
   store.take('prod/bots');
   await until('it is gone', async () => events.some(({ kind }) => kind === 'gone'));
   now += 3_600_000;
-  looks.length = 0;
+  probes.length = 0;
   store.put('prod/bots', { retiring: true });
-  await until('looks at both hosts', async () => looks.length >= 8 || store.letGoOf.length > 0);
+  await until('looks at both hosts', async () => probes.length >= 8 || store.letGoOf.length > 0);
   await controller.stop();
   assert.deepEqual(store.letGoOf, []);
 });
@@ -152,14 +152,14 @@ test('the primary of a deleted group takes writes without a replica: nobody is p
   assert.deepEqual(orders, ['a claim', 'a {"min-replicas-to-write":"0"}', 'a rewrite']);
 });
 
-/** A node whose Redis is unreachable; its host says that one unit is there, in the state that `look` has then. */
-function nodeWithUnit(name: string, look: { state: string }, told: string[]): GroupNode {
+/** A node whose Redis is unreachable; its host says that one unit is there, in the state that `unitState` has then. */
+function nodeWithUnit(name: string, unitState: { state: string }, told: string[]): GroupNode {
   const ignored = () => undefined;
   const redis = { observe: async () => ({ state: 'silent' }), onLost: ignored, close: ignored };
   const host = {
     observe: async (terms?: { seconds: number }) => {
       if (terms !== undefined) told.push(`${name} ${terms.seconds}`);
-      const units = [{ name: 'bot-a.service', ...look }];
+      const units = [{ name: 'bot-a.service', ...unitState }];
       return { state: 'answers', bootId: '1', units, epoch: 0, lease: { state: 'armed' } };
     },
     beginStop: async () => {
@@ -180,16 +180,16 @@ for (const [seen, outcome, expected] of [
   test(`the watch of a node that is taken out of its group is ${outcome} when a unit is ${Object.values(seen).join(' and ')} there`, async () => {
     const store = new GroupsStore();
     const told: string[] = [];
-    const look = { state: 'stopped' };
+    const unitState = { state: 'stopped' };
     const { controller } = controllerOf(store, async ({ spec }) =>
-      spec.nodes.map(({ name }) => nodeWithUnit(name, look, name === 'c' ? told : [])),
+      spec.nodes.map(({ name }) => nodeWithUnit(name, unitState, name === 'c' ? told : [])),
     );
     store.put('prod/bots', { nodes: ['a', 'b', 'c'] });
     await controller.start();
     try {
       await until('the watch of c was told of its lease', async () => told.includes('c 10'));
       told.length = 0;
-      Object.assign(look, seen);
+      Object.assign(unitState, seen);
       store.put('prod/bots', { nodes: ['a', 'b'] });
       await until('c is let go of', async () => told.includes('c closed'));
     } finally {

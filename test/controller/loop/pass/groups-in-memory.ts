@@ -67,9 +67,9 @@ export class GroupsStore implements StorePort {
 }
 
 /** An unreachable node. Every probe of its host is counted. */
-export function awayNode(name: string, looks: string[]): GroupNode {
+export function awayNode(name: string, probes: string[]): GroupNode {
   const away = async () => {
-    looks.push(name);
+    probes.push(name);
     return { state: 'silent', detail: 'away', port: 'unknown' };
   };
   const ignored = () => undefined;

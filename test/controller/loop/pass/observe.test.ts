@@ -43,29 +43,29 @@ test('at most one question to a witness is under way, and its late answer serves
   const { node, asked, answer } = slowNode('a');
   const patient = { now: () => 0, sleep: () => new Promise<void>(() => undefined) };
   const observer = new Observer(patient);
-  const looks = [observer.observe([node]), observer.observe([node])];
+  const probes = [observer.observe([node]), observer.observe([node])];
   answer({ state: 'loading' });
-  const seen = await Promise.all(looks);
+  const seen = await Promise.all(probes);
   assert.equal(asked(), 1);
   assert.deepEqual(
-    seen.map((look) => look.nodes[0]?.redis.state),
+    seen.map((probe) => probe.nodes[0]?.redis.state),
     ['loading', 'loading'],
   );
 });
 
 test('a node without a way to its machine has no host, and is not called silent for it', async () => {
   const { node, answer } = slowNode('a');
-  const look = new Observer(atOnce).observe([node]);
+  const probe = new Observer(atOnce).observe([node]);
   answer({ state: 'refused' });
-  assert.deepEqual((await look).nodes[0]?.host, { state: 'none' });
+  assert.deepEqual((await probe).nodes[0]?.host, { state: 'none' });
 });
 
 test('two addresses that lead to one server are one node: it would be made a replica of itself', async () => {
   const view: RedisView = { ...serverView, role: 'primary', replicationId: 'id-1', offset: 5, replicas: [] };
   const nodes = ['a', 'b', 'c'].map(slowNode);
-  const look = new Observer(atOnce).observe(nodes.map(({ node }) => node));
+  const probe = new Observer(atOnce).observe(nodes.map(({ node }) => node));
   for (const [at, { answer }] of nodes.entries()) answer({ ...view, runId: at === 2 ? 'other run' : 'run' });
-  const [a, b, c] = (await look).nodes.map(({ redis }) => redis);
+  const [a, b, c] = (await probe).nodes.map(({ redis }) => redis);
   assert.deepEqual([a?.state, c?.state], ['answers', 'answers']);
   assert.deepEqual(b, { state: 'unusable', detail: 'it is the same server as a', sameServerAs: 'a' });
   assert.match(redisTrouble(b ?? view), /the address of a's Redis.*fix its redis\.host/);
@@ -81,7 +81,7 @@ test('every fifth look asks all nodes for everything at once, since their settin
     return { name, endpoint: { host: name, port: 1 }, redis: { observe } as unknown as RedisNodePort };
   });
   const observer = new Observer(atOnce);
-  for (let look = 0; look < 7; look += 1) await observer.observe(nodes);
+  for (let probe = 0; probe < 7; probe += 1) await observer.observe(nodes);
   const inTurn = [false, true, true, true, true, false, true];
   assert.deepEqual(asked, [inTurn, inTurn]);
 });
@@ -94,10 +94,10 @@ test('a silent node whose answer misses the short wait asks for another pass, an
     returns += 1;
   };
   for (const state of ['silent', 'silent', 'loading', 'loading'] as const) {
-    const look = observer.observe([node]);
+    const probe = observer.observe([node]);
     await turn();
     answer({ state });
-    await look;
+    await probe;
     await turn();
     assert.equal(returns, state === 'silent' ? 0 : 1);
   }
@@ -106,7 +106,7 @@ test('a silent node whose answer misses the short wait asks for another pass, an
 test('a look that timed out while the controller was absent is repeated, with its full time', async () => {
   const { node, asked, answer } = slowNode('a');
   const absences: { from: number; to: number }[] = [];
-  const look = new Observer({
+  const probe = new Observer({
     ...atOnce,
     now: () => absences[0]?.to ?? 0,
     absences: () => [...absences],
@@ -115,7 +115,7 @@ test('a look that timed out while the controller was absent is repeated, with it
   answer({ state: 'silent' });
   await turn();
   answer({ state: 'loading' });
-  const seen = await look;
+  const seen = await probe;
   assert.deepEqual([asked(), seen.nodes[0]?.redis.state, seen.absences], [2, 'loading', absences]);
 });
 

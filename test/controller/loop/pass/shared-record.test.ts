@@ -6,7 +6,7 @@ import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
 import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../reconcilers/report/unconnected.ts';
-import { lookAt } from '../../commands/cli/look-fixture.ts';
+import { groupView } from '../../commands/cli/view-fixture.ts';
 import { awayNode, done, GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
 
@@ -40,7 +40,7 @@ async function writesWhileWaiting(stored: (written: Status) => Status): Promise<
 }
 
 test('a waiting controller leaves status to the owner once it sees that they share it', async () => {
-  const owners = lookAt().decision.status;
+  const owners = groupView().decision.status;
   let times = 0;
   const overwritten = (written: Status): Status => (++times < 20 ? owners : written);
   assert.deepEqual(await writesWhileWaiting(overwritten), ['OtherController']);

@@ -6,12 +6,12 @@ export function startBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: '/usr/bin/chromium', args: isRoot ? ['--no-sandbox'] : [] });
 }
 
-export interface Looks {
+export interface Appearance {
   readonly width: 390 | 1400;
   readonly colorScheme: 'light' | 'dark';
 }
 
-export const allLooks: readonly Looks[] = ([390, 1400] as const).flatMap((width) =>
+export const appearances: readonly Appearance[] = ([390, 1400] as const).flatMap((width) =>
   (['light', 'dark'] as const).map((colorScheme) => ({ width, colorScheme })),
 );
 
@@ -19,7 +19,7 @@ export const allLooks: readonly Looks[] = ([390, 1400] as const).flatMap((width)
 export async function openPage(
   browser: Browser,
   url: string,
-  { width, colorScheme }: Looks,
+  { width, colorScheme }: Appearance,
 ): Promise<{ page: Page; faults: string[] }> {
   const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme });
   const page = await context.newPage();

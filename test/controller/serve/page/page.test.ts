@@ -8,7 +8,7 @@ import type { Browser, Page } from 'playwright-core';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
 import { GroupStage, type StageOptions } from '../../commands/cli/group-stage.ts';
-import { allLooks, openPage, startBrowser } from './browser.ts';
+import { appearances, openPage, startBrowser } from './browser.ts';
 
 /** Where pictures of every state go, if somebody wants to look at them. */
 const album = process.env.UNDERSTUDY_PICTURES;
@@ -71,10 +71,10 @@ const headline = async (page: Page): Promise<string> => (await page.locator('#he
 
 /** Checks every size and colour scheme: the text is there, no script fails, nothing is cut off, and all is accessible. */
 async function assertShown(url: string, state: string, words: RegExp): Promise<void> {
-  for (const looks of allLooks) {
-    const { page, faults } = await openPage(browser(), url, looks);
+  for (const appearance of appearances) {
+    const { page, faults } = await openPage(browser(), url, appearance);
     await page.locator('.headline', { hasText: words }).waitFor();
-    assert.deepEqual(await barriers(page), [], `${state} ${JSON.stringify(looks)}`);
+    assert.deepEqual(await barriers(page), [], `${state} ${JSON.stringify(appearance)}`);
     assert.ok(
       await page.evaluate('document.documentElement.scrollWidth <= innerWidth'),
       `${state}: too wide`,
@@ -82,7 +82,7 @@ async function assertShown(url: string, state: string, words: RegExp): Promise<v
     if (album !== undefined) {
       mkdirSync(album, { recursive: true });
       await page.screenshot({
-        path: join(album, `${state}-${looks.width}-${looks.colorScheme}.png`),
+        path: join(album, `${state}-${appearance.width}-${appearance.colorScheme}.png`),
         fullPage: true,
       });
     }
@@ -188,7 +188,7 @@ test('somebody who knows the token switches over and pauses there, by keyboard a
 test('a mark that would reverse the text after it is shown escaped', async (t) => {
   const { stage, url } = await served(t);
   writeFileSync(stage.file, `${readFileSync(stage.file, 'utf8')}  "a\u202eb": 1\n`);
-  const { page } = await openPage(browser(), url, allLooks[0] ?? assert.fail());
+  const { page } = await openPage(browser(), url, appearances[0] ?? assert.fail());
   t.after(() => page.close());
   await page.getByText('a\\u202eb').first().waitFor();
   assert.doesNotMatch(await page.content(), /\u202e/);

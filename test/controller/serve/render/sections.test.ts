@@ -6,7 +6,7 @@ import { plainPaint } from '../../../../controller/serve/render/paint.ts';
 import { changeSections } from '../../../../controller/serve/render/sections.ts';
 import { statusText } from '../../../../controller/serve/render/status-text.ts';
 import type { Status, TransitionRecord } from '../../../../crd/status.ts';
-import { ago, lookAt, machine, now, primary, settledStatus } from '../../commands/cli/look-fixture.ts';
+import { ago, groupView, machine, now, primary, settledStatus } from '../../commands/cli/view-fixture.ts';
 
 const linesOf = (title: string, status: Status) =>
   changeSections(status, { now }).find((section) => section.title === title)?.lines ?? [];
@@ -89,7 +89,7 @@ test('the web UI has the newest event first, the last backup, and the steps of a
   }));
   const lastTransition = { ...change('Requested', 60), promoteSeconds: 1.1, unitsSeconds: 0.549, outage };
   const status = { ...settledStatus, events, lastTransition, backups: { lastGoodTime: ago(120) } };
-  const view = pageView(lookAt({ status }), 'group', new LagHistory());
+  const view = pageView(groupView({ status }), 'group', new LagHistory());
   assert.deepEqual(
     view.events.map(({ words }) => words[0]?.text),
     ['Event 2.', 'Event 1.'],
@@ -105,12 +105,12 @@ test('the web UI has the newest event first, the last backup, and the steps of a
 test('without a controller, a stop by the watchdog that is not on record comes before an earlier one', () => {
   const earlier = { ...change('StoppedByWatch', 3_600), to: 'ct100' };
   const host = { ...machine('stopped'), stoppedByWatchSeconds: 20 };
-  const look = lookAt({
+  const view = groupView({
     status: { ...settledStatus, history: [earlier] },
     nodes: [{ name: 'ct100', redis: primary, host }],
     controllerRunning: false,
   });
-  const text = statusText(look, { columns: 200, paint: plainPaint });
+  const text = statusText(view, { columns: 200, paint: plainPaint });
   assert.deepEqual(text.match(/(?<=ct100 stopped its programs at )\S+/g), [ago(20), ago(3_600)]);
 });
 

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import type { Log, LogFields } from '../../../../controller/adapters/log/log.ts';
 import { Masker } from '../../../../controller/ports/secret.ts';
 import { UnderstudyError } from '../../../../controller/ports/understudy-error.ts';
-import type { Look } from '../../../../controller/serve/render/look.ts';
+import type { GroupView } from '../../../../controller/serve/render/group-view.ts';
 import { EventLog } from '../../../../controller/serve/telemetry/event-log.ts';
-import { lookAt } from '../../commands/cli/look-fixture.ts';
-import { looks } from '../../commands/cli/looks.ts';
+import { groupView } from '../../commands/cli/view-fixture.ts';
+import { views } from '../../commands/cli/views.ts';
 
 interface Line {
   readonly level: string;
@@ -25,13 +25,13 @@ function kept(): { lines: Line[]; log: Log } {
   return { lines, log };
 }
 
-const decided = ({ decision, situation }: Look, pass: number) =>
+const decided = ({ decision, situation }: GroupView, pass: number) =>
   ({ kind: 'decided', key: 'g', pass, decision, situation }) as const;
 
 test('in steady state nothing is above debug', () => {
   const { lines, log } = kept();
   const events = new EventLog(log, 'p');
-  for (let pass = 1; pass <= 5; pass += 1) events.note(decided(lookAt(), pass));
+  for (let pass = 1; pass <= 5; pass += 1) events.note(decided(groupView(), pass));
   const told = lines.filter(({ level }) => level !== 'debug');
   assert.deepEqual(
     told.map(({ message, fields }) => [message, fields.reason, fields.reconcileId]),
@@ -42,10 +42,10 @@ test('in steady state nothing is above debug', () => {
 test('what stands in the way is told once, and once more when it is gone', () => {
   const { lines, log } = kept();
   const events = new EventLog(log, 'p');
-  const { blocked, healthy } = looks;
+  const { blocked, healthy } = views;
   assert.ok(blocked !== undefined && healthy !== undefined);
-  for (const [index, look] of [healthy, blocked, blocked, healthy].entries())
-    events.note(decided(look, index + 1));
+  for (const [index, observation] of [healthy, blocked, blocked, healthy].entries())
+    events.note(decided(observation, index + 1));
   const told = lines
     .filter(({ level }) => level !== 'debug')
     .map(({ level, message }) => `${level} ${message}`);

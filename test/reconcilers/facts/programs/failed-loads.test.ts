@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LagHistory } from '../../../../controller/serve/page/lag-history.ts';
 import { pageView } from '../../../../controller/serve/page/page-view.ts';
-import { lookAt } from '../../../controller/commands/cli/look-fixture.ts';
+import { groupView } from '../../../controller/commands/cli/view-fixture.ts';
 import type { SimUnit } from '../../../support/node/unit.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
 
@@ -27,8 +27,8 @@ function isShownAsRight(group: SimGroup): boolean | undefined {
   const decided = group.events.findLast((event) => event.kind === 'decided');
   assert.ok(decided);
   const { situation, decision } = decided;
-  const look = { ...lookAt({}), situation, decision, recorded: group.status, isOwnPass: true };
-  return pageView(look, 'sim', new LagHistory()).nodes[1]?.programs[0]?.isRight;
+  const view = { ...groupView({}), situation, decision, recorded: group.status, isOwnPass: true };
+  return pageView(view, 'sim', new LagHistory()).nodes[1]?.programs[0]?.isRight;
 }
 
 const exits: readonly (readonly [string, number, Partial<SimUnit>])[] = [

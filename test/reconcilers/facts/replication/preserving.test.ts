@@ -5,7 +5,7 @@ import type { HostView, RedisView } from '../../../../reconcilers/facts/observat
 import type { ClosedData, Preserving } from '../../../../reconcilers/facts/replication/preserving.ts';
 import {
   closedNow,
-  preservingAfterLook,
+  preservingAfterProbe,
   retryAt,
 } from '../../../../reconcilers/facts/replication/preserving.ts';
 import { machine, now, primaryView, replicaOf } from '../../group-of.ts';
@@ -49,7 +49,7 @@ const copying: Preserving = {
 };
 const copy = { path: '/copies/3', bytes: 9, epoch: 3, replicationId: 'id-1', offset: 5_000 };
 
-const looks: readonly (readonly [string, HostView, Preserving['step']])[] = [
+const probes: readonly (readonly [string, HostView, Preserving['step']])[] = [
   ['the host copies it', machine('stopped', { copying: { state: 'running' } }), 'copying'],
   ['the copy is on the disk', machine('stopped', { copies: [copy] }), 'copying'],
   ['the host is silent', { state: 'silent' }, 'copying'],
@@ -65,9 +65,9 @@ const looks: readonly (readonly [string, HostView, Preserving['step']])[] = [
   ],
 ];
 
-for (const [what, host, step] of looks)
+for (const [what, host, step] of probes)
   test(`a copy under way is ${step === 'failed' ? 'taken as failed' : 'waited for'} when ${what}`, () =>
-    assert.equal(preservingAfterLook(copying, { host }, now)?.step, step));
+    assert.equal(preservingAfterProbe(copying, { host }, now)?.step, step));
 
 test('a copy that fails is tried again after 1, 2, 4 s and so on, at most 5 minutes', () => {
   const waits = [1, 2, 3, 20].map((failures) => retryAt({ ...copying, at: now, failures }) - now);

@@ -4,7 +4,7 @@ import { reachOf } from '../../../../adapters/leadership/succession.ts';
 import type { GroupChoice } from '../../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import { withGroup } from '../../../access/open-group.ts';
-import { lookBeforeChange } from '../../../operations/look.ts';
+import { probeBeforeChange } from '../../../operations/probe.ts';
 import type { Change } from '../changes.ts';
 import { secretsFolder } from '../local-files.ts';
 import { secretFile } from '../service-group.ts';
@@ -89,7 +89,7 @@ function checkOwnSecrets(
   own: string,
 ): Promise<void> {
   return withGroup(choice, async (access) => {
-    const { situation, recorded, leader } = await lookBeforeChange(access);
+    const { situation, recorded, leader } = await probeBeforeChange(access);
     const password = (await secretFile(group.spec.redis.auth?.passwordFrom)) ?? '';
     const isFollower = leader !== undefined && leader !== own;
     if (recorded.passwordRotation !== undefined && copies.has(password) && isFollower)

@@ -102,7 +102,7 @@ test('looking and looking again writes nothing', async (context) => {
     return [names, await Promise.all(times)];
   };
   const before = await files();
-  for (let look = 0; look < 20; look += 1) await host.observe();
+  for (let round = 0; round < 20; round += 1) await host.observe();
   await host.startUnits(['bot.service'], 1);
   assert.deepEqual(await files(), before);
 });

@@ -31,13 +31,13 @@ async function distantNode(context: TestContext) {
 describe('a host at the longest supported round trip', { concurrency: true }, () => {
   test('answers the first probe, although the login takes longer than a probe may', async (context) => {
     const { login } = await distantNode(context);
-    const view = await hostAt(context, login, { lookMs: 1_400 }).observe();
+    const view = await hostAt(context, login, { probeMs: 1_400 }).observe();
     assert.equal(view.state, 'answers');
   });
 
   test('keeps its connection and gets its lease when a session takes longer than a probe may', async (context) => {
     const { server, login } = await distantNode(context);
-    const host = hostAt(context, login, { lookMs: 500, lease });
+    const host = hostAt(context, login, { probeMs: 500, lease });
     await until('the host answers with an armed lease', async () => {
       const view = await host.observe({ seconds: 30, epoch: 3 });
       return view.state === 'answers' && view.lease?.state === 'armed';

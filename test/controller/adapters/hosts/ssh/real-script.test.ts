@@ -139,7 +139,7 @@ test('the script is told of the lease, and the password reaches nobody but its f
   const host = hostAt(context, server.login(), { script, lease });
   const before = Number.parseFloat(await readFile('/proc/uptime', 'utf8'));
   const leases: unknown[] = [];
-  for (let look = 0; look < 2; look += 1) {
+  for (let round = 0; round < 2; round += 1) {
     const view = await host.observe({ seconds: 15, epoch: 1 });
     assert.ok(view.state === 'answers', inspect(view));
     leases.push(view.lease?.state);

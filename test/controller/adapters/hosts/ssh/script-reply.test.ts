@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodeLook } from '../../../../../controller/adapters/hosts/ssh/node-look.ts';
+import { parseProbe } from '../../../../../controller/adapters/hosts/ssh/node-probe.ts';
 import { scriptReply } from '../../../../../controller/adapters/hosts/ssh/script-reply.ts';
 import { bootId, shown } from './forced-node.ts';
 
@@ -54,8 +54,8 @@ const units = names.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
 test('a probe reports at most 50 snapshots and counts the rest, whether or not the script has done so', () => {
   const seen = (count: number, ...more: string[]) => {
     const lines = Array.from({ length: count }, (_, at) => `copy 9 ${count - at} id 0 - /kept/${at}.rdb`);
-    const look = nodeLook([...facts, 'copies', ...lines, ...more, ...units], names);
-    return [look?.copies?.length, look?.copies?.at(-1)?.epoch, look?.unlistedCopies];
+    const observation = parseProbe([...facts, 'copies', ...lines, ...more, ...units], names);
+    return [observation?.copies?.length, observation?.copies?.at(-1)?.epoch, observation?.unlistedCopies];
   };
   assert.deepEqual(seen(50), [50, 1, undefined]);
   assert.deepEqual(seen(70), [50, 1, 20]);
@@ -63,18 +63,24 @@ test('a probe reports at most 50 snapshots and counts the rest, whether or not t
 });
 
 test('a look is read whole', () => {
-  const look = nodeLook([...facts, ...units], names);
+  const observation = parseProbe([...facts, ...units], names);
   assert.deepEqual(
-    [look?.bootId, look?.uptime, look?.epoch, look?.freeDiskBytes, look?.lease],
+    [
+      observation?.bootId,
+      observation?.uptime,
+      observation?.epoch,
+      observation?.freeDiskBytes,
+      observation?.lease,
+    ],
     [bootId, 12.34, 7, 99, { state: 'carryingOn', terms: 'abc' }],
   );
-  assert.deepEqual([look?.redisUnit?.name, look?.units.length], ['redis.service', 1]);
+  assert.deepEqual([observation?.redisUnit?.name, observation?.units.length], ['redis.service', 1]);
 });
 
 test('a look in which something is missing or odd is none', () => {
   for (const [index] of facts.entries())
-    if (index !== 3) assert.equal(nodeLook([...facts.toSpliced(index, 1), ...units], names), undefined);
+    if (index !== 3) assert.equal(parseProbe([...facts.toSpliced(index, 1), ...units], names), undefined);
   for (const odd of ['epoch x', 'epoch -1', 'uptime', 'lease running - -', 'boot ..'])
-    assert.equal(nodeLook([...facts, odd, ...units], names), undefined, odd);
-  assert.equal(nodeLook([...facts, ...units.slice(0, 12)], names), undefined);
+    assert.equal(parseProbe([...facts, odd, ...units], names), undefined, odd);
+  assert.equal(parseProbe([...facts, ...units.slice(0, 12)], names), undefined);
 });

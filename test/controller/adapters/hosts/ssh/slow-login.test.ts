@@ -7,7 +7,7 @@ import { forcedNode, healthy } from './forced-node.ts';
 import type { Answer, SshServerOptions } from './ssh-server.ts';
 import { hostAt, startServer } from './ssh-stage.ts';
 
-const lookMs = 1_000;
+const probeMs = 1_000;
 const lease = { seconds: 30, redisPort: 6379, peers: [], stopDeadlineSeconds: 3 };
 const terms = { seconds: 30, epoch: 3 };
 
@@ -29,7 +29,7 @@ function slowNode(startMs: number, serves: boolean): Answer {
 
 async function slowHost(context: TestContext, options: SshServerOptions) {
   const server = await startServer(context, { answer: slowNode(0, false), ...options });
-  return { server, host: hostAt(context, server.login(), { lookMs, lease }) };
+  return { server, host: hostAt(context, server.login(), { probeMs, lease }) };
 }
 
 const untilArmed = (host: SshHost): Promise<unknown> =>

@@ -135,7 +135,7 @@ test('an end without an exit code, by a signal, or with half an answer is an unk
 test('a command that hangs makes the host silent, and the next look is on a new connection', async (context) => {
   const node = forcedNode(fresh());
   const server = await startServer(context, { answer: node });
-  const host = hostAt(context, server.login(), { lookMs: 1_000 });
+  const host = hostAt(context, server.login(), { probeMs: 1_000 });
   const answers = async () => (await host.observe()).state === 'answers';
   await until('it answers', answers);
   const { logins } = server;
@@ -156,7 +156,7 @@ test('a port that takes the connection and never says a word is silence', async 
     ...server.login({ knownHosts: server.knownHosts.replaceAll(`${server.port}`, `${port}`) }),
     port,
   };
-  const host = hostAt(context, login, { lookMs: 300 });
+  const host = hostAt(context, login, { probeMs: 300 });
   mute.on('connection', (socket) => context.after(() => socket.destroy()));
   context.after(() => mute.close());
   assert.deepEqual(await host.observe(), { state: 'silent' });
@@ -227,7 +227,7 @@ test('of several host keys the server shows the one that is known', async (conte
 test('a refused login is told and not tried again at once', async (context) => {
   const server = await startServer(context);
   const host = hostAt(context, server.login({ privateKey: newKey().private }));
-  for (let look = 0; look < 3; look += 1) {
+  for (let round = 0; round < 3; round += 1) {
     const view = await host.observe();
     assert.ok(view.state === 'unusable', inspect(view));
     assert.match(view.detail, /root@127\.0\.0\.1:\d+ does not take the key of spec\.ssh\.privateKeyFrom/);
@@ -476,7 +476,7 @@ for (const [which, isOlder] of [
     });
     const server = await startServer(context, { answer });
     const host = hostAt(context, server.login(), { lease: leaseTerms });
-    for (let look = 0; look < 2; look += 1) {
+    for (let round = 0; round < 2; round += 1) {
       const view = await host.observe(terms);
       assert.ok(view.state === 'answers', inspect(view));
       assert.equal(view.lease?.state, 'armed');

@@ -27,7 +27,7 @@ export function hostAt(
     units: ['bot.service', 'second.service'],
     redisUnit: 'redis-server.service',
     // Nobody hurries here but who tests for hurry.
-    lookMs: 20_000,
+    probeMs: 20_000,
     ...options,
   });
   context.after(() => host.close());

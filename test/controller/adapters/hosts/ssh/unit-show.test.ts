@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodeLook } from '../../../../../controller/adapters/hosts/ssh/node-look.ts';
+import { parseProbe } from '../../../../../controller/adapters/hosts/ssh/node-probe.ts';
 import { unitView } from '../../../../../controller/adapters/hosts/ssh/unit-show.ts';
 import { shown } from './forced-node.ts';
 
@@ -109,7 +109,7 @@ test("the last exit comes from the node's record, or else from systemd while it 
 
 test('a program whose start waits for another unit is starting, and has not ended again', () => {
   const waiting = { ...down, Job: '812', ExecMainExitTimestampMonotonic: '90000000' };
-  const look = nodeLook(
+  const observation = parseProbe(
     [
       ...['uptime 100', 'epoch 1', `boot ${'0'.repeat(36)}`, 'lease absent'],
       ...['unit 0', ...shown('redis.service', waiting), 'unit 1', ...shown('bot.service', waiting)],
@@ -117,9 +117,9 @@ test('a program whose start waits for another unit is starting, and has not ende
     ],
     ['redis.service', 'bot.service', 'idle.service'],
   );
-  const [bot, idle] = look?.units ?? [];
+  const [bot, idle] = observation?.units ?? [];
   assert.deepEqual([bot?.state, bot?.isQueued, bot?.endedSeconds], ['starting', true, undefined]);
-  assert.deepEqual([idle?.state, look?.redisUnit?.state], ['stopped', 'stopped']);
+  assert.deepEqual([idle?.state, observation?.redisUnit?.state], ['stopped', 'stopped']);
 });
 
 test('a queued stop is no start, and with an older script that goes for the virtual IP in a handover', () => {
@@ -127,7 +127,7 @@ test('a queued stop is no start, and with an older script that goes for the virt
   const blocks = names.flatMap((name, at) => [`unit ${at}`, ...shown(name, { ...down, Job: `81${at}` })]);
   const facts = ['uptime 100', 'epoch 1', `boot ${'0'.repeat(36)}`, 'lease absent'];
   const states = (...more: string[]) =>
-    nodeLook([...facts, ...blocks, ...more], names)?.units.map(({ state }) => state);
+    parseProbe([...facts, ...blocks, ...more], names)?.units.map(({ state }) => state);
   assert.deepEqual(states('queued-stops 81 811'), ['stopped', 'starting']);
   assert.deepEqual(states('leaving waits', 'queued-stops'), ['starting', 'starting']);
   assert.deepEqual(states('leaving waits'), ['starting', 'stopped']);

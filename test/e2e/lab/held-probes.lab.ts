@@ -1,5 +1,5 @@
 /**
- * The channel that all probes go over, with real sshd, sudo and systemd: `node --test test/e2e/lab/held-looks.lab.ts`, as
+ * The channel that all probes go over, with real sshd, sudo and systemd: `node --test test/e2e/lab/held-probes.lab.ts`, as
  * root, 1 minute.
  */
 import assert from 'node:assert/strict';
@@ -30,7 +30,7 @@ else {
     // From here on sudo logs each call, as sudo-rs always does.
     await on("sed -i 's/, !log_allowed, !pam_session//' /etc/sudoers.d/understudy");
     const host = await loggedIn(stage);
-    for (let look = 0; look < 10; look += 1) {
+    for (let round = 0; round < 10; round += 1) {
       const view = await host.observe();
       assert.ok(view.state === 'answers', inspect(view));
     }

@@ -5,7 +5,7 @@ import type { UnitPlace } from './unit-folder.ts';
 import { readRecord, type UnitRecord } from './unit-record.ts';
 
 /** The state of a unit, from its record and its main process. */
-export interface UnitLook {
+export interface UnitProbe {
   readonly state: Exclude<UnitState, 'unknownUnit'>;
   /** systemd's Result; `unrecorded` when the supervisor and the main process are gone and no reason was recorded. */
   readonly result: string;
@@ -17,18 +17,18 @@ export interface UnitLook {
   readonly record?: UnitRecord;
 }
 
-const never: UnitLook = { state: 'stopped', result: 'success', restarts: 0 };
+const never: UnitProbe = { state: 'stopped', result: 'success', restarts: 0 };
 /** How long (ms) a supervisor may take to update its record. */
 const recordingMs = 50;
 /** The process's name until it runs the unit's own command: setsid, of util-linux and of busybox. */
 const launcher = 'setsid';
 
 /** Checks a unit. If its main process has just ended, it waits a moment for the supervisor to record how. */
-export async function lookAtUnit(place: UnitPlace): Promise<UnitLook> {
+export async function probeUnit(place: UnitPlace): Promise<UnitProbe> {
   const deadline = performance.now() + recordingMs;
   for (;;) {
-    const look = lookOnce(place);
-    if (look !== undefined) return look;
+    const probe = probeOnce(place);
+    if (probe !== undefined) return probe;
     if (performance.now() >= deadline) return lost(recordOf(place));
     await delay(1);
   }
@@ -47,11 +47,11 @@ export function isLaunched(main: ProcessId): boolean {
 }
 
 /** undefined when the record is not up to date yet. */
-function lookOnce(place: UnitPlace): UnitLook | undefined {
+function probeOnce(place: UnitPlace): UnitProbe | undefined {
   const record = recordOf(place);
   if (record === undefined) return never;
   const { phase, restarts } = record;
-  if (phase === 'running') return lookAtMain(record);
+  if (phase === 'running') return probeMain(record);
   const result = resultOf(record);
   const ended = record.ended === undefined ? {} : { ended: record.ended };
   if (phase === 'ended')
@@ -60,7 +60,7 @@ function lookOnce(place: UnitPlace): UnitLook | undefined {
   return { state: phase === 'restarting' ? 'starting' : 'stopping', result, restarts, ...ended, record };
 }
 
-function lookAtMain(record: UnitRecord): UnitLook | undefined {
+function probeMain(record: UnitRecord): UnitProbe | undefined {
   const stat = record.main === undefined ? undefined : livingProcess(record.main);
   // An exiting process may have closed its sockets. A caller that saw them close must not hear that the unit runs.
   if (record.main === undefined || stat === undefined || stat.exiting) return undefined;
@@ -69,7 +69,7 @@ function lookAtMain(record: UnitRecord): UnitLook | undefined {
   return { state, result: 'success', restarts: record.restarts, cpuSeconds, record };
 }
 
-function lost(record: UnitRecord | undefined): UnitLook {
+function lost(record: UnitRecord | undefined): UnitProbe {
   if (record === undefined) return never;
   const main = record.main === undefined ? undefined : livingProcess(record.main);
   const state = main === undefined ? 'failed' : 'stopping';

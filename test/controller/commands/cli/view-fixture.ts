@@ -1,7 +1,7 @@
-import { lookReport } from '../../../../controller/commands/cli/status/status-command.ts';
-import { recalled } from '../../../../controller/commands/operations/look.ts';
+import { probeReport } from '../../../../controller/commands/cli/status/status-command.ts';
+import { recalled } from '../../../../controller/commands/operations/probe.ts';
 import { fileAdvice } from '../../../../controller/serve/render/controller-advice.ts';
-import type { Look } from '../../../../controller/serve/render/look.ts';
+import type { GroupView } from '../../../../controller/serve/render/group-view.ts';
 import { plainPaint } from '../../../../controller/serve/render/paint.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { parseFailoverGroup } from '../../../../crd/parse.ts';
@@ -63,7 +63,7 @@ function group(change: Partial<FailoverGroup['spec']> = {}): FailoverGroup {
   return { ...parsed.group, spec: { ...parsed.group.spec, ...change } };
 }
 
-export interface LookTerms {
+export interface ViewOptions {
   readonly spec?: Partial<FailoverGroup['spec']>;
   readonly status?: Status;
   readonly nodes?: readonly NodeObservation[];
@@ -90,7 +90,7 @@ export const settledStatus: Status = {
 };
 
 /** The view of that group that the command would get. */
-export function lookAt(terms: LookTerms = {}): Look {
+export function groupView(terms: ViewOptions = {}): GroupView {
   const { spec, status = settledStatus, nodes = healthyNodes, controllerRunning = true } = terms;
   const document = {
     location: '/etc/fg.yaml',
@@ -121,8 +121,8 @@ export function lookAt(terms: LookTerms = {}): Look {
 }
 
 /** The headline and `ready` of `status --json`. */
-export function verdictOf(look: Look): { readonly headline: string; readonly ready: unknown } {
-  const { headline, ready } = lookReport(look, { columns: 80, paint: plainPaint }).document;
+export function verdictOf(view: GroupView): { readonly headline: string; readonly ready: unknown } {
+  const { headline, ready } = probeReport(view, { columns: 80, paint: plainPaint }).document;
   return { headline: String(headline), ready };
 }
 

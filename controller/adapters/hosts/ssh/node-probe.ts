@@ -7,7 +7,7 @@ import { assignmentIn, journalIn } from './start-report.ts';
 import { programView, timerView, unitView } from './unit-show.ts';
 
 /** The result of one `observe` of the node's script. */
-export interface NodeLook extends Omit<Extract<HostView, { state: 'answers' }>, 'state'> {
+export interface NodeProbe extends Omit<Extract<HostView, { state: 'answers' }>, 'state'> {
   /** Seconds since boot, as the node itself counts. */
   readonly uptime: number;
   /** The line of the start record, or `none`. Absent: the host has no start hook. */
@@ -24,7 +24,7 @@ const leaseStates: Readonly<Record<string, LeaseView['state']>> = {
 };
 
 /** Reads the lines of an `observe`, in whatever order; `names`: Redis's unit first. undefined: something is missing. */
-export function nodeLook(lines: readonly string[], names: readonly string[]): NodeLook | undefined {
+export function parseProbe(lines: readonly string[], names: readonly string[]): NodeProbe | undefined {
   const { facts, shown, jobs } = divide(lines);
   const uptime = number(facts.get('uptime'), /^\d+(\.\d+)?$/);
   const epoch = number(facts.get('epoch'), /^\d{1,15}$/);
@@ -111,7 +111,7 @@ const withCpu = (unit: UnitView, cpu: number | undefined): UnitView =>
 function copiesOf(
   lines: readonly string[],
   facts: ReadonlyMap<string, string>,
-): Pick<NodeLook, 'copies' | 'unlistedCopies' | 'copying'> {
+): Pick<NodeProbe, 'copies' | 'unlistedCopies' | 'copying'> {
   const copies = lines.flatMap((line) =>
     line.startsWith('copy ') ? (copyOfLine(line.slice('copy '.length)) ?? []) : [],
   );
@@ -156,7 +156,7 @@ function number(text: string | undefined, shape: RegExp): number | undefined {
 }
 
 /** `STATE UNTIL TERMS [wakes-fence] [stranded] [refuses-all] [stops-redis] [kills-after=SECONDS]` */
-function leaseOf(text: string | undefined): NodeLook['lease'] | undefined {
+function leaseOf(text: string | undefined): NodeProbe['lease'] | undefined {
   const [word = '', , terms, ...facts] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
   if (state === undefined) return undefined;

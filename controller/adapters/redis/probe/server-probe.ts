@@ -7,7 +7,7 @@ import type { ReplicationLogin } from '../guard/guard-users.ts';
 import type { NodePassword } from '../node-password.ts';
 import { isInHandshake, linkQuestion } from '../replication-link.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
-import { BriefLook } from './brief-look.ts';
+import { BriefProbe } from './brief-probe.ts';
 import { CommandCount } from './command-count.ts';
 import { CommandTrial } from './command-trial.ts';
 import { type BesideInfo, modulesIn, parseInfo, viewOfInfo } from './info.ts';
@@ -56,10 +56,10 @@ const asides: ReadonlySet<Command> = new Set([
   linkQuestion,
 ]);
 
-const briefOnly: readonly Command[] = [BriefLook.question];
+const briefOnly: readonly Command[] = [BriefProbe.question];
 
 /** What `view` needs besides the answers of the probe. */
-interface LookTerms {
+interface ProbeOptions {
   readonly passwordAsked: boolean;
   readonly certificate?: RedisData['certificate'];
   readonly password: RedisData['password'];
@@ -75,7 +75,7 @@ interface ShownSettings {
 }
 
 /** The commands of one probe, sent in one round trip, and the view that the answers give. */
-export class Look {
+export class ServerProbe {
   readonly #settings: readonly string[];
   readonly #managed: ReadonlySet<string>;
   readonly #plain: readonly Command[];
@@ -83,7 +83,7 @@ export class Look {
   readonly #users = new UserList();
   readonly #trial = new CommandTrial();
   readonly #count = new CommandCount();
-  readonly #brief = new BriefLook();
+  readonly #brief = new BriefProbe();
   readonly #stopSign = new StopSign();
   readonly #unappended = new UnappendedWrites();
   readonly #guard: GuardProbe | undefined;
@@ -121,7 +121,7 @@ export class Look {
       ...(this.#isLinkDown ? [linkQuestion] : []),
     ];
     const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isEnough(connection);
-    if (isBrief) return optional.length === 0 ? briefOnly : [...optional, BriefLook.question];
+    if (isBrief) return optional.length === 0 ? briefOnly : [...optional, BriefProbe.question];
     const guard = this.#guard?.commands(connection) ?? [];
     return [...optional, ...guard, ...(this.#terseOver === connection ? this.#terse : this.#plain)];
   }
@@ -170,7 +170,7 @@ export class Look {
   view(
     answers: readonly Answer[],
     login: ReplicationLogin | undefined,
-    { passwordAsked, password, certificate, changes = this.#changes }: LookTerms,
+    { passwordAsked, password, certificate, changes = this.#changes }: ProbeOptions,
   ): RedisView {
     // The last answer is about the password. A refusal there does not mean that the node is unhealthy.
     const own = passwordAsked ? answers.slice(0, -1) : answers;

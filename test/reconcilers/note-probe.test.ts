@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NodeMemory } from '../../reconcilers/facts/memory.ts';
-import { noteLook } from '../../reconcilers/note-look.ts';
+import { noteProbe } from '../../reconcilers/note-probe.ts';
 import { plainUnit } from '../support/node/plain-unit.ts';
 import type { GroupTerms } from './group-of.ts';
 import { crashed, groupOf, machine, now, primaryView, replicaOf } from './group-of.ts';
@@ -134,12 +134,12 @@ const cases: readonly (readonly [
 
 for (const [what, nodes = {}, name, field, seconds] of cases)
   test(what, () => {
-    const found = noteLook({ ...groupOf({ nodes }), begunAt }).nodes[name]?.[field];
+    const found = noteProbe({ ...groupOf({ nodes }), begunAt }).nodes[name]?.[field];
     assert.equal(typeof found === 'number' ? (now - found) / 1000 : found, seconds);
   });
 
 test('a probe that the controller delayed does not date the silence back to its start', () => {
   const group = groupOf({ nodes: { ct100: { ...silent, ...known({ redisHeardAt: before(21) }) } } });
   const nodes = group.nodes.map((node) => ({ ...node, redisAt: now }));
-  assert.equal(noteLook({ ...group, nodes, begunAt: before(20) }).nodes.ct100?.redisDownSince, before(4));
+  assert.equal(noteProbe({ ...group, nodes, begunAt: before(20) }).nodes.ct100?.redisDownSince, before(4));
 });

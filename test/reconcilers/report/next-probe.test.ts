@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import type { PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
-import { nextLook } from '../../../reconcilers/report/next-look.ts';
+import { nextProbe } from '../../../reconcilers/report/next-probe.ts';
 import { units } from '../../support/world/sim-group.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { ago, crashed, groupOf, machine, now, replicaOf } from '../group-of.ts';
@@ -69,5 +69,5 @@ const cases: readonly (readonly [string, Pass, number | undefined])[] = [
 for (const [what, { verdict, plan, isPutOff = false, ...terms }, expected] of cases)
   test(`the next look is ${expected === undefined ? 'the usual probe' : `due in ${expected} ms`} when ${what}`, () => {
     const decided = { current: 'ct100', settled: true, ...verdict };
-    assert.equal(nextLook(groupOf(terms), decided, { actions: [], ...plan }, isPutOff), expected);
+    assert.equal(nextProbe(groupOf(terms), decided, { actions: [], ...plan }, isPutOff), expected);
   });

@@ -1,22 +1,22 @@
 /** The result of a probe, as plain data: one answer from each witness. */
-export type Looks = Readonly<Record<string, unknown>>;
+export type Observations = Readonly<Record<string, unknown>>;
 
 /** Remembers the last answer of each Redis and host, and can replay it in place of the real one. */
-export class ReplayedLooks {
+export class ReplayedProbes {
   #last: Record<string, unknown> = {};
   #old: Map<string, unknown>;
 
-  constructor(old: Looks = {}) {
+  constructor(old: Observations = {}) {
     this.#old = new Map(Object.entries(old));
   }
 
-  get last(): Looks {
+  get last(): Observations {
     return { ...this.#last };
   }
 
   /** The next probe of each witness returns these answers. */
-  replay(looks: Looks): void {
-    this.#old = new Map(Object.entries(looks));
+  replay(probes: Observations): void {
+    this.#old = new Map(Object.entries(probes));
   }
 
   async answer<T>(witness: string, ask: () => Promise<T>): Promise<T> {

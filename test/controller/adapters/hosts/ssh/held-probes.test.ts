@@ -33,7 +33,7 @@ async function installedHost(context: TestContext) {
   return { stage, server, verbs, pid };
 }
 
-async function look(host: SshHost) {
+async function probe(host: SshHost) {
   const view = await host.observe();
   assert.ok(view.state === 'answers', inspect(view));
   return view;
@@ -42,9 +42,9 @@ async function look(host: SshHost) {
 test('looks and orders go over one channel', async (context) => {
   const { server, verbs } = await installedHost(context);
   const host = hostAt(context, server.login());
-  for (let round = 0; round < 5; round += 1) await look(host);
+  for (let round = 0; round < 5; round += 1) await probe(host);
   assert.deepEqual(await host.startUnits(['bot.service'], 3), { kind: 'done' });
-  const { epoch, units: seen } = await look(host);
+  const { epoch, units: seen } = await probe(host);
   assert.deepEqual([epoch, seen[0]?.state], [3, 'running']);
   assert.deepEqual(verbs(), ['hello', 'serve']);
 });
@@ -53,7 +53,7 @@ test('an order that a script of an older version does not take there is a comman
   const { stage, server, verbs } = await installedHost(context);
   await stage.installed((text) => text.replace('\\nserves orders', ''));
   const host = hostAt(context, server.login());
-  await look(host);
+  await probe(host);
   assert.deepEqual(await host.startUnits(['bot.service'], 3), { kind: 'done' });
   assert.deepEqual(verbs(), ['hello', 'serve', 'start']);
 });
@@ -61,19 +61,19 @@ test('an order that a script of an older version does not take there is a comman
 test('two looks at once are both answered', async (context) => {
   const { server, verbs } = await installedHost(context);
   const host = hostAt(context, server.login());
-  await look(host);
-  await Promise.all([look(host), look(host)]);
-  await look(host);
+  await probe(host);
+  await Promise.all([probe(host), probe(host)]);
+  await probe(host);
   assert.deepEqual(verbs(), ['hello', 'serve', 'observe']);
 });
 
 test('a script that was replaced in place answers the very next look', async (context) => {
   const { stage, server, verbs } = await installedHost(context);
   const host = hostAt(context, server.login());
-  await look(host);
+  await probe(host);
   await stage.installed((text) => text.replace('disk $free', 'disk 4711'));
-  assert.equal((await look(host)).freeDiskBytes, 4711);
-  await look(host);
+  assert.equal((await probe(host)).freeDiskBytes, 4711);
+  await probe(host);
   assert.deepEqual(verbs(), ['hello', 'serve', 'serve']);
 });
 
@@ -82,30 +82,30 @@ test('a script of an older version is asked by a command each time, until node i
   const { answer } = server;
   server.answer = forcedNode({ uptime: 1000, epoch: 3, lease: 'absent - -' });
   const host = hostAt(context, server.login());
-  for (let round = 0; round < 3; round += 1) await look(host);
+  for (let round = 0; round < 3; round += 1) await probe(host);
   assert.deepEqual(verbs(), ['hello', 'observe', 'observe', 'observe']);
   server.answer = answer;
   const now = performance.now.bind(performance);
   context.mock.method(performance, 'now', () => now() + 600_000);
-  for (let round = 0; round < 3; round += 1) await look(host);
+  for (let round = 0; round < 3; round += 1) await probe(host);
   assert.deepEqual(verbs().slice(4), ['hello', 'serve']);
 });
 
 test('a script that was replaced by an older one is asked by a command each time', async (context) => {
   const { stage, server, verbs } = await installedHost(context);
   const host = hostAt(context, server.login());
-  await look(host);
+  await probe(host);
   await stage.installed((text) => text.replace(/^.* != serve \] \|\| serve\n/m, ''));
-  for (let round = 0; round < 2; round += 1) await look(host);
+  for (let round = 0; round < 2; round += 1) await probe(host);
   assert.deepEqual(verbs(), ['hello', 'serve', 'serve', 'observe', 'observe']);
 });
 
 test('a channel whose script was killed is opened again', async (context) => {
   const { server, verbs, pid } = await installedHost(context);
   const host = hostAt(context, server.login());
-  await look(host);
+  await probe(host);
   await killAndWait(await pid());
-  await look(host);
+  await probe(host);
   assert.deepEqual(verbs(), ['hello', 'serve', 'serve']);
   assert.equal(server.logins, 1);
 });
@@ -113,7 +113,7 @@ test('a channel whose script was killed is opened again', async (context) => {
 test('the script ends when the connection is cut, and the next look has a new one', async (context) => {
   const { server, pid } = await installedHost(context);
   const host = hostAt(context, server.login());
-  await look(host);
+  await probe(host);
   const held = await pid();
   server.cut();
   await until('it has ended', async () => !isRunning(held));
@@ -129,7 +129,7 @@ test('a look that hangs delays no order, and the next look is answered', async (
     'systemctl',
     usual.replace('verb=$1', () => `${hang}\nverb=$1`),
   );
-  const host = hostAt(context, server.login(), { lookMs: 3_000 });
+  const host = hostAt(context, server.login(), { probeMs: 3_000 });
   await until('it answers', async () => (await host.observe()).state === 'answers');
   await stage.put('state/hangs', '');
   await stage.put('state/hang', '');
@@ -139,19 +139,19 @@ test('a look that hangs delays no order, and the next look is answered', async (
   assert.deepEqual(await hanging, { state: 'silent' });
   await stage.command('systemctl', usual);
   await until('it answers again', async () => (await host.observe()).state === 'answers');
-  assert.equal((await look(host)).units[0]?.state, 'running');
+  assert.equal((await probe(host)).units[0]?.state, 'running');
 });
 
 test('an older script that somebody puts there costs one order at most', async (context) => {
   const { stage, server } = await installedHost(context);
   const host = hostAt(context, server.login());
-  await look(host);
+  await probe(host);
   const older = (text: string): string =>
     text.replace('\\nserves orders', '').replace(/^ *'start '\* \| 'stop '.*\n/m, '');
   await stage.installed(older);
-  await look(host);
+  await probe(host);
   assert.equal((await host.startUnits(['bot.service'], 3)).kind, 'unknown');
-  await look(host);
+  await probe(host);
   assert.deepEqual(await host.startUnits(['bot.service'], 3), { kind: 'done' });
 });
 
@@ -164,7 +164,7 @@ async function longOrder(context: TestContext) {
   await stage.unit('bot.service', 'inactive', { 'on-start': wait });
   await stage.put('state/hang', '');
   const host = hostAt(context, server.login());
-  await look(host);
+  await probe(host);
   const starting = host.startUnits(['bot.service'], 3);
   await until('it starts', async () => (await stage.get('state/hangs')) !== undefined);
   return { ...installed, host, starting, release: () => rm(join(stage.folder, 'state/hang')) };
@@ -172,7 +172,7 @@ async function longOrder(context: TestContext) {
 
 test('an order that takes long delays no look', async (context) => {
   const { host, starting, release, verbs } = await longOrder(context);
-  assert.equal((await look(host)).epoch, 3);
+  assert.equal((await probe(host)).epoch, 3);
   await release();
   assert.deepEqual(await starting, { kind: 'done' });
   assert.deepEqual(verbs(), ['hello', 'serve', 'observe']);
@@ -184,6 +184,6 @@ test('an order whose script was killed is not sent again: it may have been carri
   await release();
   assert.equal((await starting).kind, 'unknown');
   assert.deepEqual(verbs(), ['hello', 'serve']);
-  await until('a look shows it', async () => (await look(host)).units[0]?.state === 'running');
+  await until('a look shows it', async () => (await probe(host)).units[0]?.state === 'running');
   assert.equal(await stage.get('state/hangs'), '\n');
 });

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { withGroup } from '../../../../controller/commands/access/open-group.ts';
-import { lookBeforeChange, lookOnce } from '../../../../controller/commands/operations/look.ts';
+import { probeBeforeChange, probeOnce } from '../../../../controller/commands/operations/probe.ts';
 import { forcedNode } from '../../adapters/hosts/ssh/forced-node.ts';
 import { startServer } from '../../adapters/hosts/ssh/ssh-stage.ts';
 import { GroupStage } from './group-stage.ts';
@@ -41,18 +41,18 @@ test('before a change, a host that is slow to take a login is asked again while 
     await writeFile(stage.file, JSON.stringify(group));
     return server;
   };
-  const seen = async (look: typeof lookOnce): Promise<string | undefined> => {
-    const { situation } = await withGroup({ file: stage.file }, look);
+  const seen = async (readView: typeof probeOnce): Promise<string | undefined> => {
+    const { situation } = await withGroup({ file: stage.file }, readView);
     return situation.observation.nodes.find(({ name }) => name === 'b')?.host.state;
   };
 
   await host(3);
-  assert.equal(await seen(lookOnce), 'silent');
+  assert.equal(await seen(probeOnce), 'silent');
   await host(3);
-  assert.equal(await seen(lookBeforeChange), 'answers');
+  assert.equal(await seen(probeBeforeChange), 'answers');
 
   await stage.pair.replica.stop();
   const dead = await host(Number.POSITIVE_INFINITY);
-  assert.equal(await seen(lookBeforeChange), 'silent');
+  assert.equal(await seen(probeBeforeChange), 'silent');
   assert.equal(dead.attempts, 2);
 });

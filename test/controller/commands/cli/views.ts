@@ -1,6 +1,6 @@
-import type { Look } from '../../../../controller/serve/render/look.ts';
+import type { GroupView } from '../../../../controller/serve/render/group-view.ts';
 import type { Status, TransitionRecord } from '../../../../crd/status.ts';
-import { ago, healthyNodes, lookAt, machine, primary, replicaOf, settledStatus } from './look-fixture.ts';
+import { ago, groupView, healthyNodes, machine, primary, replicaOf, settledStatus } from './view-fixture.ts';
 
 const failover: TransitionRecord = {
   kind: 'Failover',
@@ -58,14 +58,14 @@ const isDown = {
 } as const;
 
 /** Every situation that a text is kept for, by the name of that text. */
-export const looks: Readonly<Record<string, Look>> = {
-  healthy: lookAt(),
-  'no-controller': lookAt({ controllerRunning: false }),
-  'copied-file': lookAt({ controllerRunning: false, controllers: ['10.92.3.9:40112'] }),
-  'two-controllers': lookAt({ controllers: ['10.92.3.9:40112', '10.92.3.40:51234'] }),
-  paused: lookAt({ spec: { paused: true } }),
-  'failed-over': lookAt({ status: failedOverStatus, nodes: swapped }),
-  blocked: lookAt({
+export const views: Readonly<Record<string, GroupView>> = {
+  healthy: groupView(),
+  'no-controller': groupView({ controllerRunning: false }),
+  'copied-file': groupView({ controllerRunning: false, controllers: ['10.92.3.9:40112'] }),
+  'two-controllers': groupView({ controllers: ['10.92.3.9:40112', '10.92.3.40:51234'] }),
+  paused: groupView({ spec: { paused: true } }),
+  'failed-over': groupView({ status: failedOverStatus, nodes: swapped }),
+  blocked: groupView({
     status: { ...settledStatus, conditions: [isDown] },
     nodes: [
       { name: 'ct100', redis: { state: 'silent' }, host: { state: 'silent' } },
@@ -76,7 +76,7 @@ export const looks: Readonly<Record<string, Look>> = {
       },
     ],
   }),
-  'split-brain': lookAt({
+  'split-brain': groupView({
     status: failedOverStatus,
     nodes: [
       {
@@ -97,7 +97,7 @@ export const looks: Readonly<Record<string, Look>> = {
       },
     ],
   }),
-  'switchover-under-way': lookAt({
+  'switchover-under-way': groupView({
     spec: { primary: 'ct101' },
     status: {
       ...settledStatus,
@@ -114,7 +114,7 @@ export const looks: Readonly<Record<string, Look>> = {
       },
     },
   }),
-  'put-back': lookAt({
+  'put-back': groupView({
     spec: { primary: 'ct101' },
     status: {
       ...settledStatus,
@@ -128,5 +128,5 @@ export const looks: Readonly<Record<string, Look>> = {
       },
     },
   }),
-  'first-look': lookAt({ status: {}, nodes: healthyNodes, controllerRunning: false }),
+  'first-look': groupView({ status: {}, nodes: healthyNodes, controllerRunning: false }),
 };

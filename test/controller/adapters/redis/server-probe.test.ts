@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Answer } from '../../../../controller/adapters/redis/answers.ts';
-import { Look } from '../../../../controller/adapters/redis/probe/look.ts';
+import { ServerProbe } from '../../../../controller/adapters/redis/probe/server-probe.ts';
 
 const info = `redis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:${'a'.repeat(40)}\r\nloading:0\r\nrole:master\r\nmaster_replid:${'b'.repeat(40)}\r\nmaster_repl_offset:5\r\n`;
 const config: Readonly<Record<string, string>> = { 'replica-priority': '90', maxmemory: '0', save: '' };
@@ -17,16 +17,16 @@ const answerTo = ([command, word, ...names]: readonly (string | number)[]): Answ
   return { value: names.flatMap((name) => (name in config ? [name, config[String(name)]] : [])) };
 };
 const connection = {};
-const view = (look: Look, answer = answerTo, over = connection) => {
-  const commands = look.commands(over);
-  const answers = look.settle(over, commands, commands.map(answer));
-  return look.view(answers, undefined, { passwordAsked: false, password: undefined });
+const view = (probe: ServerProbe, answer = answerTo, over = connection) => {
+  const commands = probe.commands(over);
+  const answers = probe.settle(over, commands, commands.map(answer));
+  return probe.view(answers, undefined, { passwordAsked: false, password: undefined });
 };
 
 test('both ways to ask give one and the same view, without settings that the server does not know', () => {
-  const look = new Look(['maxmemory', 'save', 'replica-ignore-disk-write-errors']);
-  const plain = view(look);
-  assert.deepEqual(view(look), plain);
+  const probe = new ServerProbe(['maxmemory', 'save', 'replica-ignore-disk-write-errors']);
+  const plain = view(probe);
+  assert.deepEqual(view(probe), plain);
   assert.ok(plain.state === 'answers');
   assert.deepEqual(
     [plain.config, plain.priority, plain.otherAgent],
@@ -37,16 +37,16 @@ test('both ways to ask give one and the same view, without settings that the ser
 test('a server before 7.0 is asked for one name at a time', () => {
   const old = (command: readonly (string | number)[]): Answer =>
     command[0] === 'info' ? { value: info.replace('7.0.15', '6.2.14') } : answerTo(command);
-  const look = new Look(['maxmemory']);
+  const probe = new ServerProbe(['maxmemory']);
   const asksOneByOne = () =>
-    look
+    probe
       .commands(connection)
       .every(([name, word, ...names]) => name !== 'config' || word !== 'GET' || names.length === 1);
   assert.ok(asksOneByOne());
-  view(look, old);
+  view(probe, old);
   assert.ok(asksOneByOne());
-  view(look);
-  assert.equal(look.commands(connection).length, 3);
+  view(probe);
+  assert.equal(probe.commands(connection).length, 3);
 });
 
 const refusingUsers = (command: readonly (string | number)[]): Answer =>
@@ -55,17 +55,17 @@ const refusingUsers = (command: readonly (string | number)[]): Answer =>
     : answerTo(command);
 
 test('users are asked for now and then, and their rules compare whatever their order', () => {
-  const look = new Look([]);
-  const first = view(look);
+  const probe = new ServerProbe([]);
+  const first = view(probe);
   assert.ok(first.state === 'answers');
   assert.deepEqual(Object.keys(first.users ?? {}), ['default', 'bot']);
   const asked = Array.from({ length: 300 }, () => {
-    const commands = look.commands(connection);
-    look.settle(connection, commands, commands.map(answerTo));
+    const commands = probe.commands(connection);
+    probe.settle(connection, commands, commands.map(answerTo));
     return commands.length > 3;
   });
   assert.equal(asked.filter(Boolean).length, 9);
-  const reordered = view(new Look([]), (command) =>
+  const reordered = view(new ServerProbe([]), (command) =>
     command[0] === 'acl'
       ? { value: ['user default +@all on nopass', 'user bot +get on #12'] }
       : answerTo(command),
@@ -75,7 +75,7 @@ test('users are asked for now and then, and their rules compare whatever their o
 
 test('a flag that Redis adds when it loads a user from a file is no difference', () => {
   const withRules = (rules: string) =>
-    view(new Look([]), (command) =>
+    view(new ServerProbe([]), (command) =>
       command[0] === 'acl' ? { value: [`user bot ${rules}`] } : answerTo(command),
     );
   assert.deepEqual(withRules('on sanitize-payload +get'), withRules('on +get'));
@@ -83,8 +83,8 @@ test('a flag that Redis adds when it loads a user from a file is no difference',
 });
 
 test('a server that does not let its users be seen is no fault, and is not asked again for an hour of looks', () => {
-  const look = new Look([]);
-  const seen = view(look, refusingUsers);
+  const probe = new ServerProbe([]);
+  const seen = view(probe, refusingUsers);
   assert.ok(seen.state === 'answers');
   assert.equal(seen.users, undefined);
   const asked: string[] = [];
@@ -93,9 +93,9 @@ test('a server that does not let its users be seen is no fault, and is not asked
     return refusingUsers(command);
   };
   const count = (name: string) => asked.filter((one) => one === name).length;
-  for (let second = 0; second < 3600; second += 1) view(look, noting);
+  for (let second = 0; second < 3600; second += 1) view(probe, noting);
   assert.deepEqual([count('acl'), count('replicaof'), asked.length], [0, 5, 3600 * 3 + 5 * 6]);
-  view(look, noting);
+  view(probe, noting);
   assert.equal(count('acl'), 1);
 });
 
@@ -114,39 +114,39 @@ const withoutRight =
       : answerTo(command);
 
 test('what a failover needs is tried once a connection, and now and then while a right is missing', () => {
-  const look = new Look([]);
-  const denied = view(look, withoutRight('replicaof', 'config|set'));
+  const probe = new ServerProbe([]);
+  const denied = view(probe, withoutRight('replicaof', 'config|set'));
   assert.ok(denied.state === 'answers');
   assert.deepEqual(denied.deniedCommands, ['replicaof', 'config|set']);
   const asked = Array.from({ length: 31 }, () =>
-    look.commands(connection).some(([name]) => name === 'replicaof'),
+    probe.commands(connection).some(([name]) => name === 'replicaof'),
   );
   assert.equal(asked.filter(Boolean).length, 1);
-  const granted = view(look, answerTo, {});
+  const granted = view(probe, answerTo, {});
   assert.ok(granted.state === 'answers' && granted.deniedCommands === undefined);
 });
 
 test('a command that redis.conf renames is reported before a failover needs it', () => {
-  const seen = view(new Look([]), (command) =>
+  const seen = view(new ServerProbe([]), (command) =>
     command[0] === 'replicaof' ? { error: "ERR unknown command 'replicaof', with args" } : answerTo(command),
   );
   assert.deepEqual(seen.state === 'answers' && seen.renamedCommands, ['replicaof']);
 });
 
 test('a server that is loading is asked again for what a failover needs', () => {
-  const look = new Look([]);
-  view(look, () => ({ error: 'LOADING Redis is loading the dataset in memory' }));
-  assert.ok(look.commands(connection).some(([name]) => name === 'replicaof'));
+  const probe = new ServerProbe([]);
+  view(probe, () => ({ error: 'LOADING Redis is loading the dataset in memory' }));
+  assert.ok(probe.commands(connection).some(([name]) => name === 'replicaof'));
 });
 
 test('a replica whose link is down is asked how far it has come in connecting', () => {
   const down = `${info.replace('role:master', 'role:slave')}master_host:a\r\nmaster_port:1\r\nmaster_link_status:down\r\n`;
   const answer = (command: readonly (string | number)[]): Answer =>
     command[0] === 'info' ? { value: down } : answerTo(command);
-  const look = new Look([]);
-  view(look, answer);
-  const second = view(look, answer);
+  const probe = new ServerProbe([]);
+  view(probe, answer);
+  const second = view(probe, answer);
   assert.ok(second.state === 'answers' && second.role === 'replica' && second.isInHandshake);
-  view(look);
-  assert.ok(!look.commands(connection).some(([name]) => name === 'role'));
+  view(probe);
+  assert.ok(!probe.commands(connection).some(([name]) => name === 'role'));
 });

@@ -25,7 +25,7 @@ import { rolloutAt } from './facts/programs/rolling-out.ts';
 import { failuresAfter, untriedAfter } from './facts/programs/unit-failures.ts';
 import { runAfter, runWhileHeld } from './facts/programs/unit-run.ts';
 import { failingPinNow } from './facts/replication/node-addresses.ts';
-import { closedNow, preservingAfterLook } from './facts/replication/preserving.ts';
+import { closedNow, preservingAfterProbe } from './facts/replication/preserving.ts';
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
 import { isPersistent } from './facts/replication/server-abilities.ts';
 import { blackoutNow } from './facts/time/blackout.ts';
@@ -47,7 +47,7 @@ import { lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
 
 /** Updates memory after one probe: since when each state has lasted, and how each node was last seen. */
-export function noteLook(probed: GroupFacts): Memory {
+export function noteProbe(probed: GroupFacts): Memory {
   const group = withProbedLedger(probed);
   const { memory, nodes } = group;
   const expected = expectedPrimary(group);
@@ -127,7 +127,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     // A node that is primary again, whoever promoted it, is no longer demoted.
     demotedFor: node.primary === undefined ? before.demotedFor : undefined,
     lastUsers: data?.users === undefined ? before.lastUsers : { users: data.users, version: data.version },
-    preserving: preservingAfterLook(before.preserving, node, now),
+    preserving: preservingAfterProbe(before.preserving, node, now),
     unwritable: unwritableNow(node),
     closed: closedNow(before.closed, node, now),
     hostSilentSince: isHostHeard ? undefined : (before.hostSilentSince ?? now),

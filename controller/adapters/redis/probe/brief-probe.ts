@@ -39,7 +39,7 @@ interface Known {
 /**
  * A cheap probe that asks only for a few INFO sections, and reuses settings and the like from a recent full probe.
  */
-export class BriefLook {
+export class BriefProbe {
   /** Only `stats` shows that a replica has dropped writes, which any probe may be the last to see. */
   static readonly question: Command = ['info', ...positionSections, 'stats'];
 

@@ -7,7 +7,7 @@ import type { GroupAccess } from '../../ports/group-access.ts';
 export type GroupDocument = Pick<GroupAccess, 'location' | 'group' | 'commandOptions' | 'controllerAdvice'>;
 
 /** A view of a group at one moment: its spec, its recorded status, its probed nodes, and the resulting decision. */
-export interface Look {
+export interface GroupView {
   readonly document: GroupDocument;
   /** A controller works on this very document. */
   readonly controllerRunning: boolean;

@@ -19,11 +19,11 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import { type ControllerConnection, isLive } from '../../ports/presence.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { whileOpen } from '../../ports/while-open.ts';
-import type { Look } from '../../serve/render/look.ts';
+import type { GroupView } from '../../serve/render/group-view.ts';
 import { adviceIfStuck } from '../access/frozen-controller.ts';
 import { closeNodes, connectNodes } from './connect-nodes.ts';
 
-type LookSource = Pick<
+type ProbeSource = Pick<
   GroupAccess,
   | 'group'
   | 'specProblem'
@@ -43,82 +43,82 @@ const commandTimeoutMs = 500;
 const patienceMs = 8_000;
 const pauseMs = 200;
 
-const silentHosts = ({ situation }: Look): readonly NodeObservation[] =>
+const silentHosts = ({ situation }: GroupView): readonly NodeObservation[] =>
   situation.observation.nodes.filter(({ host }) => host.state === 'silent');
 
 /** A Redis timed out although status has it as reachable. On a busy machine, this process may be the slow one. */
-const hasUnconfirmedTimeout = ({ situation, recorded }: Look): boolean =>
+const hasUnconfirmedTimeout = ({ situation, recorded }: GroupView): boolean =>
   situation.observation.nodes.some(
     ({ name, redis }) =>
       redis.state === 'silent' && recorded.nodes?.some((node) => node.name === name && node.reachable),
   );
 
-const isProbablySlow = (look: Look): boolean =>
-  silentHosts(look).some(({ redis }) => redis.state === 'answers') ||
-  (look.controllerRunning && hasUnconfirmedTimeout(look));
+const isProbablySlow = (view: GroupView): boolean =>
+  silentHosts(view).some(({ redis }) => redis.state === 'answers') ||
+  (view.controllerRunning && hasUnconfirmedTimeout(view));
 
 /** Hosts that timed out although their machine is up and status has them as connected: this login is probably slow. */
-const hostsStillLoggingIn = (look: Look): readonly string[] =>
-  silentHosts(look)
+const hostsStillLoggingIn = (view: GroupView): readonly string[] =>
+  silentHosts(view)
     .filter(({ redis }) => redis.state === 'answers')
     .map(({ name }) => name)
-    .filter((name) => look.recorded.nodes?.some((node) => node.name === name && node.units !== undefined));
+    .filter((name) => view.recorded.nodes?.some((node) => node.name === name && node.units !== undefined));
 
 /** The running controller reaches a host, or every node, and this process does not. */
-const contradictsController = (look: Look): boolean =>
-  look.controllerRunning &&
-  (hostsStillLoggingIn(look).length > 0 ||
-    (isTrue(look.recorded, 'Ready') &&
-      isStandbyReady(look.situation.spec, look.recorded) &&
-      isProbablySlow(look)));
+const contradictsController = (view: GroupView): boolean =>
+  view.controllerRunning &&
+  (hostsStillLoggingIn(view).length > 0 ||
+    (isTrue(view.recorded, 'Ready') &&
+      isStandbyReady(view.situation.spec, view.recorded) &&
+      isProbablySlow(view)));
 
 /** Probes a group's nodes and changes nothing there: it makes no call that needs a claimed epoch. */
-export class Looker {
-  readonly #access: LookSource;
+export class Prober {
+  readonly #access: ProbeSource;
   readonly #nodes: readonly GroupNode[];
   readonly #clock = monotonicClock();
   readonly #observer = new Observer(this.#clock);
   readonly #wall = new WallTracker(this.#clock);
 
-  constructor(access: LookSource, nodes: readonly GroupNode[]) {
+  constructor(access: ProbeSource, nodes: readonly GroupNode[]) {
     this.#access = access;
     this.#nodes = nodes;
   }
 
   /** Throws UnderstudyError when a secret is missing or a host cannot be reached by this version. */
-  static async connect(access: LookSource): Promise<Looker> {
+  static async connect(access: ProbeSource): Promise<Prober> {
     const { status } = await access.record();
-    return new Looker(access, await connectNodes(access, { status, commandTimeoutMs }));
+    return new Prober(access, await connectNodes(access, { status, commandTimeoutMs }));
   }
 
   /** Probes a second time after a timeout: the first connection may be slow. */
-  async patientLook(): Promise<Look> {
-    const look = await this.look();
-    return silentHosts(look).length === 0 && !hasUnconfirmedTimeout(look) ? look : this.#lookAgain();
+  async probeWithRetry(): Promise<GroupView> {
+    const view = await this.probe();
+    return silentHosts(view).length === 0 && !hasUnconfirmedTimeout(view) ? view : this.#probeAgain();
   }
 
   /**
    * Probes with retries, since a login to a busy machine may take seconds and must not get a change refused. It retries a
    * host whose Redis responds, which shows that the machine is up, and a Redis that the controller reaches.
    */
-  async lookBeforeChange(isSlow = isProbablySlow): Promise<Look> {
+  async probeBeforeChange(isSlow = isProbablySlow): Promise<GroupView> {
     const end = this.#clock.now() + patienceMs;
-    let look = await this.patientLook();
-    while (isSlow(look) && this.#clock.now() < end) {
+    let view = await this.probeWithRetry();
+    while (isSlow(view) && this.#clock.now() < end) {
       await this.#clock.sleep(pauseMs);
-      look = await this.#lookAgain();
+      view = await this.#probeAgain();
     }
-    const observation = await withClientNeeds(this.#nodes, look.situation.observation);
-    const situation = { ...look.situation, observation };
-    return { ...look, situation, decision: reconcile(situation) };
+    const observation = await withClientNeeds(this.#nodes, view.situation.observation);
+    const situation = { ...view.situation, observation };
+    return { ...view, situation, decision: reconcile(situation) };
   }
 
   /** Uses a new `Observer`, so that a host that was unreachable gets its full timeout again. */
-  #lookAgain(): Promise<Look> {
-    return this.look(new Observer(this.#clock));
+  #probeAgain(): Promise<GroupView> {
+    return this.probe(new Observer(this.#clock));
   }
 
-  async look(observer = this.#observer): Promise<Look> {
+  async probe(observer = this.#observer): Promise<GroupView> {
     const { location, commandOptions, specProblem } = this.#access;
     const [record, isRunning, observation] = await Promise.all([
       this.#access.record(),
@@ -221,12 +221,12 @@ function sinceDown({ currentPrimary, conditions }: Status, wall: Wall): Memory {
 }
 
 /** Connects, probes and disconnects. It keeps retrying only while the result contradicts the running controller. */
-export const lookOnce = (access: GroupAccess): Promise<Look> =>
-  lookBeforeChange(access, contradictsController);
+export const probeOnce = (access: GroupAccess): Promise<GroupView> =>
+  probeBeforeChange(access, contradictsController);
 
 /** Connects, probes and disconnects, for a command that is about to change something. Slow nodes are retried. */
-export async function lookBeforeChange(access: GroupAccess, isSlow = isProbablySlow): Promise<Look> {
-  return whileOpen(await Looker.connect(access), (looker) => looker.lookBeforeChange(isSlow));
+export async function probeBeforeChange(access: GroupAccess, isSlow = isProbablySlow): Promise<GroupView> {
+  return whileOpen(await Prober.connect(access), (prober) => prober.probeBeforeChange(isSlow));
 }
 
 /** The running controller reaches a node that this process does not, so its record is the better view. */
@@ -240,23 +240,26 @@ export class HiddenNodesError extends UnderstudyError {
  * Probes the nodes. Throws HiddenNodesError if the controller reaches a node that the caller does not: a firewall, a slow
  * login or a full Redis must not look like an outage.
  */
-export async function reliableLook(access: GroupAccess, probe: typeof lookOnce = lookOnce): Promise<Look> {
-  const look = await probe(access);
-  const why = whyUnreliable(look, access.isRemote);
+export async function reliableProbe(
+  access: GroupAccess,
+  probe: typeof probeOnce = probeOnce,
+): Promise<GroupView> {
+  const view = await probe(access);
+  const why = whyUnreliable(view, access.isRemote);
   if (why !== undefined) throw new HiddenNodesError(why);
-  return look;
+  return view;
 }
 
 /** Explains which nodes this probe missed although the controller is connected to them. undefined if there are none. */
-export function whyUnreliable(look: Look, isRemote = false): string | undefined {
-  if (!isRecordCurrent(look)) return undefined;
-  const hidden = (isRemote ? hiddenNodes(look) : hostsStillLoggingIn(look)).join(', ');
+export function whyUnreliable(view: GroupView, isRemote = false): string | undefined {
+  if (!isRecordCurrent(view)) return undefined;
+  const hidden = (isRemote ? hiddenNodes(view) : hostsStillLoggingIn(view)).join(', ');
   if (hidden !== '')
     return isRemote
       ? `This machine cannot reach ${hidden}, although the controller can. Probing needs access to the Redis and SSH ports of the nodes.`
       : `This command's SSH login to ${hidden} timed out, although the controller is connected there.`;
-  const lines = look.situation.observation.nodes.flatMap(({ name, redis }) => {
-    const isReached = look.recorded.nodes?.some((node) => node.name === name && node.reachable);
+  const lines = view.situation.observation.nodes.flatMap(({ name, redis }) => {
+    const isReached = view.recorded.nodes?.some((node) => node.name === name && node.reachable);
     if (!isReached || !turnsControllerAway(redis) || !('detail' in redis)) return [];
     return `Redis on ${name} turned this command's probe away (${redis.detail}), although the controller is connected there.`;
   });
@@ -264,21 +267,21 @@ export function whyUnreliable(look: Look, isRemote = false): string | undefined 
 }
 
 /** Whether a refusal could come from this process's own connections. A closed port is closed for the controller too. */
-export function knowsLessThanController(look: Look): boolean {
-  const { problem, observation } = look.situation;
-  if (!isRecordCurrent(look) || problem?.reason === Reason.OtherController) return false;
-  const hidden = hiddenNodes(look);
+export function knowsLessThanController(view: GroupView): boolean {
+  const { problem, observation } = view.situation;
+  if (!isRecordCurrent(view) || problem?.reason === Reason.OtherController) return false;
+  const hidden = hiddenNodes(view);
   return observation.nodes.some(
     ({ name, redis }) => hidden.includes(name) && (redis.state === 'answers' || redis.state === 'silent'),
   );
 }
 
 /** A controller that works on the group has a connection to every Redis. */
-const isRecordCurrent = ({ controllerRunning, controllers, situation }: Look): boolean =>
+const isRecordCurrent = ({ controllerRunning, controllers, situation }: GroupView): boolean =>
   controllerRunning &&
   (controllers.length > 0 || situation.observation.nodes.every(({ redis }) => redis.state !== 'answers'));
 
-function hiddenNodes({ situation, recorded }: Look): string[] {
+function hiddenNodes({ situation, recorded }: GroupView): string[] {
   return situation.observation.nodes.flatMap(({ name, redis, host }) => {
     const known = recorded.nodes?.find((node) => node.name === name);
     const isRedisHidden = known?.reachable === true && redis.state !== 'answers';

@@ -9,7 +9,7 @@ import type { RedisServer } from '../../../support/redis/redis-server.ts';
 const managedSettings = ['maxmemory', 'min-replicas-to-write', 'min-replicas-max-lag'];
 
 /** A primary and its replica, each with a controller's connection that has just asked it everything. */
-async function lookedAt(context: TestContext) {
+async function probed(context: TestContext) {
   const { primary, replica, stop } = await startPair();
   context.after(stop);
   const [one, two] = [primary, replica].map((server) => nodeOf(context, server));
@@ -50,7 +50,7 @@ function atRest(view: RedisView): object {
 }
 
 test('a brief look gives the same view as a complete one, and asks no settings', async (t) => {
-  const { one, two, admin } = await lookedAt(t);
+  const { one, two, admin } = await probed(t);
   const asked = async () =>
     Number(/cmdstat_config\|get:calls=(\d+)/.exec(await admin.info('commandstats'))?.[1]);
   const before = await asked();
@@ -63,7 +63,7 @@ test('a brief look gives the same view as a complete one, and asks no settings',
 });
 
 test('a setting that somebody changes is recalled as it was until everything is asked', async (t) => {
-  const { one, admin } = await lookedAt(t);
+  const { one, admin } = await probed(t);
   await admin.config('SET', 'maxmemory', '123456789');
   assert.equal(configIn(await one.observe(true), 'maxmemory'), '0');
   assert.equal(configIn(await one.observe(), 'maxmemory'), '123456789');
@@ -71,7 +71,7 @@ test('a setting that somebody changes is recalled as it was until everything is 
 });
 
 test('an answer that was on its way while we changed a setting is not recalled', async (t) => {
-  const { one } = await lookedAt(t);
+  const { one } = await probed(t);
   await one.claim(1);
   const [before] = await Promise.all([one.observe(), one.setConfig({ maxmemory: '333333333' })]);
   assert.equal(configIn(before, 'maxmemory'), '0');
@@ -79,14 +79,14 @@ test('an answer that was on its way while we changed a setting is not recalled',
 });
 
 test('a server that refused to tell its settings is not recalled as it was', async (t) => {
-  const { one, admin } = await lookedAt(t);
+  const { one, admin } = await probed(t);
   await admin.call('ACL', 'SETUSER', 'default', '-config|get');
   assert.equal((await one.observe()).state, 'unauthorised');
   assert.equal((await one.observe(true)).state, 'unauthorised');
 });
 
 test('that a primary begins or stops to refuse writes alone is seen at once: a failover relies on it', async (t) => {
-  const { one, admin } = await lookedAt(t);
+  const { one, admin } = await probed(t);
   for (const value of ['1', '0', '1']) {
     await admin.config('SET', 'min-replicas-to-write', value);
     assert.equal(configIn(await one.observe(true), 'min-replicas-to-write'), value);
@@ -94,7 +94,7 @@ test('that a primary begins or stops to refuse writes alone is seen at once: a f
 });
 
 test('another role is seen at once, and so is a change of our own', async (t) => {
-  const { one, two, replicaAdmin } = await lookedAt(t);
+  const { one, two, replicaAdmin } = await probed(t);
   await replicaAdmin.replicaof('NO', 'ONE');
   const promoted = await two.observe(true);
   assert.equal(promoted.state === 'answers' && promoted.role, 'primary');

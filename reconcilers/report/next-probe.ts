@@ -6,10 +6,10 @@ import type { Plan } from '../plan/plan.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
-import { momentaryLookMs } from './is-worth-writing.ts';
+import { momentaryProbeMs } from './is-worth-writing.ts';
 
 /** When (ms) to probe again if no event comes before; undefined: at the usual interval. */
-export function nextLook(
+export function nextProbe(
   group: GroupFacts,
   verdict: PrimaryVerdict,
   plan: Plan,
@@ -19,8 +19,8 @@ export function nextLook(
   const cooled = cooldownEnd(group);
   const waits = [decidesInMs, plan.retryInMs].filter((ms) => ms !== undefined);
   if (cooled !== undefined) waits.push(cooled - group.now);
-  if (isPutOff) waits.push(momentaryLookMs);
-  if (analysis !== undefined && analysis.verdict !== 'alive') waits.push(unsettledLook(group, verdict));
+  if (isPutOff) waits.push(momentaryProbeMs);
+  if (analysis !== undefined && analysis.verdict !== 'alive') waits.push(unsettledProbe(group, verdict));
   if (group.nodes.some(isMoving)) waits.push(100);
   waits.push(...group.nodes.flatMap((node) => returnOfFormer(group, node) ?? []));
   return waits.length === 0 ? undefined : Math.max(1, Math.min(...waits));
@@ -55,7 +55,7 @@ function returnOfFormer(
  * When a primary dies, its port closes a few ms before the host and the replicas notice. So the controller probes often
  * at first, and less often the longer this lasts: otherwise many failures at once would delay each other.
  */
-function unsettledLook(
+function unsettledProbe(
   { memory, now }: Pick<GroupFacts, 'memory' | 'now'>,
   { current = '', analysis }: PrimaryVerdict,
 ): number {
