@@ -2,12 +2,12 @@ import type { HostOrder, Outcome } from '../../reconcilers/action.ts';
 import type { SurveyedProgram } from '../../reconcilers/adopt/surveyed-host.ts';
 import type { Leftover } from '../../reconcilers/doctor/patient.ts';
 import type { HostView, RehearsalView, SnapshotDisk } from '../../reconcilers/facts/observation.ts';
-import type { LeaseTerms } from '../../reconcilers/fencing/lease.ts';
+import type { LeaseOptions } from '../../reconcilers/fencing/lease.ts';
 import type { Declaration } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { Endpoint, Reply } from './redis-node.ts';
 import type { HostSource, SignOfLife } from './sign-of-life.ts';
 
-export type { LeaseTerms };
+export type { LeaseOptions };
 
 /** A program on a host, and its own end of the connection to a Redis. */
 export interface ConnectedProgram extends SurveyedProgram {
@@ -84,7 +84,7 @@ export interface HostPort {
    * Reads the state of the group's units and of Redis's own unit, and the epoch. With `lease`, the same round trip renews
    * the dead-man lease, counted from the moment of this call. Never rejects, and takes a limited time.
    */
-  observe(lease?: LeaseTerms): Promise<HostView>;
+  observe(lease?: LeaseOptions): Promise<HostView>;
   /** done only when every unit runs, its gate open; a unit that does already is left alone. */
   startUnits(units: readonly string[], epoch: number): Promise<Outcome>;
   /**

@@ -14,7 +14,7 @@ import type { Watchdog } from './watchdog-times.ts';
 import { closingMs, endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
 
 /** The options of a node's lease: how long it may accept writes and run programs without the controller. */
-export interface LeaseTerms {
+export interface LeaseOptions {
   /**
    * Counted from when the renewal was sent, also if it arrives late. 0: the group uses no leases, and the host removes its
    * watchdog.
@@ -33,9 +33,9 @@ export function renewals(
   spec: FailoverGroupSpec,
   status: Status,
   memory: Memory,
-): ReadonlyMap<string, LeaseTerms> {
+): ReadonlyMap<string, LeaseOptions> {
   const leaseSeconds = leaseSecondsOf(spec);
-  const due = new Map<string, LeaseTerms>();
+  const due = new Map<string, LeaseOptions>();
   const wanted = leaseSeconds > 0;
   const arms = mayArm(spec, memory);
   for (const { name } of spec.nodes) {

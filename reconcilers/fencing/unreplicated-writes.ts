@@ -19,21 +19,21 @@ const silentMs = 4_000;
 /** Between two PINGs of an idle primary (ms). */
 const pingMs = 1_000;
 
-type Terms = Pick<GroupFacts, 'now' | 'wall' | 'spec' | 'status'>;
+type Group = Pick<GroupFacts, 'now' | 'wall' | 'spec' | 'status'>;
 
 /**
  * How long (ms) the old primary may have accepted writes that neither this node nor the controller saw. Infinity when the
  * start of that time is unknown. Data that it was seen with does not count here: its offset shows that.
  */
-export function unreplicatedMs(node: NodeFacts, from: NodeFacts, terms: Terms, end = Infinity): number {
+export function unreplicatedMs(node: NodeFacts, from: NodeFacts, group: Group, end = Infinity): number {
   if (node.data === undefined) return Number.POSITIVE_INFINITY;
   // While the node was the primary itself, no other node accepted writes.
   const since = Math.max(
-    heardUntil(node, node.data, from, terms),
-    seenUntil(from, terms),
-    seenUntil(node, terms),
+    heardUntil(node, node.data, from, group),
+    seenUntil(from, group),
+    seenUntil(node, group),
   );
-  return Math.max(0, Math.min(end, wroteUntil(from, terms)) - since);
+  return Math.max(0, Math.min(end, wroteUntil(from, group)) - since);
 }
 
 /**
@@ -56,23 +56,23 @@ export function endByLinks(group: GroupFacts, from: NodeFacts): number {
 }
 
 /** Whether the node was linked to the old primary until that stopped. Then a clean stop has sent it everything. */
-export function heardToTheEnd(node: NodeFacts, from: NodeFacts, terms: Terms): boolean {
+export function heardToTheEnd(node: NodeFacts, from: NodeFacts, group: Group): boolean {
   if (node.data === undefined) return false;
-  return heardUntil(node, node.data, from, terms) >= wroteUntil(from, terms) - roundingMs;
+  return heardUntil(node, node.data, from, group) >= wroteUntil(from, group) - roundingMs;
 }
 
 /** Whether the replica was still linked when the old primary was last known to run. Its final save may have taken long. */
-export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, terms: Terms): boolean {
+export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, group: Group): boolean {
   const { replica } = node;
   const watched = from.memory.lastSeen;
-  const probe = watched ?? sightOnRecord(terms.status, from.name);
+  const probe = watched ?? sightOnRecord(group.status, from.name);
   if (replica === undefined || probe === undefined) return false;
   if (watched !== undefined && watched.replicationId !== replica.replicationId) return false;
   // The probe in status may be hours old, and its time includes the wait for an unreachable host.
   const ranAt =
-    (watched === undefined ? endedAt(from, terms.now) : from.memory.redisHeardAt) ??
-    pastInstantOf(terms, probe.time);
-  return heardUntil(node, replica, from, terms) >= ranAt - pingMs - roundingMs;
+    (watched === undefined ? endedAt(from, group.now) : from.memory.redisHeardAt) ??
+    pastInstantOf(group, probe.time);
+  return heardUntil(node, replica, from, group) >= ranAt - pingMs - roundingMs;
 }
 
 /** Until when (ms) the node has certainly received everything that its primary wrote. */
@@ -80,7 +80,7 @@ function heardUntil(
   node: NodeFacts,
   view: ServerView,
   from: NodeFacts,
-  { now, spec, status, wall }: Terms,
+  { now, spec, status, wall }: Group,
 ): number {
   // The node was promoted by hand, so it is no longer a replica. Its data is compared by replication ID and offset instead.
   if (view.role === 'primary') return now;

@@ -21,7 +21,7 @@ import {
   withoutActive,
 } from './programs/unit-placement.ts';
 
-interface Terms {
+interface FailoverOptions {
   readonly from: NodeFacts;
   readonly to: NodeFacts;
   readonly analysis: Analysis | undefined;
@@ -32,7 +32,7 @@ interface Terms {
  * Writes come back first: the old node's units are stopped after the promotion, and before any start. The finding says
  * why the old primary is not fenced yet.
  */
-export function failover(group: GroupFacts, { from, to, analysis }: Terms): Plan | Finding {
+export function failover(group: GroupFacts, { from, to, analysis }: FailoverOptions): Plan | Finding {
   const fence = fenceOldPrimary(group, from, analysis);
   if (fence.waitsFor !== undefined) return waiting(group, from, fence.power, fence.waitsFor);
   const [address, programs] = addressAndPrograms(group);
@@ -83,7 +83,7 @@ interface AddressMove extends UnitStart {
   readonly first: readonly Effect[];
 }
 
-function addressMove(address: GroupFacts, { from, to }: Pick<Terms, 'from' | 'to'>): AddressMove {
+function addressMove(address: GroupFacts, { from, to }: Pick<FailoverOptions, 'from' | 'to'>): AddressMove {
   const units = expectingAddress(address, { from, to });
   if (units.length === 0) return { first: [], ...placed(address, to) };
   const stop: Effect = { kind: 'stopUnits', node: to.name, units };
@@ -95,7 +95,10 @@ function addressMove(address: GroupFacts, { from, to }: Pick<Terms, 'from' | 'to
  * failure the old host must have removed it first. That is done where the unit there has stopped, and happens by itself
  * where the old Redis is a replica.
  */
-function expectingAddress(address: GroupFacts, { from, to }: Pick<Terms, 'from' | 'to'>): readonly string[] {
+function expectingAddress(
+  address: GroupFacts,
+  { from, to }: Pick<FailoverOptions, 'from' | 'to'>,
+): readonly string[] {
   const isRemoved = nodeOf(address, from.name).activeUnits?.length === 0;
   // safeguard: address-removed-first
   return from.replica !== undefined || isRemoved ? [] : (nodeOf(address, to.name).activeUnits ?? []);

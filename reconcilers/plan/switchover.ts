@@ -9,7 +9,7 @@ import { moveFollowers } from './followers.ts';
 import type { Plan } from './plan.ts';
 import { addressAndPrograms, startBeside, stopElsewhere } from './programs/unit-placement.ts';
 import { stillStopping } from './programs/unit-stop.ts';
-import { streamTerms } from './settings/raised-backlog.ts';
+import { streamOptions } from './settings/raised-backlog.ts';
 
 /**
  * A planned change: stop the programs on the primary, wait until the replica has caught up,
@@ -39,7 +39,7 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
         ...(to.integrity === undefined ? {} : { knownErrorReplies: to.integrity.errorReplies }),
         ...(to.data?.evictedKeys === undefined ? {} : { knownEvictedKeys: to.data.evictedKeys }),
         ...(to.data?.maxMemoryBytes === undefined ? {} : { knownMaxMemoryBytes: to.data.maxMemoryBytes }),
-        ...streamTerms(group, to),
+        ...streamOptions(group, to),
       },
       ...(address === undefined ? [] : [moveOf(address, from, to)]),
       ...(isSlow ? [oldRole] : []),

@@ -41,8 +41,9 @@ export function readersOf(
       const replica = view?.role === 'replica' ? view : undefined;
       const settings = status.nodes?.find((one) => one.name === name);
       const hadData = recorded?.inSync === true || before.some((one) => one.name === name && one.hasData);
-      const terms = { spec, primary, hadData };
-      const holdsData = view === undefined ? unseenHasData(node, terms) : replica && hasData(replica, terms);
+      const options = { spec, primary, hadData };
+      const holdsData =
+        view === undefined ? unseenHasData(node, options) : replica && hasData(replica, options);
       return {
         name,
         hasData: holdsData === true && !isSidelined(status, name) && recorded?.integrity?.fault === undefined,

@@ -71,8 +71,8 @@ async function nextPass(group: SimGroup): Promise<void> {
 test('steps of the wall clock change nothing that a running controller does, nor when it does it', async () => {
   const withoutKills = anything.filter(({ kind }) => kind !== 'killController' && kind !== 'killAfter');
   await fc.assert(
-    fc.asyncProperty(setUp, episodes(withoutKills), async (terms, all) => {
-      const [steady, stepping] = [await settled(terms), await settled(terms)];
+    fc.asyncProperty(setUp, episodes(withoutKills), async (options, all) => {
+      const [steady, stepping] = [await settled(options), await settled(options)];
       for (const { events, drill, heals, passes, stepAt, errorMs } of all) {
         for (const group of [steady, stepping]) {
           if (heals) healEverything(group);
@@ -99,8 +99,8 @@ test('steps of the wall clock change nothing that a running controller does, nor
 test('a status whose times are a year off, either way, delays neither recovery nor the next failover', async () => {
   const shift = fc.constantFrom(yearMs, -yearMs);
   await fc.assert(
-    fc.asyncProperty(setUp, episodes(anything), shift, async (terms, all, shiftMs) => {
-      const group = await settled(terms);
+    fc.asyncProperty(setUp, episodes(anything), shift, async (options, all, shiftMs) => {
+      const group = await settled(options);
       for (const { events, passes } of all) {
         for (const event of events) await happen(group, event);
         for (let pass = 0; pass < passes; pass += 1) await nextPass(group);
@@ -110,7 +110,7 @@ test('a status whose times are a year off, either way, delays neither recovery n
       healEverything(group);
       assert.ok(await settleWithOperator(group), JSON.stringify(group.status.conditions));
       const old = group.status.currentPrimary ?? '';
-      await happen(group, { kind: 'crash', node: terms.names.indexOf(old) });
+      await happen(group, { kind: 'crash', node: options.names.indexOf(old) });
       for (let pass = 0; pass < 15 && group.status.currentPrimary === old; pass += 1) await nextPass(group);
       assert.notEqual(group.status.currentPrimary, old);
     }),

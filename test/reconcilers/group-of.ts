@@ -63,7 +63,7 @@ export const machine = (
   ...change,
 });
 
-export interface NodeTerms {
+export interface NodeOptions {
   readonly redis?: RedisView;
   readonly host?: HostView;
   readonly pulled?: SnapshotDisk;
@@ -77,7 +77,7 @@ export interface NodeTerms {
 }
 
 /** A machine that answers nothing, and has not for so many seconds. */
-export const silentFor = (seconds: number): NodeTerms => ({
+export const silentFor = (seconds: number): NodeOptions => ({
   redis: { state: 'silent' },
   host: { state: 'silent' },
   memory: {
@@ -88,7 +88,7 @@ export const silentFor = (seconds: number): NodeTerms => ({
 });
 
 /** A Redis whose process has ended, on a host that answers. */
-export const crashed: NodeTerms = {
+export const crashed: NodeOptions = {
   redis: { state: 'refused' },
   host: machine('running', { redisUnit: plainUnit('redis-server.service', 'failed') }),
 };
@@ -112,9 +112,9 @@ export const withFences = {
   nodes: simSpec(['ct100', 'ct101'], 15).nodes.map((node) => ({ ...node, fence: fenceOf(node.name) })),
 };
 
-export interface GroupTerms {
+export interface GroupOptions {
   /** By node. ct100 and ct101 are always there; each further name is another healthy replica of ct100. */
-  readonly nodes?: Readonly<Record<string, NodeTerms>>;
+  readonly nodes?: Readonly<Record<string, NodeOptions>>;
   readonly spec?: Partial<FailoverGroupSpec>;
   readonly failover?: Partial<FailoverGroupSpec['failover']>;
   readonly status?: Status;
@@ -126,7 +126,7 @@ export interface GroupTerms {
 
 function withRestart(
   ledger: Ledger,
-  [name, { redis, restartedFrom: lastSeen }]: [string, NodeTerms],
+  [name, { redis, restartedFrom: lastSeen }]: [string, NodeOptions],
 ): Ledger {
   if (lastSeen === undefined || redis?.state !== 'answers') return ledger;
   const { keys = redis.keys, aofBytes, replicationId, offset } = lastSeen;
@@ -134,9 +134,9 @@ function withRestart(
   return ledgerAfter(ledger, [{ name, data: redis, run, lastSeen }], []);
 }
 
-/** The facts of a healthy group, ct100 its primary in epoch 3, but for what `terms` say. */
-export function groupOf(terms: GroupTerms = {}): GroupFacts {
-  const { nodes = {}, status, overrides = {}, progress } = terms;
+/** The facts of a healthy group, ct100 its primary in epoch 3, but for what `options` say. */
+export function groupOf(options: GroupOptions = {}): GroupFacts {
+  const { nodes = {}, status, overrides = {}, progress } = options;
   const names = [...new Set(['ct100', 'ct101', ...Object.keys(nodes)])];
   const spec = simSpec(names, 15);
   const isFirst = (name: string) => name === 'ct100';
@@ -156,9 +156,9 @@ export function groupOf(terms: GroupTerms = {}): GroupFacts {
     ...status,
   };
   const begun = { epoch: known.transition?.epoch ?? 0, decidedAt: now, handedOver: false };
-  const ledger = Object.entries(nodes).reduce(withRestart, terms.ledger ?? []);
+  const ledger = Object.entries(nodes).reduce(withRestart, options.ledger ?? []);
   return derive({
-    spec: { ...spec, ...terms.spec, failover: { ...spec.failover, ...terms.failover } },
+    spec: { ...spec, ...options.spec, failover: { ...spec.failover, ...options.failover } },
     generation: 1,
     overrides,
     status: known,
@@ -201,7 +201,7 @@ export const openSwitchover = (change: Partial<Transition> = {}): Status => ({
 });
 
 /** A machine that has been unreachable for so long, and that no replica has acknowledged to since. */
-export const cutOff = (seconds: number): NodeTerms => {
+export const cutOff = (seconds: number): NodeOptions => {
   const { memory, ...rest } = silentFor(seconds);
   return { ...rest, memory: { ...memory, aloneSince: now - seconds * 1000 } };
 };

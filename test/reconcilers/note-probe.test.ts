@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { NodeMemory } from '../../reconcilers/facts/memory.ts';
 import { noteProbe } from '../../reconcilers/note-probe.ts';
 import { plainUnit } from '../support/node/plain-unit.ts';
-import type { GroupTerms } from './group-of.ts';
+import type { GroupOptions } from './group-of.ts';
 import { crashed, groupOf, machine, now, primaryView, replicaOf } from './group-of.ts';
 
 const before = (seconds: number): number => now - seconds * 1000;
@@ -14,7 +14,7 @@ const begunAt = before(1);
 /** How long ago (s) something began, by what is remembered after this probe. The probe itself began a second ago. */
 const cases: readonly (readonly [
   string,
-  GroupTerms['nodes'],
+  GroupOptions['nodes'],
   'ct100' | 'ct101',
   keyof NodeMemory,
   number | undefined,

@@ -8,7 +8,7 @@ import { type GroupNode, holderOf } from '../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { backupsIn, readBackup, readLaterWrites } from './backups.ts';
 import { failureAt } from './failures.ts';
-import { inStore, type StoreTerms, storeOf } from './in-store.ts';
+import { inStore, type StoreOptions, storeOf } from './in-store.ts';
 import { type Backup, hasTwoParts, isGood, isRestorable } from './manifest.ts';
 import type { Dataset } from './temporary-server.ts';
 import { undoOf } from './undo.ts';
@@ -23,7 +23,7 @@ export interface Copy extends Dataset {
   readonly offset?: number;
 }
 
-interface Sources extends StoreTerms {
+interface Sources extends StoreOptions {
   readonly nodes: readonly GroupNode[];
   readonly commandOptions?: readonly string[] | undefined;
 }
@@ -33,10 +33,10 @@ const expansion = 5;
 
 /** The group's backups; none if no store is configured. */
 export async function knownBackups(
-  terms: StoreTerms,
+  options: StoreOptions,
 ): Promise<{ readonly place?: string; readonly backups: readonly Backup[] }> {
-  if (terms.to === undefined && terms.group.spec.backup === undefined) return { backups: [] };
-  return inStore(terms, async (store) => ({ place: store.place, backups: await backupsIn(store) }));
+  if (options.to === undefined && options.group.spec.backup === undefined) return { backups: [] };
+  return inStore(options, async (store) => ({ place: store.place, backups: await backupsIn(store) }));
 }
 
 /** Finds an ID, `latest` or `kept`; without a name, the backup that undoes the last restore. Throws UnderstudyError. */
@@ -80,10 +80,10 @@ async function undoBackup(sources: Sources, status: Status): Promise<Backup> {
   );
 }
 
-function storedCopy(terms: StoreTerms, backup: Backup): Copy {
+function storedCopy(options: StoreOptions, backup: Backup): Copy {
   const { id, time, keys = 'unknown', memoryBytes, rdbBytes } = backup;
   async function* streamed(read: typeof readLaterWrites): AsyncGenerator<Buffer> {
-    const store = await storeOf(terms);
+    const store = await storeOf(options);
     try {
       yield* read(store, backup);
     } finally {

@@ -7,7 +7,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
 import { DirectoryStore } from './directory-store.ts';
 
-export interface StoreTerms {
+export interface StoreOptions {
   readonly group: FailoverGroup;
   readonly secrets: Pick<SecretsPort, 'read'>;
   /** A folder on this machine. Default: spec.backup.to. */
@@ -23,13 +23,16 @@ export interface StoreTerms {
 const cleanupMs = 1_000;
 
 /** Opens the group's backup store for as long as `work` needs it. Throws UnderstudyError. */
-export async function inStore<T>(terms: StoreTerms, work: (store: BackupStore) => Promise<T>): Promise<T> {
-  const store = await storeOf(terms);
+export async function inStore<T>(
+  options: StoreOptions,
+  work: (store: BackupStore) => Promise<T>,
+): Promise<T> {
+  const store = await storeOf(options);
   let timer: NodeJS.Timeout | undefined;
   const closeSoon = (): void => {
     timer = setTimeout(() => store.close(), cleanupMs);
   };
-  const listener = terms.signal && addAbortListener(terms.signal, closeSoon);
+  const listener = options.signal && addAbortListener(options.signal, closeSoon);
   try {
     return await work(store);
   } finally {
@@ -40,7 +43,13 @@ export async function inStore<T>(terms: StoreTerms, work: (store: BackupStore) =
 }
 
 /** Each group has a folder of its own. */
-export async function storeOf({ group, secrets, to, subfolder, isProbe }: StoreTerms): Promise<BackupStore> {
+export async function storeOf({
+  group,
+  secrets,
+  to,
+  subfolder,
+  isProbe,
+}: StoreOptions): Promise<BackupStore> {
   const target: BackupSpec['to'] | undefined = to === undefined ? group.spec.backup?.to : { directory: to };
   const { name, namespace } = group.metadata;
   const folder = join(namespace === undefined ? name : `${namespace}.${name}`, subfolder ?? '');

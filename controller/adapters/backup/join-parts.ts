@@ -10,21 +10,21 @@ import { Damaged } from './failures.ts';
 import { type Backup, dataName, type Manifest, manifestName, manifestText } from './manifest.ts';
 import { RdbReader } from './rdb/read-rdb.ts';
 import { hasServerLike } from './server-program.ts';
-import type { BackupTerms } from './take-backup.ts';
+import type { BackupOptions } from './take-backup.ts';
 import { withTemporaryServer } from './temporary-server.ts';
 
-type Terms = Pick<BackupTerms, 'store' | 'signal'>;
+type JoinOptions = Pick<BackupOptions, 'store' | 'signal'>;
 
 /**
  * Another process may join the same backup, or may have died doing so. So an existing joined file is never replaced, and the
  * manifest describes what is read back. The parts are deleted last. Throws UnderstudyError.
  */
-export async function joinParts(terms: Terms, parts: Backup): Promise<void> {
-  const { store } = terms;
+export async function joinParts(options: JoinOptions, parts: Backup): Promise<void> {
+  const { store } = options;
   const [data, manifest] = [dataName(parts.id), manifestName(parts.id)];
   await unlessStored(store, manifest, async () => {
-    await unlessStored(store, data, () => storeWhole(terms, parts));
-    const whole = await manifestOfWhole(terms, parts).catch(async (cause: unknown) => {
+    await unlessStored(store, data, () => storeWhole(options, parts));
+    const whole = await manifestOfWhole(options, parts).catch(async (cause: unknown) => {
       if (cause instanceof Damaged && !(await has(store, manifest))) await store.remove(data);
       throw cause;
     });
@@ -44,7 +44,7 @@ async function unlessStored(store: BackupStore, name: string, write: () => Promi
   });
 }
 
-async function storeWhole({ store, signal }: Terms, parts: Backup): Promise<void> {
+async function storeWhole({ store, signal }: JoinOptions, parts: Backup): Promise<void> {
   if (!(await hasServerLike(parts.server)))
     throw new UnderstudyError('BackupFailed', `This machine has no server like ${parts.server}.`);
   const name = dataName(parts.id);
@@ -69,7 +69,7 @@ async function storeWhole({ store, signal }: Terms, parts: Backup): Promise<void
 }
 
 /** Throws Damaged. */
-async function manifestOfWhole({ store, signal }: Terms, parts: Backup): Promise<Manifest> {
+async function manifestOfWhole({ store, signal }: JoinOptions, parts: Backup): Promise<Manifest> {
   const { id, canUndo: _, ...first } = parts;
   const [hash, reader] = [createHash('sha256'), new RdbReader()];
   let bytes = 0;

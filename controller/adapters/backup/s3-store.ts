@@ -14,7 +14,7 @@ const partBytes = 16 * 1_048_576;
 const retries = 3;
 const fileType = 'application/octet-stream';
 
-export interface S3Terms {
+export interface S3Options {
   readonly endpoint: string;
   readonly region: string;
   readonly accessKeyId: string;
@@ -34,14 +34,14 @@ export class S3Store implements BackupStore {
   readonly #firstRetryMs: number;
   readonly #closed = new AbortController();
 
-  constructor({ prefix, ...terms }: S3Terms, { silenceMs = 60_000, firstRetryMs = 1_000 } = {}) {
+  constructor({ prefix, ...options }: S3Options, { silenceMs = 60_000, firstRetryMs = 1_000 } = {}) {
     this.#bucket = new S3mini({
-      ...terms,
-      fetch: s3Fetch(silenceMs, [terms.accessKeyId, terms.secretAccessKey], this.#closed.signal),
+      ...options,
+      fetch: s3Fetch(silenceMs, [options.accessKeyId, options.secretAccessKey], this.#closed.signal),
     });
     this.#firstRetryMs = firstRetryMs;
     this.#prefix = prefix;
-    this.place = `${terms.endpoint.replace(/\/$/, '')}/${prefix}`;
+    this.place = `${options.endpoint.replace(/\/$/, '')}/${prefix}`;
   }
 
   async names(): Promise<readonly string[]> {

@@ -25,7 +25,7 @@ import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
 import { hasShrunk } from './retention.ts';
 import { verify } from './verify-backup.ts';
 
-export interface BackupTerms {
+export interface BackupOptions {
   readonly group: string;
   readonly nodes: Iterable<GroupNode>;
   readonly store: BackupStore;
@@ -49,9 +49,9 @@ export interface BackupTerms {
 }
 
 /** Copies a standby's data to the store, verifies it and applies retention. Throws UnderstudyError. */
-export async function takeBackup(terms: BackupTerms): Promise<Backup> {
-  const { group, store, before, signal, say, isFirstPart = false } = terms;
-  const { node, view } = await sourceOf(terms);
+export async function takeBackup(options: BackupOptions): Promise<Backup> {
+  const { group, store, before, signal, say, isFirstPart = false } = options;
+  const { node, view } = await sourceOf(options);
   if (node.snapshot === undefined)
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
   const at = await unusedSecond(store);
@@ -82,13 +82,13 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
     bytes,
     sha256,
     ...(before === undefined ? {} : { before }),
-    ...(await verify({ memoryBytes, open }, summary, { isUrgent, loads: terms.loads, signal })),
+    ...(await verify({ memoryBytes, open }, summary, { isUrgent, loads: options.loads, signal })),
   };
   await store.write(files.manifest, oneChunk(manifestText(manifest)));
   const backup = { ...manifest, id };
-  terms.onStored?.(id);
+  options.onStored?.(id);
   signal?.throwIfAborted();
-  await applyRetention(terms, backup);
+  await applyRetention(options, backup);
   return backup;
 }
 
@@ -132,7 +132,7 @@ async function upload(
 }
 
 async function applyRetention(
-  { store, keep, spared = [], warn }: BackupTerms,
+  { store, keep, spared = [], warn }: BackupOptions,
   backup: Backup,
 ): Promise<void> {
   if (keep === undefined) return;
@@ -167,7 +167,7 @@ interface Source {
 }
 
 /** The node `from`, if given. Otherwise a replica whose link is up, or else the primary. */
-async function sourceOf({ nodes, from }: BackupTerms): Promise<Source> {
+async function sourceOf({ nodes, from }: BackupOptions): Promise<Source> {
   const probes = await Promise.all(
     [...nodes].map(async (node) => ({ node, view: await node.redis.observe() })),
   );

@@ -13,7 +13,7 @@ export interface ElectionTimes {
   readonly attemptMs: number;
 }
 
-export interface ElectionTerms<Fault> {
+export interface ElectionOptions<Fault> {
   /** Unique to this process: after a restart the process is another contender. */
   readonly identity: string;
   readonly times: ElectionTimes;
@@ -50,7 +50,7 @@ const microTime = (): string => new Date().toISOString().replace('Z', '000Z');
  */
 export class Election<Fault> {
   readonly #lease: LeasePort<Fault>;
-  readonly #terms: ElectionTerms<Fault>;
+  readonly #options: ElectionOptions<Fault>;
   readonly #times: ElectionTimes;
   /** The lease as last seen, and when it was seen to change. */
   #seen: SeenLease | undefined;
@@ -59,10 +59,10 @@ export class Election<Fault> {
   /** Wakes the contender: the lease changed. */
   #changed = Promise.withResolvers<void>();
 
-  constructor(lease: LeasePort<Fault>, terms: ElectionTerms<Fault>) {
+  constructor(lease: LeasePort<Fault>, options: ElectionOptions<Fault>) {
     this.#lease = lease;
-    this.#terms = terms;
-    this.#times = terms.times;
+    this.#options = options;
+    this.#times = options.times;
   }
 
   /**
@@ -117,7 +117,7 @@ export class Election<Fault> {
 
   /** One attempt to acquire the lease, or to renew it if it still has the version in `last`. */
   async #try(timeoutMs: number, last?: SeenLease): Promise<Held | 'taken' | 'failed'> {
-    const { identity, tell } = this.#terms;
+    const { identity, tell } = this.#options;
     try {
       const before = last ?? (await this.#lease.read(timeoutMs));
       if (before !== undefined) this.#observe(before);
@@ -144,7 +144,7 @@ export class Election<Fault> {
   #record(before: LeaseRecord | undefined, own: boolean): LeaseRecord {
     const now = microTime();
     return {
-      holderIdentity: this.#terms.identity,
+      holderIdentity: this.#options.identity,
       leaseDurationSeconds: this.#times.leaseMs / 1000,
       renewTime: now,
       acquireTime: own && before !== undefined ? before.acquireTime : now,
@@ -153,7 +153,7 @@ export class Election<Fault> {
   }
 
   async #lead(acquired: Held, signal: AbortSignal, lead: Lead): Promise<void> {
-    const { tell } = this.#terms;
+    const { tell } = this.#options;
     const end = new AbortController();
     const resigned = new AbortController();
     let held = acquired;
@@ -216,11 +216,11 @@ export class Election<Fault> {
     try {
       const last = await this.#lease.read(timeoutMs);
       if (last !== undefined) this.#observe(last);
-      if (last !== undefined && last.record.holderIdentity !== this.#terms.identity) return 'lost';
+      if (last !== undefined && last.record.holderIdentity !== this.#options.identity) return 'lost';
       return await this.#try(timeoutMs, last);
     } catch (cause) {
       if (!this.#lease.isFault(cause)) throw cause;
-      this.#terms.tell({ kind: 'fault', fault: cause });
+      this.#options.tell({ kind: 'fault', fault: cause });
       return 'failed';
     }
   }
@@ -237,7 +237,7 @@ export class Election<Fault> {
     if ((await this.#lease.write(record, last, timeoutMs)) !== 'conflict') return;
     // A renewal that timed out may have taken effect.
     const current = await this.#lease.read(timeoutMs);
-    if (current?.record.holderIdentity === this.#terms.identity)
+    if (current?.record.holderIdentity === this.#options.identity)
       await this.#lease.write(record, current, timeoutMs);
   }
 
@@ -250,7 +250,7 @@ export class Election<Fault> {
   #tellFollowing(leader: string): void {
     if (this.#following === leader) return;
     this.#following = leader;
-    this.#terms.tell({ kind: 'following', leader });
+    this.#options.tell({ kind: 'following', leader });
   }
 }
 

@@ -147,7 +147,7 @@ function serversOf({
   }));
 }
 
-interface Terms {
+interface ChoiceOptions {
   /** If a server has not answered within this time (ms), the next is tried in parallel. */
   readonly turnMs: number;
   /** Waits for the pending servers even if a less suitable one has answered. */
@@ -157,7 +157,7 @@ interface Terms {
 /** The first preferred server, or else the first that answers. The other connections are closed. */
 async function chooseServer(
   openers: readonly (() => Promise<Connection | undefined>)[],
-  { turnMs, mustWrite }: Terms,
+  { turnMs, mustWrite }: ChoiceOptions,
 ): Promise<Connection | undefined> {
   const attempts: Promise<Connection | undefined>[] = [];
   let chosen: Connection | undefined;

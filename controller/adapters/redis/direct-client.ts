@@ -5,7 +5,7 @@ import type { Secret } from '../../ports/secret.ts';
 import { Deadline } from '../time/deadline.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { supportedRoundTripMs } from './transport/round-trip.ts';
-import { tlsTerms } from './transport/tls-terms.ts';
+import { tlsOptions } from './transport/tls-options.ts';
 
 /** Command timeout (ms). It is long, since an operator's commands may be slow. */
 const commandMs = 60_000;
@@ -14,7 +14,7 @@ const firstReplyTrips = 6;
 
 export function directClient(options: RedisNodeOptions, other?: OtherLogin): DirectClient {
   const { host, port, username, password } = options;
-  const tls = tlsTerms(options);
+  const tls = tlsOptions(options);
   const own = {
     ...(username === undefined ? {} : { username }),
     ...(password === undefined ? {} : { password: password.reveal() }),

@@ -6,7 +6,7 @@ import { type Answer, type Command, list } from './answers.ts';
 /** Where a node stands in a rotation of the group's password: see RedisView.password. */
 export type PasswordStanding = NonNullable<RedisData['password']>;
 
-export interface NodePasswordTerms {
+export interface NodePasswordOptions {
   readonly username: string | undefined;
   readonly current: Secret;
   readonly former: readonly Secret[];
@@ -30,7 +30,7 @@ export class NodePassword {
   #addedHash: string | undefined;
   #replaced: readonly string[] | undefined;
 
-  constructor({ username, current, former, isRotating, addedHash }: NodePasswordTerms) {
+  constructor({ username, current, former, isRotating, addedHash }: NodePasswordOptions) {
     this.#username = username;
     this.#current = current;
     this.#former = former;

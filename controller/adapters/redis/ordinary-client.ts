@@ -1,21 +1,21 @@
 import type { ClientPort } from '../../ports/client.ts';
 import type { Answers, Command } from './answers.ts';
 import { commandTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
-import { Connection, type ConnectionTerms } from './transport/connection.ts';
+import { Connection, type DialOptions } from './transport/connection.ts';
 import { RoundTrip } from './transport/round-trip.ts';
-import { tlsTerms } from './transport/tls-terms.ts';
+import { tlsOptions } from './transport/tls-options.ts';
 
 /** The TTL (s) of the keys that it writes. */
 const keptSeconds = 600;
 
 /** Connects on the first command, and again on the first one after a disconnect. */
 export class OrdinaryClient implements ClientPort {
-  readonly #terms: ConnectionTerms;
+  readonly #options: DialOptions;
   #connection: Connection | undefined;
 
   constructor(options: RedisNodeOptions) {
-    const secure = tlsTerms(options);
-    this.#terms = { ...options, roundTrip: new RoundTrip(), ...(secure && { secure }) };
+    const secure = tlsOptions(options);
+    this.#options = { ...options, roundTrip: new RoundTrip(), ...(secure && { secure }) };
   }
 
   async write(key: string): Promise<'done' | 'lost' | { readonly refusal: string }> {
@@ -39,11 +39,11 @@ export class OrdinaryClient implements ClientPort {
 
   async #run(command: Command): Promise<Answers | undefined> {
     if (this.#connection?.isOpen !== true) {
-      const opened = await Connection.open(this.#terms);
+      const opened = await Connection.open(this.#options);
       if (opened.kind !== 'open') return undefined;
       this.#connection = opened.connection;
     }
-    const { roundTrip, commandTimeoutMs = defaultTimeoutMs } = this.#terms;
+    const { roundTrip, commandTimeoutMs = defaultTimeoutMs } = this.#options;
     return this.#connection.run([command], commandTimeoutMs + roundTrip.allowanceMs(commandTrips));
   }
 }

@@ -5,7 +5,7 @@ import type { RdbStream, StreamRange } from '../../ports/rdb-stream.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { RedisNodeOptions } from './options.ts';
 import { ByteReader } from './transport/byte-reader.ts';
-import { tlsTerms } from './transport/tls-terms.ts';
+import { tlsOptions } from './transport/tls-options.ts';
 
 /** Idle timeout (ms). A Redis that is preparing a snapshot sends an empty line each second. */
 const silenceMs = 60_000;
@@ -23,7 +23,7 @@ export async function openRdbStream(
   signal?: AbortSignal,
 ): Promise<RdbStream> {
   const { host, port, username, password } = options;
-  const secure = tlsTerms(options);
+  const secure = tlsOptions(options);
   const socket: Socket =
     secure === undefined ? connect({ host, port }) : connectTls({ host, port, ...secure });
   if (signal !== undefined) addAbortSignal(signal, socket);

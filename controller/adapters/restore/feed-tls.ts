@@ -15,7 +15,7 @@ import { systemAuthorities } from '../tls/certificate-chain.ts';
 import { feedAddress, routeTo } from './rdb-feed.ts';
 import type { RestoreContext } from './restore-work.ts';
 
-interface Terms extends Pick<RestoreContext, 'group' | 'nodes'> {
+interface Options extends Pick<RestoreContext, 'group' | 'nodes'> {
   readonly restore: Pick<RestoreContext['restore'], 'members' | 'supplied'>;
   readonly secrets: Pick<SecretsPort, 'read' | 'inCluster'>;
 }
@@ -27,13 +27,14 @@ const plainMs = 2_000;
 const maxPemBytes = 1_048_576;
 
 const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.test(host);
-const membersOf = ({ nodes, restore }: Terms): GroupNode[] =>
+const membersOf = ({ nodes, restore }: Options): GroupNode[] =>
   nodes.filter(({ name }) => restore.members.includes(name));
 
 /** Checks TLS for every member, since a rollback may load into any. Throws UnderstudyError if other rights may help. */
-export async function whyNoFeed(terms: Terms): Promise<RestoreFailure | undefined> {
+export async function whyNoFeed(options: Options): Promise<RestoreFailure | undefined> {
   try {
-    for (const node of membersOf(terms)) await feedTls(terms, node, (await feedAddress(node.endpoint)).host);
+    for (const node of membersOf(options))
+      await feedTls(options, node, (await feedAddress(node.endpoint)).host);
     return undefined;
   } catch (cause) {
     if (!(cause instanceof UnderstudyError) || cause.code !== 'NotSupported') throw cause;
@@ -43,33 +44,33 @@ export async function whyNoFeed(terms: Terms): Promise<RestoreFailure | undefine
 
 /** The TLS identity for serving `node` from `host`. undefined if it may replicate without TLS. Throws UnderstudyError. */
 export async function feedTls(
-  terms: Terms,
+  options: Options,
   node: GroupNode,
   host: string,
 ): Promise<SecureContextOptions | undefined> {
-  const { tls, config } = terms.group.spec.redis;
+  const { tls, config } = options.group.spec.redis;
   if (tls === undefined) return undefined;
   const speaksTls = await settingsOf(node, ['tls-replication']).then(
     ([value]) => value === 'yes',
     () => config['tls-replication'] !== 'no',
   );
-  if (speaksTls) return identityOf(terms);
+  if (speaksTls) return identityOf(options);
   // Behind a tunnel, replication is encrypted although Redis knows nothing of it.
   if (isLoopback(host) || (await answersPlainly(node.endpoint, AbortSignal.timeout(plainMs))))
     return undefined;
   throw new UnderstudyError(
     'NotSupported',
-    `${node.name} has tls-replication no, so its password and the backup would cross the network in clear. Turn that on, or open a tunnel from 127.0.0.1:PORT on each node to that port of the ${serverOf(terms)}, and set UNDERSTUDY_RESTORE_ADDRESS=127.0.0.1:PORT for it.`,
+    `${node.name} has tls-replication no, so its password and the backup would cross the network in clear. Turn that on, or open a tunnel from 127.0.0.1:PORT on each node to that port of the ${serverOf(options)}, and set UNDERSTUDY_RESTORE_ADDRESS=127.0.0.1:PORT for it.`,
   );
 }
 
-const serverOf = ({ restore }: Terms): string => (restore.supplied === true ? 'command' : 'controller');
+const serverOf = ({ restore }: Options): string => (restore.supplied === true ? 'command' : 'controller');
 
-async function identityOf(terms: Terms): Promise<SecureContextOptions> {
-  const { group, secrets } = terms;
+async function identityOf(options: Options): Promise<SecureContextOptions> {
+  const { group, secrets } = options;
   const { restoreCertFrom, restoreKeyFrom = restoreCertFrom } = group.spec.redis.tls ?? {};
   const ca = (await readRedisSecrets(group, secrets)).authority?.reveal() ?? systemAuthorities();
-  if (restoreCertFrom === undefined || restoreKeyFrom === undefined) return localIdentity(terms, ca);
+  if (restoreCertFrom === undefined || restoreKeyFrom === undefined) return localIdentity(options, ca);
   const { namespace } = group.metadata;
   const cert = (await secrets.read(restoreCertFrom, { field: certField, namespace })).current.reveal();
   const key = (await secrets.read(restoreKeyFrom, { field: keyField, namespace })).current.reveal();
@@ -82,9 +83,12 @@ async function identityOf(terms: Terms): Promise<SecureContextOptions> {
 }
 
 /** The certificate of a node on this machine. A key is never fetched from another one. */
-async function localIdentity(terms: Terms, ca: SecureContextOptions['ca']): Promise<SecureContextOptions> {
+async function localIdentity(
+  options: Options,
+  ca: SecureContextOptions['ca'],
+): Promise<SecureContextOptions> {
   let fault: string | undefined;
-  for (const node of terms.secrets.inCluster ? [] : membersOf(terms)) {
+  for (const node of options.secrets.inCluster ? [] : membersOf(options)) {
     const route = await routeTo(node.endpoint).catch(() => undefined);
     if (route === undefined || (route.local !== route.remote && !isLoopback(route.remote))) continue;
     try {
@@ -99,7 +103,7 @@ async function localIdentity(terms: Terms, ca: SecureContextOptions['ca']): Prom
   // The command tries again with its own rights after SecretUnavailable.
   throw new UnderstudyError(
     fault === undefined ? 'NotSupported' : 'SecretUnavailable',
-    `The standby loads the backup over TLS, so the ${serverOf(terms)} needs a certificate, and ${fault ?? 'has none'}. ${remedy}`,
+    `The standby loads the backup over TLS, so the ${serverOf(options)} needs a certificate, and ${fault ?? 'has none'}. ${remedy}`,
   );
 }
 

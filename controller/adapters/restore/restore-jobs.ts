@@ -78,10 +78,10 @@ async function check(job: Job): Promise<void> {
 
 async function backUpAhead(job: Job, before: string): Promise<string> {
   const { lifetime } = job;
-  const terms = undoTerms(job);
-  const first = await inStore(storeOf(job), (store) => saveAhead({ ...terms, store, before }));
+  const options = undoOptions(job);
+  const first = await inStore(storeOf(job), (store) => saveAhead({ ...options, store, before }));
   if (takesTail(first)) {
-    const tail = new Tail(patientNode(terms.primary, lifetime), first, lifetime);
+    const tail = new Tail(patientNode(options.primary, lifetime), first, lifetime);
     // The tail outlives this step, and is stored even if the restore is cancelled.
     const place = { ...storeOf(job), signal: job.groupSignal };
     const stored = inStore(place, (store) => tail.storeIn(store)).catch(() => false);
@@ -100,7 +100,7 @@ async function whyTooSmall({ name, redis }: GroupNode, bytes: number): Promise<s
   return `it needs ${formatBytes(bytes)}, and maxmemory on ${name} is ${formatBytes(limit)}. Raise that first.`;
 }
 
-const undoTerms = (job: Job) => ({
+const undoOptions = (job: Job) => ({
   loads: job.loads,
   group: job.group.metadata.name,
   primary: nodeOf(job, job.restore.original.node),
@@ -115,7 +115,7 @@ async function backUp(job: Job): Promise<void> {
   const backup =
     whole ??
     (await inStore(storeOf(job), (store) =>
-      saveCurrent({ ...undoTerms(job), store, before }, job.restore.ahead),
+      saveCurrent({ ...undoOptions(job), store, before }, job.restore.ahead),
     ));
   job.report({ backup: { id: backup.id, memoryBytes: backup.memoryBytes } });
 }

@@ -6,18 +6,18 @@ import type { BackupStore } from '../backup/backup-store.ts';
 import { backupsIn, removeBackup } from '../backup/backups.ts';
 import { type Backup, hasTwoParts, isGood, isRestorable } from '../backup/manifest.ts';
 import { hasServerLike } from '../backup/server-program.ts';
-import { type BackupTerms, takeBackup } from '../backup/take-backup.ts';
+import { type BackupOptions, takeBackup } from '../backup/take-backup.ts';
 import { canLoad } from '../backup/temporary-server.ts';
 import { Tail } from './tail.ts';
 
-interface Terms extends Pick<BackupTerms, 'group' | 'store' | 'signal' | 'loads'> {
+interface Options extends Pick<BackupOptions, 'group' | 'store' | 'signal' | 'loads'> {
   readonly primary: GroupNode;
   /** The backup that is about to be restored. */
   readonly before: string;
 }
 
-async function backUp({ primary, ...terms }: Terms, isFirstPart = false): Promise<Backup> {
-  const backup = await takeBackup({ ...terms, nodes: [primary], from: primary.name, isFirstPart });
+async function backUp({ primary, ...options }: Options, isFirstPart = false): Promise<Backup> {
+  const backup = await takeBackup({ ...options, nodes: [primary], from: primary.name, isFirstPart });
   if (isRestorable(backup)) return backup;
   throw new UnderstudyError('BackupFailed', `Today's data could not be backed up: ${backup.problem}`);
 }
@@ -27,13 +27,13 @@ export const takesTail = (first: Backup): boolean =>
   hasTwoParts(first) && isGood(first) && first.notLoaded === undefined;
 
 /** Backs up the primary while the programs run, if possible as a first part. Throws UnderstudyError. */
-export async function saveAhead(terms: Terms): Promise<Backup> {
-  const view = await terms.primary.redis.observe();
-  if (view.state !== 'answers') return backUp(terms);
+export async function saveAhead(options: Options): Promise<Backup> {
+  const view = await options.primary.redis.observe();
+  if (view.state !== 'answers') return backUp(options);
   const { version = '', usedMemoryBytes } = view;
   // Redis 6.2 replicates TTLs as durations, which a replay would extend. It takes a server to join the two parts.
   return backUp(
-    terms,
+    options,
     !version.startsWith('Redis 6.') && canLoad(usedMemoryBytes) && (await hasServerLike(version)),
   );
 }
@@ -42,8 +42,8 @@ export async function saveAhead(terms: Terms): Promise<Backup> {
  * Call it once the primary refuses writes. It completes the first part, if the backlog still has all later writes, or else
  * takes a whole backup. `ahead` is unknown in a restore that 0.4.0 began. Throws UnderstudyError.
  */
-export async function saveCurrent(terms: Terms, ahead: string | undefined): Promise<Backup> {
-  const { store, before, primary, signal } = terms;
+export async function saveCurrent(options: Options, ahead: string | undefined): Promise<Backup> {
+  const { store, before, primary, signal } = options;
   const first = (await backupsIn(store).catch(() => [])).find(
     (one) => one.isFirstPart === true && one.before === before && one.id === (ahead ?? one.id),
   );
@@ -53,7 +53,7 @@ export async function saveCurrent(terms: Terms, ahead: string | undefined): Prom
     if (await tail.storeIn(store).catch(() => false)) return first;
   }
   signal?.throwIfAborted();
-  return backUp(terms);
+  return backUp(options);
 }
 
 /** Call it only once status names the whole backup that replaces this one. */

@@ -14,7 +14,7 @@ import type { FindingSource } from '../../ports/finding-source.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-interface FileTerms {
+interface FileOptions {
   /** The option that names the file. */
   readonly option: string;
   /** Called when a changed file cannot be used. */
@@ -51,7 +51,7 @@ async function usablePem(file: string, option: string): Promise<string> {
 /** The certificate and its key in a file. A renewed one is used without a restart. Throws UnderstudyError. */
 export async function certificateIn(
   file: string,
-  { option, warn, pollMs = 60_000 }: FileTerms,
+  { option, warn, pollMs = 60_000 }: FileOptions,
 ): Promise<Certificate> {
   const pem = await usablePem(file, option);
   const watch: Certificate['watch'] = (changed) => {

@@ -21,7 +21,7 @@ export interface HttpOptions {
   readonly httpHost?: readonly string[] | undefined;
 }
 
-interface HttpTerms {
+interface HttpContext {
   readonly whyNotReady: () => string | undefined;
   readonly metrics: Metrics;
   readonly masker: Masker;
@@ -43,19 +43,19 @@ export interface HttpSide {
 }
 
 /** Everything that the controller serves by HTTP. Its modules are loaded on demand. */
-export async function httpSide(options: HttpOptions, terms: HttpTerms): Promise<HttpSide> {
+export async function httpSide(options: HttpOptions, context: HttpContext): Promise<HttpSide> {
   const { serveHttp } = await import('../../serve/telemetry/http-endpoint.ts');
   const { GroupFeed } = await import('../../serve/page/group-feed.ts');
   const { PageServer } = await import('../../serve/page/page-server.ts');
   const { healthAnswer } = await import('../../serve/clients/health.ts');
   const { Sessions } = await import('../../serve/page/sessions.ts');
   const { http, httpTokenFrom, httpCertFrom } = options;
-  const { metrics, whyNotReady, requests, warn } = terms;
-  const feed = new GroupFeed(terms.find);
+  const { metrics, whyNotReady, requests, warn } = context;
+  const feed = new GroupFeed(context.find);
   const sessions = httpTokenFrom === undefined ? undefined : new Sessions(() => tokenIn(httpTokenFrom));
   const page = new PageServer({
     feed,
-    masker: terms.masker,
+    masker: context.masker,
     isSecure: httpCertFrom !== undefined,
     ...(sessions === undefined || requests === undefined
       ? {}
@@ -66,7 +66,7 @@ export async function httpSide(options: HttpOptions, terms: HttpTerms): Promise<
     whyNotReady,
     hostNames: options.httpHost,
     metrics: () => metrics.page(),
-    health: (url: string) => healthAnswer(terms.directory, url),
+    health: (url: string) => healthAnswer(context.directory, url),
     page: (request: IncomingMessage, response: ServerResponse) => page.answer(request, response),
   };
   return {
@@ -76,7 +76,7 @@ export async function httpSide(options: HttpOptions, terms: HttpTerms): Promise<
         httpCertFrom === undefined
           ? undefined
           : await certificateIn(httpCertFrom, { option: '--http-cert-from', warn });
-      served ??= await serveHttp(http, answers, certificate, terms.listen);
+      served ??= await serveHttp(http, answers, certificate, context.listen);
       // Report an unreadable token now, and not only at the first login.
       if (httpTokenFrom !== undefined) await tokenIn(httpTokenFrom);
       return served.port;

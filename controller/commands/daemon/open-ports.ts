@@ -19,7 +19,7 @@ import type { SentinelOptions } from './sentinel-side.ts';
 /** Without `http` there is no web UI and no metrics, and without `sentinel` no Sentinel port. */
 export type PortOptions = Partial<HttpOptions> & Partial<SentinelOptions>;
 
-interface PortTerms {
+interface PortContext {
   readonly directory: Directory;
   readonly find: FindDocument;
   /** How a request from the web UI or the Sentinel port reaches its group. */
@@ -54,10 +54,10 @@ export function checkPortOptions(options: PortOptions): void {
 }
 
 /** Loads only what the options ask for. */
-export async function openPorts(options: PortOptions, terms: PortTerms): Promise<Ports> {
-  const held = await HeldPorts.inherit([options.http ?? [], options.sentinel ?? []].flat(), terms.log);
-  const http = await httpFor(options, terms, held);
-  const sentinel = await sentinelFor(options, terms, held, http?.side.feed);
+export async function openPorts(options: PortOptions, context: PortContext): Promise<Ports> {
+  const held = await HeldPorts.inherit([options.http ?? [], options.sentinel ?? []].flat(), context.log);
+  const http = await httpFor(options, context, held);
+  const sentinel = await sentinelFor(options, context, held, http?.side.feed);
   const unserved = new Map<string, Finding>();
   const opening: Promise<void>[] = [];
   for (const { side, address, what } of [http ?? [], sentinel ?? []].flat()) {
@@ -68,10 +68,10 @@ export async function openPorts(options: PortOptions, terms: PortTerms): Promise
       });
     // Connections queued during the restart keep waiting until the groups have been read.
     if (held.isWaiting(address))
-      opening.push(terms.directory.whenRead().then(() => openPort({ open }, what, terms, unserved)));
-    else await openPort({ open }, what, terms, unserved);
+      opening.push(context.directory.whenRead().then(() => openPort({ open }, what, context, unserved)));
+    else await openPort({ open }, what, context, unserved);
   }
-  void Promise.all([terms.directory.whenRead(), ...opening]).then(() => held.markServed());
+  void Promise.all([context.directory.whenRead(), ...opening]).then(() => held.markServed());
   return {
     note: (event) => (http?.side ?? sentinel?.feed)?.note(event),
     show: (key, view) => (http?.side.feed ?? sentinel?.feed)?.show(key, view),
@@ -89,7 +89,7 @@ export async function openPorts(options: PortOptions, terms: PortTerms): Promise
 
 async function httpFor(
   { http, httpTokenFrom, httpCertFrom, httpHost }: PortOptions,
-  terms: PortTerms,
+  context: PortContext,
   held: HeldPorts,
 ) {
   if (http === undefined) return undefined;
@@ -102,12 +102,12 @@ async function httpFor(
   const side = await httpSide(
     { http, httpTokenFrom, httpCertFrom, httpHost },
     {
-      ...terms,
+      ...context,
       metrics,
-      masker: terms.log.masker,
-      warn: certificateLog(terms.log),
+      masker: context.log.masker,
+      warn: certificateLog(context.log),
       listen: held.listener(http),
-      requests: (feed) => pageRequests(feed, terms.choiceOf),
+      requests: (feed) => pageRequests(feed, context.choiceOf),
     },
   );
   return { side, metrics, address: http, what: 'page and metrics' };
@@ -116,7 +116,7 @@ async function httpFor(
 /** `shared`: the web UI keeps the last probe of each group already. */
 async function sentinelFor(
   options: PortOptions,
-  terms: PortTerms,
+  context: PortContext,
   held: HeldPorts,
   shared: GroupFeed | undefined,
 ) {
@@ -127,8 +127,8 @@ async function sentinelFor(
     import('./page-requests.ts'),
     import('../../serve/page/group-feed.ts'),
   ]);
-  const feed = shared ?? new GroupFeed(terms.find);
-  const requests = pageRequests(feed, terms.choiceOf);
+  const feed = shared ?? new GroupFeed(context.find);
+  const requests = pageRequests(feed, context.choiceOf);
   const failover = async ({ key, primary = '' }: ListedGroup): Promise<void> => {
     const view = feed.groupView(key);
     const group = view && derive(view.situation);
@@ -136,14 +136,14 @@ async function sentinelFor(
     if (to === undefined) throw new UnderstudyError('EditFailed', 'No replica is in sync.');
     await requests.switchover(key, to.name);
   };
-  const warn = certificateLog(terms.log);
+  const warn = certificateLog(context.log);
   return {
     feed,
     address: sentinel,
     what: 'sentinel',
     side: sentinelSide(
       { ...options, sentinel },
-      { directory: terms.directory, failover, warn, listen: held.listener(sentinel) },
+      { directory: context.directory, failover, warn, listen: held.listener(sentinel) },
     ),
   };
 }

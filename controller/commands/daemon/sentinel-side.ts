@@ -20,7 +20,7 @@ export interface SentinelOptions {
   readonly sentinelPeers?: readonly string[] | undefined;
 }
 
-interface SentinelTerms {
+interface SentinelContext {
   readonly directory: Directory;
   readonly failover: (group: ListedGroup) => Promise<void>;
   /** Called when a changed certificate file cannot be used. */
@@ -65,7 +65,7 @@ function singleSentinel({ others }: Peers): Finding {
 /** Sets up the Sentinel port: its server, certificate, password and peers. */
 export function sentinelSide(
   options: SentinelOptions,
-  { directory, failover, warn, listen }: SentinelTerms,
+  { directory, failover, warn, listen }: SentinelContext,
 ): SentinelSide {
   const { sentinel, sentinelPasswordFrom: passwordFile, sentinelCertFrom: certificateFile } = options;
   const peers = new Peers((options.sentinelPeers ?? []).map(splitAddress), splitAddress(sentinel));

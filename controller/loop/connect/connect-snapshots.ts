@@ -1,5 +1,5 @@
 import type { Status } from '../../../crd/status.ts';
-import { type PlaceTerms, snapshotPlaces } from '../../adapters/backup/preserved/snapshot-places.ts';
+import { type PlaceOptions, snapshotPlaces } from '../../adapters/backup/preserved/snapshot-places.ts';
 import { StoredSnapshots } from '../../adapters/backup/preserved/stored-snapshots.ts';
 import { PulledSnapshots } from '../../adapters/hosts/local/pulled-snapshots.ts';
 import { openRdbStream } from '../../adapters/redis/rdb-stream.ts';
@@ -7,7 +7,7 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { PulledSnapshotsPort, PullOrder } from '../../ports/host.ts';
 import type { RdbStream } from '../../ports/rdb-stream.ts';
 
-interface PullTerms extends PlaceTerms {
+interface PullOptions extends PlaceOptions {
   readonly status: Status;
   readonly stateDir?: string | undefined;
   readonly isController: boolean;
@@ -16,9 +16,9 @@ interface PullTerms extends PlaceTerms {
 /** Where the controller keeps the snapshots that it takes through a node's Redis port. undefined: nowhere. */
 export function pulledSnapshots(
   keys: Pick<GroupNode, 'direct' | 'bulk'>,
-  terms: PullTerms,
+  options: PullOptions,
 ): PulledSnapshotsPort | undefined {
-  const { group, node, status, stateDir, checkedOptions, isController } = terms;
+  const { group, node, status, stateDir, checkedOptions, isController } = options;
   const recorded = (status.preserved ?? []).filter((one) => one.node === node && one.onController === true);
   const open = async ({ isDisconnected, runId }: PullOrder, signal: AbortSignal): Promise<RdbStream> => {
     // PSYNC needs no permission to read keys, and also brings the data that modules keep outside them.
@@ -34,6 +34,6 @@ export function pulledSnapshots(
       recorded: recorded.map(({ path }) => path),
       open,
     });
-  const [best, ...others] = snapshotPlaces(terms);
+  const [best, ...others] = snapshotPlaces(options);
   return best && new StoredSnapshots({ places: [best, ...others], recorded, open, isWatching: isController });
 }

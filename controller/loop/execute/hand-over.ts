@@ -14,37 +14,42 @@ const busyPolls = 50;
 /** The longest time (ms) that the new primary's writes wait for the old one to connect. */
 const holdMs = 3_000;
 
-type Terms = Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { readonly epoch: number };
+type Options = Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { readonly epoch: number };
 
 /**
  * Swaps the roles of two healthy nodes without losing a write. Both connections claim the epoch first: if one node
  * refuses, no writes have been paused yet.
  */
-export async function handOver(reach: Reach, from: GroupNode, to: GroupNode, terms: Terms): Promise<Outcome> {
+export async function handOver(
+  reach: Reach,
+  from: GroupNode,
+  to: GroupNode,
+  options: Options,
+): Promise<Outcome> {
   const claimed = await inOrder([
-    () => from.redis.claim(terms.epoch),
-    () => to.redis.claim(terms.epoch),
-    () => prepare(to, terms),
+    () => from.redis.claim(options.epoch),
+    () => to.redis.claim(options.epoch),
+    () => prepare(to, options),
     // A replaced controller may have paused the new primary's writes earlier: they are resumed first.
     () => to.redis.resumeWrites() /* safeguard: resume-new-primary */,
   ]);
   if (claimed.kind !== 'done') return claimed;
   await from.redis.surveyClients?.();
-  const outcome = await swapRoles(reach, from, to, terms);
-  if (terms.holdsWrites !== true) return outcome;
+  const outcome = await swapRoles(reach, from, to, options);
+  if (options.holdsWrites !== true) return outcome;
   if (outcome.kind === 'done') await untilContinued(reach, from, outcome.promoted);
   // If this fails, the pause expires.
   await to.redis.resumeWrites();
   return outcome;
 }
 
-async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Terms): Promise<Outcome> {
+async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, options: Options): Promise<Outcome> {
   // The pause is longer by the round trips of the handover's own commands, so the replica keeps its whole budget.
   const linkMs = Math.floor(allowanceOf(from) + Math.max(allowanceOf(from), allowanceOf(to)));
   // The demotion takes effect at most one command timeout after the clock was last read. That timeout may grow meanwhile.
   const reserveMs = (): number => reach.commandTimeoutMs + allowanceOf(from) - linkMs;
-  let step = beginHandOver(reach.clock.now(), terms.budgetMs, reserveMs(), terms.history);
-  const { knownErrorReplies, knownEvictedKeys } = terms;
+  let step = beginHandOver(reach.clock.now(), options.budgetMs, reserveMs(), options.history);
+  const { knownErrorReplies, knownEvictedKeys } = options;
   step = { ...step, state: { ...step.state, knownErrorReplies, knownEvictedKeys } };
   let promoted: History | undefined;
   let detail: Details | undefined;
@@ -56,7 +61,7 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Te
     if (step.next.run === 'dropClients') reach.promoted?.(to.name);
     const reply = await run(step.next, from, to, {
       linkMs,
-      pauseMs: terms.holdsWrites === true ? holdMs : undefined,
+      pauseMs: options.holdsWrites === true ? holdMs : undefined,
     });
     promoted ??= reply.promoted;
     if (step.next.run === 'dropClients' && reply.kind === 'done') detail = reply.detail;
@@ -83,8 +88,8 @@ async function untilContinued(
 }
 
 /** The programs may have taken minutes to stop since the probe, and a new primary evicts down to its limit at once. */
-async function prepare(to: GroupNode, terms: Terms): Promise<Outcome> {
-  const { backlogBytes, knownMaxMemoryBytes: knownLimit = Number.POSITIVE_INFINITY } = terms;
+async function prepare(to: GroupNode, options: Options): Promise<Outcome> {
+  const { backlogBytes, knownMaxMemoryBytes: knownLimit = Number.POSITIVE_INFINITY } = options;
   // A refusal costs at most a full resync.
   const raise = backlogBytes && to.redis.setConfig({ [backlogSize]: String(backlogBytes) });
   const [view] = await Promise.all([to.redis.observe(), raise]);
@@ -97,7 +102,7 @@ const allowanceOf = ({ redis }: GroupNode): number => redis.allowanceMs?.() ?? 0
 
 type Details = NonNullable<Extract<Outcome, { kind: 'done' }>['detail']>;
 
-interface RunTerms {
+interface RunOptions {
   readonly linkMs: number;
   readonly pauseMs: number | undefined;
 }
@@ -106,7 +111,7 @@ async function run(
   command: HandOverCommand,
   from: GroupNode,
   to: GroupNode,
-  { linkMs, pauseMs }: RunTerms,
+  { linkMs, pauseMs }: RunOptions,
 ): Promise<HandOverReply & { readonly promoted?: History; readonly detail?: Details }> {
   const node = command.node === 'from' ? from : to;
   switch (command.run) {

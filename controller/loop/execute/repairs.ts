@@ -4,13 +4,13 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { done, inOrder } from './outcomes.ts';
 
-type Terms = Pick<EffectOf<'reconnectReplica'>, 'maxLagBytes'> & { readonly epoch: number };
+type Options = Pick<EffectOf<'reconnectReplica'>, 'maxLagBytes'> & { readonly epoch: number };
 
 /** Closes both ends of a replication link, if it is still stalled and the primary can still continue the stream. */
 export async function reconnectReplica(
   node: GroupNode,
   to: GroupNode,
-  { maxLagBytes, epoch }: Terms,
+  { maxLagBytes, epoch }: Options,
 ): Promise<Outcome> {
   const claimed = await inOrder([() => node.redis.claim(epoch), () => to.redis.claim(epoch)]);
   if (claimed.kind !== 'done') return claimed;

@@ -25,7 +25,7 @@ const demotionPauseMs = 5_000;
 /** REPLICAOF NO ONE, unless the node is primary already. Refused while its data is incomplete, unless `evenWhileSyncing`. */
 export async function promote(
   node: GroupNode,
-  terms: Omit<EffectOf<'promote'>, 'kind' | 'node'>,
+  options: Omit<EffectOf<'promote'>, 'kind' | 'node'>,
   epoch: number,
   recheck?: Promise<RedisView>,
 ): Promise<Outcome> {
@@ -34,16 +34,16 @@ export async function promote(
   const view = await (recheck ?? node.redis.observe());
   if (view.state !== 'answers') return unknown(`${node.name} does not answer: ${view.state}.`);
   // safeguard: syncing-recheck
-  if (view.role === 'replica' && view.link === 'syncing' && !terms.evenWhileSyncing)
+  if (view.role === 'replica' && view.link === 'syncing' && !options.evenWhileSyncing)
     return refused(
       Reason.CandidateSyncing,
       `${node.name} is still copying the data set, so its data is incomplete.`,
     );
   // The decision may be based on an old probe: this process may have been frozen since.
-  if (terms.onlyIfPrimaryUnreachable === true && hearsItsPrimary(view)) return refusedAsHeard(node);
-  if (terms.expectedData !== undefined && !stillHolds(view, terms.expectedData))
+  if (options.onlyIfPrimaryUnreachable === true && hearsItsPrimary(view)) return refusedAsHeard(node);
+  if (options.expectedData !== undefined && !stillHolds(view, options.expectedData))
     return refused(Reason.RoleChanged, `${node.name} has changed since it was checked.`);
-  if (view.role === 'replica' && (view.errorReplies ?? 0) > (terms.knownErrorReplies ?? Infinity))
+  if (view.role === 'replica' && (view.errorReplies ?? 0) > (options.knownErrorReplies ?? Infinity))
     return refused(Reason.CandidateDataIncomplete, `${node.name} has rejected a write since it was checked.`);
   const open = await openToWrites(node, view);
   if (open.kind !== 'done') return open;
@@ -54,8 +54,8 @@ export async function promote(
   }
   // safeguard: resume-before-promote
   const promoted = await node.redis.promote(0);
-  if (promoted.kind !== 'done' || !terms.evenWhileSyncing) return promoted;
-  const rescued = await isRescued(node, terms.expectedData);
+  if (promoted.kind !== 'done' || !options.evenWhileSyncing) return promoted;
+  const rescued = await isRescued(node, options.expectedData);
   return rescued.kind === 'done' ? promoted : rescued;
 }
 
@@ -127,30 +127,30 @@ export async function persistRole(
 export async function repoint(
   node: GroupNode,
   to: GroupNode,
-  terms: Omit<EffectOf<'repoint'>, 'kind' | 'node' | 'to'> & { readonly epoch: number },
+  options: Omit<EffectOf<'repoint'>, 'kind' | 'node' | 'to'> & { readonly epoch: number },
 ): Promise<Outcome> {
-  const claimed = await node.redis.claim(terms.epoch);
+  const claimed = await node.redis.claim(options.epoch);
   if (claimed.kind !== 'done') return claimed;
   const leading = await to.redis.position();
-  if (terms.whileDown === true) {
+  if (options.whileDown === true) {
     if (leading.kind === 'done') return refused(Reason.RoleChanged, `${to.name} is back.`);
   } else if (leading.kind !== 'done') return leading;
-  else if (terms.beforePromotion === true) {
+  else if (options.beforePromotion === true) {
     if (hearsItsPrimary(await node.redis.observe())) return refusedAsHeard(node);
   } else if (leading.value.role !== 'primary')
     return refused(Reason.RoleChanged, `${to.name} is not a primary.`);
-  const unseen = await holdsUnseen(node, leading.kind === 'done' ? leading.value : undefined, terms);
+  const unseen = await holdsUnseen(node, leading.kind === 'done' ? leading.value : undefined, options);
   if (unseen.kind !== 'done') return unseen;
   const followed = await inOrder([
-    ...(terms.unpauseFirst === true ? [() => node.redis.resumeWrites()] : []),
-    ...(terms.makeReadOnly === true ? [() => node.redis.setConfig({ 'replica-read-only': 'yes' })] : []),
+    ...(options.unpauseFirst === true ? [() => node.redis.resumeWrites()] : []),
+    ...(options.makeReadOnly === true ? [() => node.redis.setConfig({ 'replica-read-only': 'yes' })] : []),
     () => node.redis.follow(to.endpoint),
     // As a second primary, the node was made to refuse writes. That setting must not outlast its next promotion.
-    ...(terms.closed === true ? [() => node.redis.setConfig(fenceOff)] : []),
-    ...(terms.wasPrimary ? [() => releaseClients(node)] : []),
+    ...(options.closed === true ? [() => node.redis.setConfig(fenceOff)] : []),
+    ...(options.wasPrimary ? [() => releaseClients(node)] : []),
   ]);
   if (followed.kind !== 'done') return followed;
-  const saved = await persist(node, terms.epoch);
+  const saved = await persist(node, options.epoch);
   const subscribers = followed.detail?.subscribers;
   return saved.kind === 'done' && subscribers !== undefined
     ? { ...saved, detail: { ...saved.detail, subscribers } }
@@ -171,9 +171,9 @@ async function releaseClients({ redis }: GroupNode): Promise<Outcome> {
 async function holdsUnseen(
   node: GroupNode,
   leading: ReplicationPosition | undefined,
-  terms: Pick<EffectOf<'repoint'>, 'expectedOffset' | 'expectedChanges' | 'wasPrimary' | 'closed'>,
+  options: Pick<EffectOf<'repoint'>, 'expectedOffset' | 'expectedChanges' | 'wasPrimary' | 'closed'>,
 ): Promise<Outcome> {
-  const { expectedOffset, wasPrimary, closed } = terms;
+  const { expectedOffset, wasPrimary, closed } = options;
   if (expectedOffset === undefined && wasPrimary) return done;
   const seen = await node.redis.position();
   if (seen.kind !== 'done') return seen;
@@ -187,7 +187,7 @@ async function holdsUnseen(
   const { replicationId, offset } = position.value;
   if (replicationId === leading?.replicationId || offset <= expectedOffset) return done;
   if (closed === true && isMovedByPings(expectedOffset, offset, probeAgeMs)) return done;
-  if (await hasAcceptedNoWrite(node, terms)) return done;
+  if (await hasAcceptedNoWrite(node, options)) return done;
   // A closed node's snapshot was preserved, so its writes stay paused: new ones would not be in the snapshot.
   if (isPrimary && closed !== true) await node.redis.resumeWrites();
   return refused(Reason.RoleChanged, `${node.name} has new data since it was checked.`);
@@ -207,15 +207,15 @@ async function hasAcceptedNoWrite(
 
 export function applyConfig(
   node: GroupNode,
-  terms: Omit<EffectOf<'applyConfig'>, 'kind' | 'node'>,
+  options: Omit<EffectOf<'applyConfig'>, 'kind' | 'node'>,
   epoch: number,
 ): Promise<Outcome> {
   const { redis } = node;
   return inOrder([
     () => redis.claim(epoch),
-    ...(terms.replicationLogin ? [() => redis.setReplicationLogin()] : []),
-    () => setEach(node, terms.settings),
-    ...(terms.mayPass === true || terms.isTransient === true ? [] : [() => persist(node, epoch)]),
+    ...(options.replicationLogin ? [() => redis.setReplicationLogin()] : []),
+    () => setEach(node, options.settings),
+    ...(options.mayPass === true || options.isTransient === true ? [] : [() => persist(node, epoch)]),
   ]);
 }
 

@@ -2,7 +2,7 @@ import { type Outcome, unknown } from '../../../reconcilers/action.ts';
 import type { Timers } from '../../ports/clock.ts';
 import type { StorePort } from '../../ports/store.ts';
 
-interface Terms {
+interface Options {
   readonly timers: Timers;
   readonly patienceMs: number;
   /** Whether a pass has left a write of the group's status in flight. */
@@ -17,7 +17,7 @@ const stillWriting = unknown('The store has not answered yet.');
  */
 export function impatient(
   store: StorePort,
-  { timers, patienceMs, isRecording }: Terms,
+  { timers, patienceMs, isRecording }: Options,
 ): Pick<StorePort, 'get' | 'writeStatus'> {
   const writing = new Set<string>();
   return {

@@ -1,11 +1,11 @@
 import type { Timers } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
-import type { LeaseTerms } from '../../ports/host.ts';
+import type { LeaseOptions } from '../../ports/host.ts';
 
 /** Renews leases while a pass does something that takes long, such as a copy or the start of a slow unit. */
 export type KeepLeases = <T>(
   nodes: ReadonlyMap<string, GroupNode>,
-  leases: ReadonlyMap<string, LeaseTerms>,
+  leases: ReadonlyMap<string, LeaseOptions>,
   work: () => Promise<T>,
 ) => Promise<T>;
 
@@ -18,14 +18,14 @@ export function leaseKeeper(everyMs: number, timing: Timers): KeepLeases {
     const due = new Map(leases);
     const renewals = new Map<string, Promise<void>>();
     // Nothing probes Redis meanwhile, so these renewals put no hold on its write fence.
-    const renew = async (name: string, { seconds, epoch }: LeaseTerms): Promise<void> => {
+    const renew = async (name: string, { seconds, epoch }: LeaseOptions): Promise<void> => {
       const view = await nodes.get(name)?.host?.observe({ seconds, epoch });
       if (view?.state !== 'answers') due.delete(name);
       renewals.delete(name);
     };
     const again = (): void => {
       disarm = timing.after(everyMs, again);
-      for (const [name, terms] of due) if (!renewals.has(name)) renewals.set(name, renew(name, terms));
+      for (const [name, options] of due) if (!renewals.has(name)) renewals.set(name, renew(name, options));
     };
     let disarm = timing.after(everyMs, again);
     try {

@@ -7,7 +7,7 @@ import type {
 import { absentMs } from '../../../reconcilers/facts/time/watched-time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
-import type { LeaseTerms } from '../../ports/host.ts';
+import type { LeaseOptions } from '../../ports/host.ts';
 import type { ConfigFileRoles } from './config-file-roles.ts';
 import type { PathProbes } from './path-probes.ts';
 
@@ -44,7 +44,7 @@ export class Observer {
    */
   async observe(
     nodes: Iterable<GroupNode>,
-    leases: ReadonlyMap<string, LeaseTerms> = new Map(),
+    leases: ReadonlyMap<string, LeaseOptions> = new Map(),
   ): Promise<Observation> {
     const all = [...nodes];
     for (let attempt = 1; ; attempt += 1) {
@@ -73,7 +73,7 @@ export class Observer {
 
   async #observeOnce(
     all: readonly GroupNode[],
-    leases: ReadonlyMap<string, LeaseTerms>,
+    leases: ReadonlyMap<string, LeaseOptions>,
   ): Promise<Observation> {
     const begunAt = this.#clock.now();
     const mayRecall = this.#count % completeEvery !== 0;
@@ -86,7 +86,7 @@ export class Observer {
 
   async #node(
     node: GroupNode,
-    { mayRecall, lease }: { readonly mayRecall: boolean; readonly lease: LeaseTerms | undefined },
+    { mayRecall, lease }: { readonly mayRecall: boolean; readonly lease: LeaseOptions | undefined },
   ): Promise<NodeObservation> {
     const { name, host, hasController } = node;
     const none: HostView = { state: 'none' };

@@ -11,7 +11,7 @@ import { type Decision, reconcile, takeOver } from '../../../reconcilers/reconci
 import { secondsSinceReplaced } from '../../../reconcilers/transition/history.ts';
 import { withoutSecrets } from '../../adapters/secrets/masked-status.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
-import type { LeaseTerms } from '../../ports/host.ts';
+import type { LeaseOptions } from '../../ports/host.ts';
 import type { Masker } from '../../ports/secret.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 import { type ActionDependencies, type ActionEvent, carryOut, concluded } from './carry-out.ts';
@@ -131,9 +131,9 @@ export async function reconcilePass(
 
 /** The lease renewals of this probe that hosts accepted. A host refuses one with an older epoch than it knows. */
 function accepted(
-  leases: ReadonlyMap<string, LeaseTerms>,
+  leases: ReadonlyMap<string, LeaseOptions>,
   { nodes }: Observation,
-): ReadonlyMap<string, LeaseTerms> {
+): ReadonlyMap<string, LeaseOptions> {
   const isRefused = ({ name, host }: NodeObservation): boolean =>
     host.state === 'answers' && host.epoch > (leases.get(name)?.epoch ?? 0);
   const refusing = new Set(nodes.filter(isRefused).map(({ name }) => name));
@@ -146,14 +146,14 @@ function accepted(
  */
 async function renewLate(
   nodes: ReadonlyMap<string, GroupNode>,
-  { leases, kept }: Readonly<Record<'leases' | 'kept', ReadonlyMap<string, LeaseTerms>>>,
+  { leases, kept }: Readonly<Record<'leases' | 'kept', ReadonlyMap<string, LeaseOptions>>>,
   actions: readonly Action[],
 ): Promise<void> {
   for (const action of actions) {
     if (action.kind !== 'startUnits' || leases.has(action.node)) continue;
-    const terms = kept.get(action.node);
+    const options = kept.get(action.node);
     // safeguard: renew-before-start
-    if (terms !== undefined) await nodes.get(action.node)?.host?.observe(terms);
+    if (options !== undefined) await nodes.get(action.node)?.host?.observe(options);
   }
 }
 

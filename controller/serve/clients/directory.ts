@@ -46,7 +46,7 @@ interface Entry {
   replicaTimer?: NodeJS.Timeout | undefined;
 }
 
-interface DirectoryTerms {
+interface DirectoryOptions {
   readonly store: Pick<StorePort, 'keys' | 'get'>;
   /** Whether the store may have a newer status than this process. Absent: never. */
   readonly isStale?: () => boolean;
@@ -70,15 +70,15 @@ export const settleMs = 1_000;
 /** Keeps each group's routes (reconcilers/routing/routes.ts) for the ports that serve them, and reports their changes. */
 export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaChange] }> {
   readonly names: GroupNames;
-  readonly #terms: DirectoryTerms;
+  readonly #options: DirectoryOptions;
   readonly #entries = new Map<string, Entry>();
   /** Wakes those who wait for the primary of a group, by its key. */
   readonly #changed = new EventEmitter().setMaxListeners(0);
 
-  constructor(terms: DirectoryTerms) {
+  constructor(options: DirectoryOptions) {
     super();
-    this.#terms = terms;
-    this.names = new GroupNames(terms.store);
+    this.#options = options;
+    this.names = new GroupNames(options.store);
   }
 
   note(event: ControllerEvent): void {
@@ -104,7 +104,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 
   needingProbe(): readonly StoredGroup[] {
-    const { store } = this.#terms;
+    const { store } = this.#options;
     const others = store.keys().filter((key) => this.#entries.get(key)?.pass === undefined);
     return others.flatMap((key) => store.get(key) ?? []).filter(({ status }) => this.#mayBeBehind(status));
   }
@@ -116,7 +116,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 
   groups(): readonly ListedGroup[] {
-    return this.#terms.store.keys().flatMap((key) => this.#listed(key) ?? []);
+    return this.#options.store.keys().flatMap((key) => this.#listed(key) ?? []);
   }
 
   find(name: string): ListedGroup | undefined {
@@ -126,7 +126,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
 
   /** Each group's last move, if it came between these times (ms). Status has one from before this process began. */
   movesBetween(start: number, end: number): readonly Move[] {
-    const { store } = this.#terms;
+    const { store } = this.#options;
     return store.keys().flatMap((key) => {
       const { from, completionTime = '' } =
         this.#entry(key).lastMove ?? store.get(key)?.status.lastTransition ?? {};
@@ -138,12 +138,12 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
 
   /** A controller that has just started must deny no group before it has read them. */
   async whenRead(): Promise<void> {
-    await this.#terms.firstRead;
+    await this.#options.firstRead;
   }
 
   /** While the store is out of reach, a group that is not listed may exist. */
   get isComplete(): boolean {
-    return this.#terms.isStale?.() !== true;
+    return this.#options.isStale?.() !== true;
   }
 
   /**
@@ -171,14 +171,14 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
 
   /** The role in which a node answered the last probe. */
   roleOf(key: string, node: string): NodeStatus['role'] {
-    const stored = this.#terms.store.get(key);
+    const stored = this.#options.store.get(key);
     const known = stored && (this.#entry(key).pass ?? this.#recorded(stored));
     const { view, recorded } = (known && rolesOf(known).find(({ name }) => name === node)) ?? {};
     return (view ?? recorded)?.role ?? 'unknown';
   }
 
   #listed(key: string): ListedGroup | undefined {
-    const stored = this.#terms.store.get(key);
+    const stored = this.#options.store.get(key);
     if (stored === undefined) return undefined;
     const entry = this.#entry(key);
     if (entry.pass === undefined || entry.routes === undefined)
@@ -196,7 +196,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     return {
       spec: group.spec,
       status,
-      isStale: this.#terms.isStale?.() === true,
+      isStale: this.#options.isStale?.() === true,
       probe: entry.probed?.probe,
     };
   }
@@ -204,7 +204,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   #mayBeBehind(status: Status): boolean {
     const { transition, currentPrimary } = status;
     const isMoving = transition !== undefined && transition.to !== currentPrimary;
-    return isMoving || this.#terms.isStale?.() === true || recordedRival(status) !== undefined;
+    return isMoving || this.#options.isStale?.() === true || recordedRival(status) !== undefined;
   }
 
   #entry(key: string): Entry {
@@ -225,7 +225,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     const group = this.#listed(key);
     if (group === undefined) return;
     const entry = this.#entry(key);
-    const status = this.#terms.store.get(key)?.status;
+    const status = this.#options.store.get(key)?.status;
     // After a restart, clients still use the primary that the previous process gave them, even if it is down now.
     const from = entry.told ?? status?.transition?.from ?? status?.currentPrimary;
     const to = group.primary;

@@ -16,7 +16,7 @@ import type { KubeAccess } from '../../adapters/stores/kubernetes/kube-access.ts
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 
-interface PublisherTerms {
+interface PublisherOptions {
   /** Where the uid, the annotations and the deletion of a group are read. */
   readonly store: { get(key: string): StoredGroup | undefined };
   /** Absent: the whole cluster. */
@@ -40,7 +40,7 @@ const places = 8;
  * done; everything else after each pass. There is one publisher for each process: its mirrors stay warm between terms.
  */
 export class EndpointPublisher {
-  readonly #terms: PublisherTerms;
+  readonly #options: PublisherOptions;
   readonly #mirror: OwnedMirror;
   readonly #hosts: HostAddresses;
   readonly #context: PublisherContext;
@@ -50,11 +50,11 @@ export class EndpointPublisher {
   #listRefusal: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(access: KubeAccess, terms: PublisherTerms) {
-    this.#terms = terms;
-    this.#hosts = new HostAddresses(terms.lookUp);
+  constructor(access: KubeAccess, options: PublisherOptions) {
+    this.#options = options;
+    this.#hosts = new HostAddresses(options.lookUp);
     this.#mirror = new OwnedMirror(access, {
-      namespace: terms.namespace,
+      namespace: options.namespace,
       // Somebody changed or deleted an object, or the watch reports our own write.
       onChange: (id, object, service) => {
         for (const [key, group] of this.#groups)
@@ -62,7 +62,7 @@ export class EndpointPublisher {
       },
       onFault: (fault) => {
         if (fault.code === 'Forbidden') this.#listRefusal ??= fault.message;
-        terms.onFault?.(fault);
+        options.onFault?.(fault);
       },
     });
     this.#context = {
@@ -70,8 +70,8 @@ export class EndpointPublisher {
       mirror: this.#mirror,
       hosts: this.#hosts,
       queue: new PQueue({ concurrency: places }),
-      tell: terms.tell,
-      onWrite: (write) => terms.onWrite?.(write),
+      tell: options.tell,
+      onWrite: (write) => options.onWrite?.(write),
     };
   }
 
@@ -141,7 +141,7 @@ export class EndpointPublisher {
 
   #decided({ key, situation, decision, isSkipped }: Extract<ControllerEvent, { kind: 'decided' }>): void {
     const { spec, observation } = situation;
-    const stored = this.#terms.store.get(key);
+    const stored = this.#options.store.get(key);
     const uid = stored?.group.metadata.uid;
     // A group that was deleted and created again is another group.
     if (this.#groups.get(key)?.uid !== uid || stored?.retiring === true) this.#forget(key);
@@ -192,7 +192,7 @@ export class EndpointPublisher {
     const leadership = this.#leadership;
     return {
       leftMs: () => {
-        const stored = this.#terms.store.get(key);
+        const stored = this.#options.store.get(key);
         const stays = stored?.group.metadata.uid === uid && stored.retiring !== true;
         return stays ? leadership.leftMs() : 0;
       },

@@ -23,7 +23,7 @@ export interface PageRequests {
   pause(key: string, isPaused: boolean): Promise<void>;
 }
 
-export interface PageTerms {
+export interface PageOptions {
   readonly feed: GroupFeed;
   /** Absent: the web UI is read-only. */
   readonly control?: { readonly sessions: Sessions; readonly requests: PageRequests };
@@ -55,10 +55,10 @@ const cookieName = 'understudy';
 
 /** Serves the web UI: its files, its event stream and its actions. */
 export class PageServer {
-  readonly #terms: PageTerms;
+  readonly #options: PageOptions;
 
-  constructor(terms: PageTerms) {
-    this.#terms = terms;
+  constructor(options: PageOptions) {
+    this.#options = options;
   }
 
   /** Answers the request if it is for the web UI, and returns whether it was. */
@@ -81,13 +81,13 @@ export class PageServer {
 
   /** Masks secrets and sanitizes text: a browser, like a terminal, obeys bidirectional control characters. */
   #json(value: unknown): string {
-    const { masker } = this.#terms;
+    const { masker } = this.#options;
     return JSON.stringify(mapStrings(value, (text) => terminalOutput(masker.mask(text), false)));
   }
 
   /** Server-sent events: the whole view each time that something may have changed. */
   #stream(request: IncomingMessage, response: ServerResponse, group: string | undefined): void {
-    const { feed, control } = this.#terms;
+    const { feed, control } = this.#options;
     response.writeHead(200, {
       ...guards,
       'content-type': 'text/event-stream; charset=utf-8',
@@ -115,7 +115,7 @@ export class PageServer {
   }
 
   async #asked(request: IncomingMessage, response: ServerResponse, what: string): Promise<Reply> {
-    const { control } = this.#terms;
+    const { control } = this.#options;
     if (control === undefined)
       return refusal(
         403,
@@ -148,7 +148,7 @@ export class PageServer {
   #login(response: ServerResponse, opened: Awaited<ReturnType<Sessions['open']>>): Reply {
     if (opened === 'tooMany') return refusal(429, 'Too many failed logins. Try again in a minute.');
     if (opened === 'wrong') return refusal(401, 'Invalid token.');
-    const secure = this.#terms.isSecure ? '; Secure' : '';
+    const secure = this.#options.isSecure ? '; Secure' : '';
     response.setHeader(
       'set-cookie',
       `${cookieName}=${opened.id}; Path=/; HttpOnly; SameSite=Strict${secure}`,

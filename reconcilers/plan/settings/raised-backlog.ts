@@ -39,7 +39,7 @@ export function withBacklogFor(group: GroupFacts, to: NodeFacts): Status {
 }
 
 /** How the handover makes sure that the old primary can continue the new one's stream. */
-export function streamTerms(
+export function streamOptions(
   group: GroupFacts,
   to: NodeFacts,
 ): Pick<EffectOf<'handOver'>, 'backlogBytes' | 'holdsWrites'> {

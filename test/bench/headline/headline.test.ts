@@ -153,14 +153,14 @@ test('a good run replaces its own record, with the version and the command', asy
   assert.deepEqual({ ...after, handover: measured.handover }, measured);
 });
 
-for (const [what, terms, reason, hasRun] of [
+for (const [what, options, reason, hasRun] of [
   ['too few runs', { runs: 9 }, /at least 10 runs/, false],
   ['a busy machine', { busy: 11 }, /11% busy/, false],
   ['a failure of Understudy', { runs: 20, failing: own }, /benchmark failed/, true],
   ['too few good runs of a reference', { failing: 'redis-failover' }, /fewer than 10 good runs/, true],
 ] as const)
   test(`nothing is recorded with ${what}`, async (t) => {
-    const outcome = await recordHandover(t, terms);
+    const outcome = await recordHandover(t, options);
     assert.match(outcome.refusal, reason);
     assert.equal(outcome.hasRun, hasRun);
     assert.deepEqual(outcome.after, measured);

@@ -3,7 +3,7 @@ import { type Contest, type Counted, own } from '../contest.ts';
 import { benchCrashedStandby, type CrashedStandbyFigures } from './crashed-standby.ts';
 import { benchCrashes, benchPowerLosses, type DeathFigures, type PowerLossFigures } from './deaths.ts';
 import { inLab } from './lab-stage.ts';
-import { benchPartitions, type PartitionResult, type PartitionTerms } from './partitions.ts';
+import { benchPartitions, type PartitionOptions, type PartitionResult } from './partitions.ts';
 import { benchSwitchovers, type SwitchoverFigures } from './switchovers.ts';
 
 export interface LabResult {
@@ -17,7 +17,7 @@ export interface LabResult {
 }
 
 /** Real hosts: switchovers beside a manual script, the deaths of Redis and of a machine, and partitions. */
-export async function benchLab({ runs, cutSeconds }: PartitionTerms, contest: Contest): Promise<LabResult> {
+export async function benchLab({ runs, cutSeconds }: PartitionOptions, contest: Contest): Promise<LabResult> {
   const { progress } = contest;
   return inLab(progress, async (lab) => {
     const contenders: Record<string, Counted<SwitchoverFigures>> = {};
@@ -36,14 +36,14 @@ export async function benchLab({ runs, cutSeconds }: PartitionTerms, contest: Co
 }
 
 export function benchLabPartitions(
-  terms: PartitionTerms,
+  options: PartitionOptions,
   { progress }: Contest,
 ): Promise<Pick<LabResult, 'bench' | 'partition'>> {
-  return inLab(progress, async (lab) => ({ bench: 'lab', partition: await benchPartitions(lab, terms) }));
+  return inLab(progress, async (lab) => ({ bench: 'lab', partition: await benchPartitions(lab, options) }));
 }
 
 export function benchLabCrashedStandby(
-  { runs }: PartitionTerms,
+  { runs }: PartitionOptions,
   { progress }: Contest,
 ): Promise<Pick<LabResult, 'bench' | 'crashedStandby'>> {
   return inLab(progress, async (lab) => ({
@@ -53,7 +53,7 @@ export function benchLabCrashedStandby(
 }
 
 export function benchLabPowerLosses(
-  { runs }: PartitionTerms,
+  { runs }: PartitionOptions,
   { progress }: Contest,
 ): Promise<Pick<LabResult, 'bench' | 'powerLoss'>> {
   return inLab(progress, async (lab) => ({

@@ -19,7 +19,7 @@ export interface PartitionFigures {
 
 export type PartitionResult = Readonly<Record<'fromPrimary' | 'fromEverything', PartitionFigures>>;
 
-export interface PartitionTerms {
+export interface PartitionOptions {
   readonly runs: number;
   readonly cutSeconds: number;
 }
@@ -33,14 +33,14 @@ const [primary, standby] = ['ct100', 'ct101'] as const;
 const patienceMs = 120_000;
 
 /** Drops the standby's packets for a while, under the programs' writes, with a backlog that holds them all. */
-export function benchPartitions(lab: Lab, terms: PartitionTerms): Promise<PartitionResult> {
+export function benchPartitions(lab: Lab, options: PartitionOptions): Promise<PartitionResult> {
   return onStage(lab, {}, async (stage) => {
     stage.edit(['spec', 'redis', 'config', 'repl-backlog-size'], '64mb');
     await stage.keepRedisDown();
     stage.startController();
     return {
-      fromPrimary: await measure(stage, terms, { cut: () => lab.split(), heal: () => lab.unsplit() }),
-      fromEverything: await measure(stage, terms, {
+      fromPrimary: await measure(stage, options, { cut: () => lab.split(), heal: () => lab.unsplit() }),
+      fromEverything: await measure(stage, options, {
         cut: () => lab.cut(standby),
         heal: () => lab.heal(standby),
       }),
@@ -50,7 +50,7 @@ export function benchPartitions(lab: Lab, terms: PartitionTerms): Promise<Partit
 
 async function measure(
   stage: Stage,
-  terms: PartitionTerms,
+  options: PartitionOptions,
   { cut, heal }: Partition,
 ): Promise<PartitionFigures> {
   const { lab } = stage;
@@ -58,10 +58,10 @@ async function measure(
   const [ready, caughtUp]: [number[], number[]] = [[], []];
   await stage.settled(primary);
   const resyncsBefore = await infoNumber(lab, primary, 'sync_full');
-  for (let run = 0; run < terms.runs; run += 1) {
+  for (let run = 0; run < options.runs; run += 1) {
     await stage.until('a failover would succeed', isReady);
     await cut(lab);
-    await delay(terms.cutSeconds * 1000);
+    await delay(options.cutSeconds * 1000);
     const written = await infoNumber(lab, primary, 'master_repl_offset');
     const healedAt = monotonicMs();
     await heal(lab);
@@ -74,7 +74,7 @@ async function measure(
     await stage.settled(primary);
   }
   const fullResyncs = (await infoNumber(lab, primary, 'sync_full')) - resyncsBefore;
-  return { ...terms, standbyReadyMs: percentiles(ready), caughtUpMs: percentiles(caughtUp), fullResyncs };
+  return { ...options, standbyReadyMs: percentiles(ready), caughtUpMs: percentiles(caughtUp), fullResyncs };
 }
 
 async function infoNumber(lab: Lab, node: string, field: string): Promise<number> {

@@ -3,7 +3,7 @@ import type { Lab } from '../../e2e/lab/lab.ts';
 import { nodeNames } from '../../e2e/scenarios/group-document.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { arrivedGap, onStage, runningAfter, type Seen, tally } from './lab-stage.ts';
-import { ready, startSlowPrograms, type Terms } from './slow-programs.ts';
+import { type Options, ready, startSlowPrograms } from './slow-programs.ts';
 
 export interface RolloutFigures extends Seen {
   readonly runs: number;
@@ -16,7 +16,7 @@ export interface RolloutFigures extends Seen {
 const check = 'quantshift-check.service';
 
 /** Deployments with `understudy rollout`, of programs that have a check. */
-export function benchRollouts(lab: Lab, { runs, loadSeconds }: Terms): Promise<RolloutFigures> {
+export function benchRollouts(lab: Lab, { runs, loadSeconds }: Options): Promise<RolloutFigures> {
   return onStage(lab, { user: 'understudy', unit: { standby: 'Warm', check } }, async (stage) => {
     for (const node of nodeNames)
       await stage.on(

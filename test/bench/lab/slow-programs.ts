@@ -4,7 +4,7 @@ import { type NodeName, nodeNames, units } from '../../e2e/scenarios/group-docum
 import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { runningAfter } from './lab-stage.ts';
 
-export interface Terms {
+export interface Options {
   readonly runs: number;
   readonly loadSeconds: number;
 }

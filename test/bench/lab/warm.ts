@@ -7,7 +7,7 @@ import type { Contest } from '../contest.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { arrivedGap, inLab, onStage, type Seen, tally } from './lab-stage.ts';
 import { benchRollouts, type RolloutFigures } from './rollouts.ts';
-import { ready, startSlowPrograms, type Terms } from './slow-programs.ts';
+import { type Options, ready, startSlowPrograms } from './slow-programs.ts';
 
 interface WarmFigures extends Seen {
   readonly runs: number;
@@ -28,15 +28,15 @@ export interface WarmResult {
 /** Programs that take long to load: how long they are gone, with and without a warm standby, and in a rollout. */
 export async function benchWarm(runs: number, loadSeconds: number, contest: Contest): Promise<WarmResult> {
   return inLab(contest.progress, async (lab) => {
-    const terms = { runs, loadSeconds };
-    const warm = await contest.ownPart('warm', runs, () => contend(lab, 'Warm', terms));
-    const cold = await contest.ownPart('cold', runs, () => contend(lab, 'Cold', terms));
-    const rollout = await contest.ownPart('rollout', runs, () => benchRollouts(lab, terms));
+    const options = { runs, loadSeconds };
+    const warm = await contest.ownPart('warm', runs, () => contend(lab, 'Warm', options));
+    const cold = await contest.ownPart('cold', runs, () => contend(lab, 'Cold', options));
+    const rollout = await contest.ownPart('rollout', runs, () => benchRollouts(lab, options));
     return { bench: 'warm', loadSeconds, contenders: { warm, cold, rollout } };
   });
 }
 
-function contend(lab: Lab, standby: 'Warm' | 'Cold', { runs, loadSeconds }: Terms): Promise<WarmFigures> {
+function contend(lab: Lab, standby: 'Warm' | 'Cold', { runs, loadSeconds }: Options): Promise<WarmFigures> {
   const group = { user: 'understudy', unit: { standby }, switchover: { trialSeconds: 1 } };
   return onStage(lab, group, async (stage) => {
     await startSlowPrograms(stage, loadSeconds);

@@ -14,8 +14,8 @@ process.on('message', (message: ToController) => {
     if (message.file === undefined) profile.start();
     else profile.stop(message.file);
   } else {
-    const { kind: _kind, real, namespace, ...terms } = message;
-    const options = { ...terms, leaseNamespace: namespace };
+    const { kind: _kind, real, namespace, ...settings } = message;
+    const options = { ...settings, leaseNamespace: namespace };
     const over = (connect: ConnectGroup): ConnectGroup => hosts.over(connect);
     // The channel to the parent would keep it from ending.
     void runInKubernetes({ ...options, logLevel: 'info', ...(!real && { namespace, over }) }).finally(() =>

@@ -1,4 +1,4 @@
-import type { CopiedFile, CopyOrder, LeaseTerms } from '../../../controller/ports/host.ts';
+import type { CopiedFile, CopyOrder, LeaseOptions } from '../../../controller/ports/host.ts';
 import type { Reply } from '../../../controller/ports/redis-node.ts';
 import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
 import type { HostCopy, HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
@@ -99,7 +99,7 @@ export class FakeHost extends HostDouble {
     this.#redisUnit = redisUnit;
   }
 
-  override async observe(lease?: LeaseTerms): Promise<HostView> {
+  override async observe(lease?: LeaseOptions): Promise<HostView> {
     if (!this.#machine.reachable) return { state: 'silent' };
     if (lease !== undefined && lease.epoch >= this.#machine.epoch) this.#machine.leased = lease.seconds > 0;
     const redis = this.#view(this.#redisUnit);

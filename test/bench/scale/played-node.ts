@@ -199,16 +199,16 @@ export class PlayedNode {
 
   #kill(client: Client, words: readonly string[]): string {
     this.#stage.changed();
-    const terms = new Map<string, string>();
+    const filters = new Map<string, string>();
     for (let at = 0; at < words.length; at += 2)
-      terms.set((words[at] ?? '').toLowerCase(), words[at + 1] ?? '');
-    const [id, address] = [terms.get('id'), terms.get('addr')];
+      filters.set((words[at] ?? '').toLowerCase(), words[at + 1] ?? '');
+    const [id, address] = [filters.get('id'), filters.get('addr')];
     const named = [...this.#clients.values()].filter(
       (one) =>
         one !== client &&
         (id === undefined || String(one.id) === id) &&
         (address === undefined || addressOf(one) === address) &&
-        terms.get('type') !== 'pubsub',
+        filters.get('type') !== 'pubsub',
     );
     for (const one of named) one.socket.destroy();
     return integer(named.length);

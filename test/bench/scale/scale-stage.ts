@@ -145,11 +145,11 @@ export class ScaleStage {
 
   async #start(): Promise<void> {
     const { probeMs, shards, real } = this.#options;
-    const terms = { kubeconfig: this.#server.kubeconfig, namespace: this.#namespace, probeMs, real };
+    const options = { kubeconfig: this.#server.kubeconfig, namespace: this.#namespace, probeMs, real };
     for (const [shard, controller] of this.#controllers.entries()) {
       const http = `127.0.0.1:${await freePort()}`;
       this.#https.push(http);
-      controller.tell({ kind: 'start', ...terms, http, ...(shards > 1 && { selector: `shard=${shard}` }) });
+      controller.tell({ kind: 'start', ...options, http, ...(shards > 1 && { selector: `shard=${shard}` }) });
     }
     this.#scraping = setInterval(() => {
       for (const http of this.#https) void controllerFigures(http).catch(() => undefined);

@@ -26,7 +26,7 @@ export interface Wanted {
 }
 
 /** How the groups of different runs differ. */
-export interface GroupTerms {
+export interface GroupOptions {
   readonly size: 2 | 3;
   readonly volatile: readonly string[];
 }
@@ -41,7 +41,7 @@ export interface PlaceSpec {
   readonly failover?: object;
 }
 
-export const nodeNames = ({ size }: GroupTerms): string[] => ['a', 'b', 'c'].slice(0, size);
+export const nodeNames = ({ size }: GroupOptions): string[] => ['a', 'b', 'c'].slice(0, size);
 
 export function persistenceConf(isVolatile: boolean): string {
   return `save ${isVolatile ? '3600 1' : '""'}
@@ -70,10 +70,10 @@ export abstract class ChaosStage {
   readonly volatile: readonly string[];
   wanted: Wanted = { primary: 'a', annotations: {}, paused: false };
 
-  constructor(folder: string, terms: GroupTerms) {
+  constructor(folder: string, options: GroupOptions) {
     this.folder = folder;
-    this.nodes = nodeNames(terms);
-    this.volatile = terms.volatile;
+    this.nodes = nodeNames(options);
+    this.volatile = options.volatile;
   }
 
   /** Starts all servers. They know nothing of each other, and no controller has probed them. */

@@ -158,7 +158,7 @@ export function* plannedFaults(seed: number): Generator<PlannedFault, never> {
 }
 
 /** Three nodes or two, of which one may keep no append-only file. */
-export function groupTerms(seed: number): { size: 2 | 3; volatile: readonly ('a' | 'b' | 'c')[] } {
+export function groupOptions(seed: number): { size: 2 | 3; volatile: readonly ('a' | 'b' | 'c')[] } {
   const size = new Chance(seed, 'size').happens(0.5) ? 2 : 3;
   const chance = new Chance(seed, 'volatile');
   const names = (['a', 'b', 'c'] as const).slice(0, size);

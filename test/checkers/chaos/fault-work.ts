@@ -18,8 +18,8 @@ interface Return {
 const startedMs = 70_000;
 
 /** SIGKILLs the server of the node, and waits until the controller has started it with what is left of its data. */
-export async function killRedis(stage: ChaosStage, node: string, terms: Return): Promise<void> {
-  await untilBack(stage, node, await crash(stage, node, terms), terms);
+export async function killRedis(stage: ChaosStage, node: string, options: Return): Promise<void> {
+  await untilBack(stage, node, await crash(stage, node, options), options);
 }
 
 /** Files are spoilt while the server is frozen: once it is dead, the controller may start it at any moment. */
@@ -125,13 +125,13 @@ const snapshotOf = (stage: ChaosStage, node: string): string => join(stage.folde
 export async function disturb(
   stage: ChaosStage,
   node: string,
-  terms: { ways: 'controller' | 'nodes' | 'all'; forMs: number; delayMs?: number },
+  options: { ways: 'controller' | 'nodes' | 'all'; forMs: number; delayMs?: number },
 ): Promise<void> {
-  const bad = terms.delayMs === undefined ? { cut: true } : { delayMs: terms.delayMs };
-  const good = terms.delayMs === undefined ? { cut: false } : { delayMs: 0 };
-  for (const [door, source] of ways(stage, node, terms.ways)) await stage.weather(door, source, bad);
-  await delay(terms.forMs);
-  for (const [door, source] of ways(stage, node, terms.ways)) await stage.weather(door, source, good);
+  const bad = options.delayMs === undefined ? { cut: true } : { delayMs: options.delayMs };
+  const good = options.delayMs === undefined ? { cut: false } : { delayMs: 0 };
+  for (const [door, source] of ways(stage, node, options.ways)) await stage.weather(door, source, bad);
+  await delay(options.forMs);
+  for (const [door, source] of ways(stage, node, options.ways)) await stage.weather(door, source, good);
 }
 
 function ways(
@@ -152,20 +152,20 @@ function ways(
 export async function dieAlone(
   stage: ChaosStage,
   node: string,
-  terms: Return & { readonly aloneMs: number },
+  options: Return & { readonly aloneMs: number },
 ): Promise<void> {
   for (const [door, source] of ways(stage, node, 'nodes')) await stage.weather(door, source, { cut: true });
-  await delay(terms.aloneMs);
+  await delay(options.aloneMs);
   let killed: number;
   try {
-    killed = await crash(stage, node, terms);
+    killed = await crash(stage, node, options);
   } finally {
     for (const [door, source] of ways(stage, node, 'nodes')) {
       stageAs(stage, LocalStage).drop(door, source);
       await stage.weather(door, source, { cut: false });
     }
   }
-  await untilBack(stage, node, killed, terms);
+  await untilBack(stage, node, killed, options);
 }
 
 /** SIGKILLs the bot wherever it runs. */

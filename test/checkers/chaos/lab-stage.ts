@@ -21,7 +21,7 @@ import {
   bots,
   ChaosStage,
   controllerName,
-  type GroupTerms,
+  type GroupOptions,
   type PlaceSpec,
   persistenceConf,
   redisUnit,
@@ -54,8 +54,8 @@ export class LabStage extends ChaosStage {
   /** The nodes, and then the hosts outside the group. */
   protected readonly machines: readonly string[];
 
-  constructor(terms: GroupTerms, outsiders: readonly string[] = []) {
-    super(mkdtempSync(join(tmpdir(), 'understudy-chaos-')), terms);
+  constructor(options: GroupOptions, outsiders: readonly string[] = []) {
+    super(mkdtempSync(join(tmpdir(), 'understudy-chaos-')), options);
     this.machines = [...this.nodes, ...outsiders];
   }
 

@@ -17,7 +17,7 @@ import {
   bots,
   ChaosStage,
   controllerName,
-  type GroupTerms,
+  type GroupOptions,
   nodeNames,
   type PlaceSpec,
   persistenceConf,
@@ -42,13 +42,13 @@ export class LocalStage extends ChaosStage {
   readonly #publicPorts = new Map<string, number>();
   readonly #doors = new Map<string, Door>();
 
-  constructor(terms: GroupTerms) {
+  constructor(options: GroupOptions) {
     const stage = new RedisStage({
-      nodes: nodeNames(terms),
+      nodes: nodeNames(options),
       redisUnit: { name: redisUnit, settings: [] },
       server: (node) => ({ config: this.#redisConf(node) }),
     });
-    super(stage.folder, terms);
+    super(stage.folder, options);
     this.#stage = stage;
   }
 

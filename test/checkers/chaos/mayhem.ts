@@ -237,8 +237,8 @@ const killing: ReadonlySet<Fault['kind']> = new Set([...crashing, 'power loss'])
 
 function wordsOf(fault: Fault, node: string | undefined): string {
   const unsaid = ['kind', 'victim', 'pick', ...(crashing.includes(fault.kind) ? ['downMs'] : [])];
-  const terms = Object.entries(fault)
+  const details = Object.entries(fault)
     .filter(([name]) => !unsaid.includes(name))
     .map(([name, value]) => `${name} ${value}`);
-  return [node, fault.kind, ...terms].filter((word) => word !== undefined).join(', ');
+  return [node, fault.kind, ...details].filter((word) => word !== undefined).join(', ');
 }

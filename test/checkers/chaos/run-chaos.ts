@@ -9,7 +9,7 @@ import { checkHistory, type Verdict } from './check-history.ts';
 import { historyOf, keepHistory } from './collected-history.ts';
 import { astrayAtTheEnd } from './end-state.ts';
 import { viewTheEnd } from './end-view.ts';
-import { groupTerms, plannedFaults } from './fault-plan.ts';
+import { groupOptions, plannedFaults } from './fault-plan.ts';
 import { keepSnapshot } from './fault-work.ts';
 import { opening, plannedLabFaults } from './lab-plan.ts';
 import { LabStage } from './lab-stage.ts';
@@ -69,7 +69,7 @@ export async function runChaos(
 ): Promise<ChaosResult> {
   const began = monotonicMs();
   const wallOffsetMs = Date.now() - began;
-  const stage = new (options.lab ? LabStage : LocalStage)(groupTerms(options.seed));
+  const stage = new (options.lab ? LabStage : LocalStage)(groupOptions(options.seed));
   options.tell(`${stage.nodes.length} nodes in ${stage.folder}`);
   const clock = (): string => `${((monotonicMs() - began) / 1_000).toFixed(1).padStart(6)} s`;
   const status = new StatusWatch(stage.statusFile);

@@ -1,7 +1,7 @@
 import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
 import { type FencePort, fenceReads } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
-import { type HostPort, hostReads, type LeaseTerms } from '../../../controller/ports/host.ts';
+import { type HostPort, hostReads, type LeaseOptions } from '../../../controller/ports/host.ts';
 import { type RedisNodePort, redisReads } from '../../../controller/ports/redis-node.ts';
 import type { StorePort } from '../../../controller/ports/store.ts';
 import { wrapPort } from '../../../controller/ports/wrap-port.ts';
@@ -89,7 +89,7 @@ function hostThrough(
     direct: [...hostReads, 'recordStart', 'startHook'],
     intercept: (send, method) => effect(method, send),
     replaced: {
-      observe: async (lease?: LeaseTerms): Promise<HostView> => {
+      observe: async (lease?: LeaseOptions): Promise<HostView> => {
         probing.now = true;
         queueMicrotask(() => {
           probing.now = false;

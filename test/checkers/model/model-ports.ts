@@ -1,4 +1,4 @@
-import type { CopiedFile, CopyOrder, LeaseTerms } from '../../../controller/ports/host.ts';
+import type { CopiedFile, CopyOrder, LeaseOptions } from '../../../controller/ports/host.ts';
 import type {
   Endpoint,
   RedisNodePort,
@@ -327,7 +327,7 @@ export class ModelHostPort extends HostDouble {
     return this.#host.powered && this.#between.world.reaches('@host', this.#name);
   }
 
-  override async observe(lease?: LeaseTerms): Promise<HostView> {
+  override async observe(lease?: LeaseOptions): Promise<HostView> {
     if (!this.#reachable) return { state: 'silent' };
     const host = this.#host;
     const { now } = this.#between.world;

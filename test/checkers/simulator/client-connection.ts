@@ -11,7 +11,7 @@ import type { SimProcess } from './sim-process.ts';
 /** Carries out a command at a server. */
 export type Execute = (server: Server, command: Command, from: ServerConnection) => Answer;
 
-export interface ClientTerms {
+export interface ClientOptions {
   readonly process: SimProcess;
   readonly network: Network;
   readonly node: string;
@@ -37,20 +37,20 @@ export class ClientConnection implements Wire {
   isOpen = true;
   onLost: () => void = () => undefined;
   readonly identity: ClientIdentity;
-  readonly #terms: ClientTerms;
+  readonly #options: ClientOptions;
   readonly #unanswered = new Set<(answers: Answers) => void>();
   #lastArrival = 0;
   /** When our reset is there: what the server's kernel had not taken by then never arrives. */
   #resetAt = Number.POSITIVE_INFINITY;
   #abandonedAt = Number.POSITIVE_INFINITY;
 
-  constructor(terms: ClientTerms, id: number) {
-    this.#terms = terms;
-    this.identity = { id, address: terms.process.name };
+  constructor(options: ClientOptions, id: number) {
+    this.#options = options;
+    this.identity = { id, address: options.process.name };
   }
 
   run(commands: readonly Command[]): Promise<Answers> {
-    const { process, network } = this.#terms;
+    const { process, network } = this.#options;
     if (!this.isOpen) return Promise.resolve({ kind: 'notSent' });
     const changes = commands.some(isChange);
     return new Promise((resolve) => {
@@ -92,7 +92,7 @@ export class ClientConnection implements Wire {
    */
   abandon(): void {
     const { time, wayMs } = this.#way();
-    const { network, node } = this.#terms;
+    const { network, node } = this.#options;
     const givenUp = time.now + deadPeerMs(network.stage.server(node));
     this.#abandonedAt = time.now;
     this.#unanswered.clear();
@@ -100,20 +100,20 @@ export class ClientConnection implements Wire {
   }
 
   #way() {
-    const { network } = this.#terms;
+    const { network } = this.#options;
     return { time: network.time, wayMs: network.wayMs() };
   }
 
   #end(arrives: number): void {
     if (!this.isOpen) return;
     this.isOpen = false;
-    this.#terms.network.time.at(arrives, () => this.#forget());
+    this.#options.network.time.at(arrives, () => this.#forget());
     for (const settle of [...this.#unanswered]) settle({ kind: 'lost' });
   }
 
   /** The server learns that the connection is over: it reads so, or its keepalive finds nobody. */
   #forget(): void {
-    const { network, node } = this.#terms;
+    const { network, node } = this.#options;
     const server = network.stage.server(node);
     const end = (): void => void server.connections.delete(this.identity.id);
     const left = server.connections.get(this.identity.id);
@@ -125,7 +125,7 @@ export class ClientConnection implements Wire {
 
   /** The server ended it. */
   ended(): void {
-    const { process, network } = this.#terms;
+    const { process, network } = this.#options;
     network.time.after(network.wayMs(), () => {
       if (!this.#reaches()) return;
       process.run(() => {
@@ -138,13 +138,13 @@ export class ClientConnection implements Wire {
   }
 
   #reaches(): boolean {
-    const { network, process, node } = this.#terms;
+    const { network, process, node } = this.#options;
     return network.reaches(process.name, node);
   }
 
   #deliver(message: Message): void {
     const { commands, changes, fate, settle } = message;
-    const { network, node, execute, process } = this.#terms;
+    const { network, node, execute, process } = this.#options;
     const server = network.stage.server(node);
     const connection = server.connections.get(this.identity.id);
     if (network.time.now > this.#resetAt && !survivesReset(message)) return;
@@ -196,15 +196,15 @@ export type SimOpened =
 
 /** The one connection to a node: made when it is needed, at most one attempt at a time, as HeldConnection does it. */
 export class HeldClient {
-  readonly #terms: ClientTerms;
+  readonly #options: ClientOptions;
   readonly #nextId: () => number;
   #current: ClientConnection | undefined;
   #predecessor: ClientIdentity | undefined;
   #opening: Promise<SimOpened> | undefined;
   onLost: () => void = () => undefined;
 
-  constructor(terms: ClientTerms, nextId: () => number) {
-    this.#terms = terms;
+  constructor(options: ClientOptions, nextId: () => number) {
+    this.#options = options;
     this.#nextId = nextId;
   }
 
@@ -224,7 +224,7 @@ export class HeldClient {
   }
 
   #open(): Promise<SimOpened> {
-    const { process, network } = this.#terms;
+    const { process, network } = this.#options;
     return new Promise((resolve) => {
       const settle = (opened: SimOpened): void => {
         cancel();
@@ -238,7 +238,7 @@ export class HeldClient {
   }
 
   #arrive(settle: (opened: SimOpened) => void): void {
-    const { process, network, node } = this.#terms;
+    const { process, network, node } = this.#options;
     const server = network.stage.server(node);
     if (!network.reaches(process.name, node)) return;
     if (isThere(server) && !hears(server, network.time.now)) return;
@@ -247,7 +247,7 @@ export class HeldClient {
       process.run(() => settle({ kind: 'none', view }));
       return;
     }
-    const connection = new ClientConnection(this.#terms, this.#nextId());
+    const connection = new ClientConnection(this.#options, this.#nextId());
     const id = connection.identity.id;
     if (this.#predecessor !== undefined) server.connections.delete(this.#predecessor.id);
     server.connections.set(id, { id, name: '', onEnd: () => connection.ended() });

@@ -27,7 +27,7 @@ interface SeatElection {
 }
 
 /** What a seat needs of the simulation around it. */
-export interface SeatTerms {
+export interface SeatOptions {
   readonly network: Network;
   readonly store: SimStore;
   readonly commands: RedisCommands;
@@ -51,7 +51,7 @@ const probeMs = 1_000;
 /** A place where a controller's process runs, dies, freezes and is started again. */
 export class ControllerSeat {
   readonly name: string;
-  readonly #terms: SeatTerms;
+  readonly #options: SeatOptions;
   process: SimProcess;
   #controller: Controller | undefined;
   #term: Term | undefined;
@@ -62,14 +62,14 @@ export class ControllerSeat {
   isStopping = false;
   #isExiting = false;
 
-  constructor(name: string, terms: SeatTerms) {
+  constructor(name: string, options: SeatOptions) {
     this.name = name;
-    this.#terms = terms;
-    this.process = new SimProcess(name, terms.network.time);
+    this.#options = options;
+    this.process = new SimProcess(name, options.network.time);
   }
 
   get node(): string | undefined {
-    return this.#terms.node;
+    return this.#options.node;
   }
 
   get leads(): boolean {
@@ -77,17 +77,17 @@ export class ControllerSeat {
   }
 
   canRenew(): boolean {
-    return this.isUp && !this.process.isFrozen && !this.#terms.store.cutOff.has(this.name);
+    return this.isUp && !this.process.isFrozen && !this.#options.store.cutOff.has(this.name);
   }
 
   start(): void {
-    const { network, election, note, node } = this.#terms;
+    const { network, election, note, node } = this.#options;
     if (this.isUp) return;
     const machine = node === undefined ? undefined : network.stage.machine(node);
     if (machine !== undefined && !startsUnits(machine)) return;
     note(`${this.name}: started`);
     const process = new SimProcess(this.name, network.time);
-    process.clockErrorMs = () => this.#terms.store.clocks.errorMs(this.name);
+    process.clockErrorMs = () => this.#options.store.clocks.errorMs(this.name);
     process.onKilled = () => this.#killed();
     process.onFrozen = (thawsAt) => this.#frozen(process, thawsAt);
     this.process = process;
@@ -98,19 +98,19 @@ export class ControllerSeat {
 
   /** What is around it has changed. */
   reconsider(): void {
-    this.#terms.election?.check();
+    this.#options.election?.check();
   }
 
   lead(term: Term): void {
-    this.#terms.note(`${this.name}: leads`);
+    this.#options.note(`${this.name}: leads`);
     this.#term = term;
     this.#begin(term);
   }
 
   lose(): void {
     if (this.#term === undefined) return;
-    this.#terms.note(`${this.name}: leads no longer`);
-    this.#terms.watcher.deposed(this.name);
+    this.#options.note(`${this.name}: leads no longer`);
+    this.#options.watcher.deposed(this.name);
     this.#term.isOver = true;
     this.#term = undefined;
     void this.#end('termEnded');
@@ -120,14 +120,14 @@ export class ControllerSeat {
   stepDown(successor?: SimProcess): void {
     const controller = this.#controller;
     if (controller === undefined || this.process.isFrozen) return;
-    if (successor === undefined) this.#terms.note(`${this.name}: told to end`);
+    if (successor === undefined) this.#options.note(`${this.name}: told to end`);
     const term = this.#term;
     void this.#end(successor === undefined ? 'exit' : 'termEnded').then(() => {
       if (term !== undefined) {
         term.isOver = true;
         this.#term = undefined;
-        if (successor !== undefined) this.#terms.watcher.deposed(this.name);
-        this.#terms.election?.release(this, successor);
+        if (successor !== undefined) this.#options.watcher.deposed(this.name);
+        this.#options.election?.release(this, successor);
       }
       if (term === undefined || this.#isExiting) this.process.kill();
     });
@@ -145,17 +145,17 @@ export class ControllerSeat {
     const controller = this.#controller;
     this.#controller = undefined;
     if (controller !== undefined) this.isStopping = true;
-    if (why === 'exit') this.#terms.network.stage.hasControllerExited = true;
+    if (why === 'exit') this.#options.network.stage.hasControllerExited = true;
     // On a node, a term may end between two events. This empty one lets it finish before time moves on.
-    if (this.node !== undefined) this.#terms.network.time.after(0, () => undefined);
+    if (this.node !== undefined) this.#options.network.time.after(0, () => undefined);
     await controller?.stop(why);
     if (controller !== undefined) this.isStopping = false;
   }
 
   #begin(leadership: Leadership | undefined): void {
-    const { network, store, tell, restoreWork } = this.#terms;
+    const { network, store, tell, restoreWork } = this.#options;
     const { process } = this;
-    this.#terms.watcher.began(this.name);
+    this.#options.watcher.began(this.name);
     const connect: ConnectGroup = async ({ spec }) => this.#connect(process, spec);
     const controller = new Controller({
       store: store.mirror(process),
@@ -172,7 +172,7 @@ export class ControllerSeat {
   }
 
   #connect(process: SimProcess, { units, nodes }: FailoverGroup['spec']): GroupNode[] {
-    const { network, commands, watcher, nextId, hasHosts, hasPods } = this.#terms;
+    const { network, commands, watcher, nextId, hasHosts, hasPods } = this.#options;
     return network.stage.options.names.map((name) => {
       const redis = new SimRedisPort(
         {
@@ -185,36 +185,36 @@ export class ControllerSeat {
       );
       this.#ports.push(redis);
       const asked = units.map((unit) => unit.name);
-      const terms = { process, network, node: name, watcher, units: asked };
+      const options = { process, network, node: name, watcher, units: asked };
       const fence = nodes.find((node) => node.name === name)?.fence;
       return {
         name,
         endpoint: { host: name, port: redisPort },
         redis,
         compareWith: (primary, order) => compareContent({ network, process }, [name, primary.name], order),
-        ...(hasHosts ? { host: new SimHostPort(terms) } : {}),
-        ...(hasPods === true && { pulled: new SimSidecar(terms) }),
-        ...(fence && { fence: new SimFencePort(terms, fence) }),
+        ...(hasHosts ? { host: new SimHostPort(options) } : {}),
+        ...(hasPods === true && { pulled: new SimSidecar(options) }),
+        ...(fence && { fence: new SimFencePort(options, fence) }),
       };
     });
   }
 
   #killed(): void {
-    this.#terms.note(`${this.name}: killed`);
-    this.#terms.watcher.died(this.name);
+    this.#options.note(`${this.name}: killed`);
+    this.#options.watcher.died(this.name);
     this.isUp = false;
     this.isStopping = false;
     this.#isExiting = false;
     this.#controller = undefined;
     this.#term = undefined;
     for (const port of this.#ports.splice(0)) port.abandon();
-    this.#terms.election?.died(this);
+    this.#options.election?.died(this);
   }
 
   #frozen(process: SimProcess, thawsAt: number): void {
-    const { network, election, note } = this.#terms;
+    const { network, election, note } = this.#options;
     note(`${this.name}: frozen for ${Math.round(thawsAt - network.time.now)} ms`);
-    this.#terms.watcher.froze(this.name, thawsAt);
+    this.#options.watcher.froze(this.name, thawsAt);
     election?.check();
     network.time.at(thawsAt + 0.001, () => {
       if (!process.isAlive) return;

@@ -6,7 +6,7 @@ import type { Network } from './network.ts';
 import type { NodeControllers } from './node-controllers.ts';
 import type { SimStore } from './sim-store.ts';
 
-export interface FaultTerms {
+export interface FaultOptions {
   readonly chance: Chance;
   /** Drawn apart: the other draws of a seed stay what they were. */
   readonly mistakes: Chance;
@@ -42,26 +42,26 @@ export class FaultContext {
   readonly seats: readonly ControllerSeat[];
   readonly stage: Stage;
   readonly #note: (words: string) => void;
-  readonly #terms: FaultTerms;
+  readonly #options: FaultOptions;
   readonly #repairs: Repairs;
   /** How long a fault lasts (ms); undefined: chance decides. */
   readonly #lasts: (() => number) | undefined;
 
   constructor(
-    terms: FaultTerms,
+    options: FaultOptions,
     repairs: Repairs = { due: new Set(), areOver: false },
     lasts?: () => number,
   ) {
-    this.#terms = terms;
+    this.#options = options;
     this.#repairs = repairs;
     this.#lasts = lasts;
-    this.chance = terms.chance;
-    this.network = terms.network;
-    this.store = terms.store;
-    this.judge = terms.judge;
-    this.seats = terms.seats;
-    this.stage = terms.network.stage;
-    this.#note = terms.note;
+    this.chance = options.chance;
+    this.network = options.network;
+    this.store = options.store;
+    this.judge = options.judge;
+    this.seats = options.seats;
+    this.stage = options.network.stage;
+    this.#note = options.note;
   }
 
   /** A scenario says what happens: nothing is left to chance. */
@@ -75,15 +75,15 @@ export class FaultContext {
   }
 
   get onNodes(): NodeControllers | undefined {
-    return this.#terms.onNodes;
+    return this.#options.onNodes;
   }
 
   get isShipped(): boolean {
-    return this.#terms.isShipped === true;
+    return this.#options.isShipped === true;
   }
 
   get hasPods(): boolean {
-    return this.#terms.hasPods === true;
+    return this.#options.hasPods === true;
   }
 
   get isMended(): boolean {
@@ -98,12 +98,12 @@ export class FaultContext {
 
   /** The same context, but every fault lasts that long (ms). */
   lasting(milliseconds: number): FaultContext {
-    return new FaultContext(this.#terms, this.#repairs, () => milliseconds);
+    return new FaultContext(this.#options, this.#repairs, () => milliseconds);
   }
 
   /** The same context with another length of faults, unless a scenario has set one. */
   lastingAbout(milliseconds: () => number): FaultContext {
-    return new FaultContext(this.#terms, this.#repairs, this.#lasts ?? milliseconds);
+    return new FaultContext(this.#options, this.#repairs, this.#lasts ?? milliseconds);
   }
 
   /** Repairs mostly within seconds or minutes, seldom at once or after a long time. */

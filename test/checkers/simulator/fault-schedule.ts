@@ -1,7 +1,7 @@
 import type { Chance } from './chance.ts';
 import { commandKinds } from './commands.ts';
 import { dataFaultKinds } from './data-faults.ts';
-import type { Fault, FaultTerms } from './fault-context.ts';
+import type { Fault, FaultOptions } from './fault-context.ts';
 import { FaultContext } from './fault-context.ts';
 import type { FaultKind } from './faults.ts';
 import { faultsUnder } from './faults.ts';
@@ -52,7 +52,7 @@ const onlyInVariedSeeds: readonly FaultKind[] = [
 /** The start hook does not depend on redis.conf. The simulated node keeps only one record for both. */
 const onlyWithoutHook: readonly FaultKind[] = ['restoreConfigFile', 'refuseConfig'];
 
-function excludedKinds({ onNodes, isShipped, network }: FaultTerms): readonly string[] {
+function excludedKinds({ onNodes, isShipped, network }: FaultOptions): readonly string[] {
   const kinds = [...onlyInScenarios, ...(onNodes === undefined ? placementFaultKinds : [])];
   if (isShipped !== true) return kinds;
   return [...kinds, ...onlyInVariedSeeds, ...(network.stage.options.hasHosts ? onlyWithoutHook : [])];
@@ -70,16 +70,16 @@ export class FaultSchedule {
   faults = 0;
   #isOver = false;
 
-  constructor(terms: FaultTerms) {
-    const context = new FaultContext(terms);
+  constructor(options: FaultOptions) {
+    const context = new FaultContext(options);
     this.#context = context;
-    this.#mistakes = terms.mistakes;
+    this.#mistakes = options.mistakes;
     // The ceilings and the mutants were measured on the varied seeds, so those stay as they are.
-    const hasWatchdogs = terms.isShipped === true && terms.network.stage.options.hasHosts;
-    this.#leaks = hasWatchdogs && terms.leaks.happens(0.5) ? terms.leaks : undefined;
+    const hasWatchdogs = options.isShipped === true && options.network.stage.options.hasHosts;
+    this.#leaks = hasWatchdogs && options.leaks.happens(0.5) ? options.leaks : undefined;
     this.#faults = faultsUnder(context);
-    const { chance } = terms;
-    const excluded = excludedKinds(terms);
+    const { chance } = options;
+    const excluded = excludedKinds(options);
     const drawn = Object.entries(this.#faults).filter(([kind]) => !excluded.includes(kind));
     const chosen = drawn.flatMap(([kind]) =>
       chance.happens(0.35) ? [] : Array<FaultKind>(1 + chance.below(4)).fill(kind as FaultKind),

@@ -56,7 +56,7 @@ export interface Violation {
   readonly words: string;
 }
 
-export interface JudgeTerms {
+export interface JudgeOptions {
   readonly stage: Stage;
   readonly store: SimStore;
   readonly witnesses: () => Witnesses;
@@ -86,7 +86,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   readonly #stage: Stage;
   readonly #store: SimStore;
   readonly #note: (words: string) => void;
-  readonly #remark: JudgeTerms['remark'];
+  readonly #remark: JudgeOptions['remark'];
   readonly #overwrites: Overwrites;
   readonly #lateUntil = new Map<string, number>();
   readonly #promotions: Promotions;
@@ -99,7 +99,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   readonly #except: ReadonlySet<string>;
   readonly #isShipped: boolean;
 
-  constructor({ stage, store, note, remark, witnesses, except = [], isShipped = false }: JudgeTerms) {
+  constructor({ stage, store, note, remark, witnesses, except = [], isShipped = false }: JudgeOptions) {
     this.#isShipped = isShipped;
     this.#except = new Set(except);
     this.#stage = stage;

@@ -26,7 +26,7 @@ Runs the production controller on a simulated clock, network and nodes.
 --except: goes on when this rule is broken.
 Exit codes: 0 well, 1 a crash of production code, 2 a safety violation or an excuse above its ceiling, 3 not converged, 64 wrong arguments.`;
 
-interface Terms {
+interface Options {
   readonly hours: number;
   readonly json: boolean;
   readonly verbose: boolean;
@@ -46,7 +46,7 @@ interface Range {
 const mostSeeds = 10_000_000;
 const anySeed = { least: 0, most: 999_999_999 };
 
-function read(): { help: boolean; terms: Terms; seed: number; range: Range | undefined } {
+function read(): { help: boolean; settings: Options; seed: number; range: Range | undefined } {
   const values = optionsOf({
     seed: { type: 'string' },
     seeds: { type: 'string' },
@@ -106,7 +106,7 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
           ? {}
           : { workers: wholeNumber('--workers', workers, { least: 1, most: 256 }) }),
       };
-  const terms = {
+  const settings = {
     hours: decimalNumber('--hours', hours, { least: 0.1, most: 10_000 }),
     json,
     verbose,
@@ -115,12 +115,12 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
     placement,
     setup,
   };
-  return { help, terms, seed: wholeNumber('--seed', seed, anySeed), range };
+  return { help, settings, seed: wholeNumber('--seed', seed, anySeed), range };
 }
 
 function tellFailure(
   { seed, setup, verdict, why, recent }: RunResult,
-  { hours, placement, isOrderly }: Terms,
+  { hours, placement, isOrderly }: Options,
 ): void {
   const length = isOrderly ? '--orderly' : `--hours ${hours}`;
   const placed = placement === undefined ? '' : ` --placement ${placement}`;
@@ -132,8 +132,8 @@ function tellFailure(
   );
 }
 
-async function oneSeed(seed: number, terms: Terms): Promise<number> {
-  const { hours, json, verbose, except, placement, setup, isOrderly } = terms;
+async function oneSeed(seed: number, settings: Options): Promise<number> {
+  const { hours, json, verbose, except, placement, setup, isOrderly } = settings;
   // Progress messages stay out of the JSON document.
   const line = json ? console.error : console.log;
   const options = { except, ...(verbose ? { tell: line } : {}) };
@@ -142,10 +142,10 @@ async function oneSeed(seed: number, terms: Terms): Promise<number> {
   const result = await (history === undefined
     ? new Simulation({ seed, hours, placement, setup, ...options }).run()
     : playOrderly(history, options));
-  if (result.verdict !== 'ok') tellFailure(result, terms);
+  if (result.verdict !== 'ok') tellFailure(result, settings);
   const summary = new Summary(hours, placement);
   summary.add(result);
-  tellExcuses(summary, terms);
+  tellExcuses(summary, settings);
   const { recent: _told, ...rest } = result;
   console.log(
     json
@@ -155,13 +155,13 @@ async function oneSeed(seed: number, terms: Terms): Promise<number> {
   return exitCodes[summary.worst];
 }
 
-function tellExcuses({ excuseLines, aboveCeiling }: Summary, { json }: Terms): void {
+function tellExcuses({ excuseLines, aboveCeiling }: Summary, { json }: Options): void {
   for (const line of excuseLines) (json ? console.error : console.log)(line);
   for (const line of aboveCeiling) console.error(line);
 }
 
-async function manySeeds(range: Range, terms: Terms): Promise<number> {
-  const { hours, json, except, placement, setup, isOrderly } = terms;
+async function manySeeds(range: Range, settings: Options): Promise<number> {
+  const { hours, json, except, placement, setup, isOrderly } = settings;
   const summary = new Summary(hours, placement);
   const begun = performance.now();
   const deadline = begun + (range.minutes ?? Number.POSITIVE_INFINITY) * 60_000;
@@ -169,13 +169,13 @@ async function manySeeds(range: Range, terms: Terms): Promise<number> {
   console.error(`first seed: ${range.first}`);
   await runSeeds({ ...range, hours, except, placement, setup, isOrderly }, (result) => {
     summary.add(result);
-    if (result.verdict !== 'ok') tellFailure(result, terms);
+    if (result.verdict !== 'ok') tellFailure(result, settings);
     if (summary.seeds % 10 === 0) console.error(`${summary.seeds} seeds`);
     return isOver() ? 'enough' : undefined;
   });
   if (summary.seeds !== range.count && !isOver())
     throw new Error(`${summary.seeds} of ${range.count} seeds were run`);
-  tellExcuses(summary, terms);
+  tellExcuses(summary, settings);
   const figures = { ...summary.figures((performance.now() - begun) / 1000), firstSeed: range.first };
   console.log(
     json ? JSON.stringify({ ...figures, ...summary.excuseFigures, ...summary.setupFigures }) : figures,
@@ -184,10 +184,10 @@ async function manySeeds(range: Range, terms: Terms): Promise<number> {
 }
 
 await runChecker(usage, () => {
-  const { help, terms, seed, range } = read();
+  const { help, settings, seed, range } = read();
   if (help) {
     console.log(usage);
     return 0;
   }
-  return range === undefined ? oneSeed(seed, terms) : manySeeds(range, terms);
+  return range === undefined ? oneSeed(seed, settings) : manySeeds(range, settings);
 });

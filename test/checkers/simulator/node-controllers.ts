@@ -1,7 +1,7 @@
 import type { Status } from '../../../crd/status.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Chance } from './chance.ts';
-import type { SeatTerms } from './controller-seat.ts';
+import type { SeatOptions } from './controller-seat.ts';
 import { ControllerSeat } from './controller-seat.ts';
 import { FollowerReports } from './follower-reports.ts';
 import { HandOvers } from './hand-overs.ts';
@@ -13,7 +13,7 @@ import { NodeElection } from './node-election.ts';
 export class NodeControllers {
   readonly seats: readonly ControllerSeat[];
   readonly rules: LeadershipRules;
-  readonly #terms: SeatTerms;
+  readonly #options: SeatOptions;
   readonly #judge: Judge;
   readonly #chance: Chance;
   readonly #election: NodeElection;
@@ -27,16 +27,16 @@ export class NodeControllers {
   #handOvers: HandOvers | undefined;
   #frozenCount = 0;
 
-  constructor(terms: SeatTerms, judge: Judge, chance: Chance) {
-    const { network, store } = terms;
+  constructor(options: SeatOptions, judge: Judge, chance: Chance) {
+    const { network, store } = options;
     const election = new NodeElection(store, chance);
-    this.#terms = terms;
+    this.#options = options;
     this.#judge = judge;
     this.#chance = chance;
     this.#election = election;
     this.rules = new LeadershipRules(network.time, (breach) => judge.breach(breach));
     this.seats = network.stage.options.names.map(
-      (node) => new ControllerSeat(`@${node}`, { ...terms, election, node }),
+      (node) => new ControllerSeat(`@${node}`, { ...options, election, node }),
     );
     for (const seat of this.seats) {
       election.join(seat);
@@ -73,7 +73,7 @@ export class NodeControllers {
 
   /** To be called after every event. */
   settled(): void {
-    const { store, note } = this.#terms;
+    const { store, note } = this.#options;
     for (const seat of this.seats) {
       this.#followMachine(seat);
       if (seat.canRenew() && !this.#isRolledBack) this.#copies.set(seat, store.status);
@@ -103,7 +103,7 @@ export class NodeControllers {
   }
 
   #followMachine(seat: ControllerSeat): void {
-    const { stage, time } = this.#terms.network;
+    const { stage, time } = this.#options.network;
     const { powered, boots, shutdown } = stage.machine(seat.node ?? '');
     const hasBooted = boots !== this.#boots.get(seat);
     if (seat.isUp && (!powered || hasBooted)) seat.process.kill();
@@ -118,7 +118,7 @@ export class NodeControllers {
   }
 
   #elected(seat: ControllerSeat): void {
-    const { store, note, network } = this.#terms;
+    const { store, note, network } = this.#options;
     this.#judge.tally.terms += 1;
     this.#handOvers = new HandOvers(seat, this.#followers, store);
     if (!this.#isRolledBack) return;

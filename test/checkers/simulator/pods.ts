@@ -8,7 +8,7 @@ import { keepCopy } from '../../support/node/machine.ts';
 import { done } from '../../support/node/outcomes.ts';
 import { isThere, type Server } from '../../support/node/server.ts';
 import type { Stage } from '../../support/node/stage.ts';
-import type { HostTerms } from './sim-host-port.ts';
+import type { HostOptions } from './sim-host-port.ts';
 
 /** start.sh: the next Redis starts with the write fence and, once it is guarded, with a primary as a replica of itself. */
 export function prepareStarts({ servers }: Stage): void {
@@ -34,23 +34,23 @@ export function isNeeded(
 
 /** The controller fetches a snapshot through the pod's Redis port, and the sidecar stores it on the pod's volume. */
 export class SimSidecar implements PulledSnapshotsPort {
-  readonly #terms: HostTerms;
+  readonly #options: HostOptions;
   #copying: SnapshotDisk['copying'];
   #isClosed = false;
 
-  constructor(terms: HostTerms) {
-    this.#terms = terms;
+  constructor(options: HostOptions) {
+    this.#options = options;
   }
 
   view(): SnapshotDisk {
-    const { network, node } = this.#terms;
+    const { network, node } = this.#options;
     const copies = network.stage.machine(node).copies.map(({ file }) => file);
     return { ...(copies.length > 0 && { copies }), ...(this.#copying && { copying: this.#copying }) };
   }
 
   async pull({ epoch, keep, runId }: PullOrder): Promise<Outcome> {
     if (this.#copying?.state === 'running') return refused('HostBusy', 'Another snapshot is being stored.');
-    const { network, node, process } = this.#terms;
+    const { network, node, process } = this.#options;
     const { stage, time } = network;
     const [server, machine] = [stage.server(node), stage.machine(node)];
     const { data } = server;
@@ -78,7 +78,7 @@ export class SimSidecar implements PulledSnapshotsPort {
   }
 
   async removeCopy(path: string): Promise<Outcome> {
-    const machine = this.#terms.network.stage.machine(this.#terms.node);
+    const machine = this.#options.network.stage.machine(this.#options.node);
     machine.copies = machine.copies.filter(({ file }) => file.path !== path);
     return done;
   }

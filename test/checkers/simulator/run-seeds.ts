@@ -4,7 +4,7 @@ import type { Break } from './breaks.ts';
 import type { Placement } from './setting.ts';
 import type { SetupChoice } from './setups.ts';
 import type { RunResult } from './simulation.ts';
-import type { WorkerTerms } from './worker.ts';
+import type { WorkerOptions } from './worker.ts';
 
 export interface SeedRange {
   readonly first: number;
@@ -30,7 +30,7 @@ export async function runSeeds(
   const end = first + count;
   const work = (): Promise<void> =>
     new Promise((resolve, reject) => {
-      const workerData: WorkerTerms = {
+      const workerData: WorkerOptions = {
         hours,
         except,
         sabotage,

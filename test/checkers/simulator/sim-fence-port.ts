@@ -3,7 +3,7 @@ import { type FenceSpec, fenceLimitMs } from '../../../crd/spec/fence-spec.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { alreadyOff, done, lost, stillPowered, switchedOff } from '../../support/node/outcomes.ts';
 import type { FenceTrouble } from './hypervisor.ts';
-import type { HostTerms } from './sim-host-port.ts';
+import type { HostOptions } from './sim-host-port.ts';
 
 /** Not drawn by chance, so that a fence leaves the other messages of a run as they are. */
 const wayMs = 20;
@@ -23,18 +23,18 @@ export const fenceOf = (machine: string): FenceSpec =>
 
 /** A node's fence. It switches the machine that the spec names, and is reached over a wire of its own. */
 export class SimFencePort implements FencePort {
-  readonly #terms: HostTerms;
+  readonly #options: HostOptions;
   readonly #machine: string;
   readonly #timeoutMs: number;
 
-  constructor(terms: HostTerms, fence: FenceSpec) {
-    this.#terms = terms;
-    this.#machine = fence.command?.at(-1) ?? terms.node;
+  constructor(options: HostOptions, fence: FenceSpec) {
+    this.#options = options;
+    this.#machine = fence.command?.at(-1) ?? options.node;
     this.#timeoutMs = fenceLimitMs(fence);
   }
 
   powerOff(): Promise<Outcome> {
-    const { process, network, node, watcher } = this.#terms;
+    const { process, network, node, watcher } = this.#options;
     const machine = this.#machine;
     const switchOff = (isLate: boolean): void => {
       watcher.effect(`${process.name}: ${machine} is switched off`);
@@ -52,14 +52,14 @@ export class SimFencePort implements FencePort {
   }
 
   isOff(): Promise<Outcome> {
-    const { hypervisor } = this.#terms.network;
+    const { hypervisor } = this.#options.network;
     return this.#send({ heldMs: 0, takesMs: wayMs }, (trouble) =>
       trouble !== 'copy' && hypervisor.isOn(this.#machine) ? stillPowered : done,
     );
   }
 
   powerOn(): Promise<Outcome> {
-    const { process, network, watcher } = this.#terms;
+    const { process, network, watcher } = this.#options;
     const machine = this.#machine;
     return this.#send({ heldMs: process.leaving(), takesMs: wayMs }, (trouble) => {
       if (trouble === 'locked') return locked;
@@ -81,7 +81,7 @@ export class SimFencePort implements FencePort {
     { heldMs, takesMs }: Readonly<Record<'heldMs' | 'takesMs', number>>,
     apply: (trouble: FenceTrouble | undefined) => Outcome | undefined,
   ): Promise<Outcome> {
-    const { process, network } = this.#terms;
+    const { process, network } = this.#options;
     const { time, stage, hypervisor } = network;
     const arrive = (): Outcome | undefined => {
       const trouble = hypervisor.troubles.get(this.#machine);

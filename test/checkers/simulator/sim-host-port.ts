@@ -1,4 +1,4 @@
-import type { LeaseTerms } from '../../../controller/ports/host.ts';
+import type { LeaseOptions } from '../../../controller/ports/host.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import { HostCalls, type HostCommand } from '../../support/node/host-calls.ts';
@@ -18,7 +18,7 @@ export interface MachineWatcher {
   deposed(by: string): void;
 }
 
-export interface HostTerms {
+export interface HostOptions {
   readonly process: SimProcess;
   readonly network: Network;
   readonly node: string;
@@ -38,18 +38,18 @@ const readingMs = 5_000;
 
 /** A machine by simulated messages. */
 export class SimHostPort extends HostCalls {
-  readonly #terms: HostTerms;
+  readonly #options: HostOptions;
   /** When the node's clock was last read. */
   #readAt = Number.NEGATIVE_INFINITY;
   #boot = 0;
 
-  constructor(terms: HostTerms) {
-    super(terms.network.stage, terms.node);
-    this.#terms = terms;
+  constructor(options: HostOptions) {
+    super(options.network.stage, options.node);
+    this.#options = options;
   }
 
-  override observe(lease?: LeaseTerms): Promise<HostView> {
-    const { process, network, units } = this.#terms;
+  override observe(lease?: LeaseOptions): Promise<HostView> {
+    const { process, network, units } = this.#options;
     const askedAt = network.time.now;
     return new Promise((resolve) => {
       let isOver = false;
@@ -77,12 +77,12 @@ export class SimHostPort extends HostCalls {
   }
 
   protected override endingRedis(): void {
-    const { watcher, node, process } = this.#terms;
+    const { watcher, node, process } = this.#options;
     watcher.ending(node, process.name);
   }
 
   protected isReachable(): boolean {
-    const { network, process, node } = this.#terms;
+    const { network, process, node } = this.#options;
     const hasSession = this.#boot === this.machine.boots;
     if (this.machine.shutdown === 'services' && !hasSession) return false;
     return network.reaches(`${process.name}/host`, node);
@@ -90,12 +90,12 @@ export class SimHostPort extends HostCalls {
 
   /** The time after which the node refuses it; none without a fresh reading of its clock. */
   #validUntil(): number {
-    const { now } = this.#terms.network.time;
+    const { now } = this.#options.network.time;
     return now - this.#readAt <= readingMs ? now + orderMs : Number.POSITIVE_INFINITY;
   }
 
   protected send(command: HostCommand): Promise<Outcome> {
-    const { process, network, node } = this.#terms;
+    const { process, network, node } = this.#options;
     const { time } = network;
     const validUntil = this.#validUntil();
     const boot = this.#boot;
@@ -131,7 +131,7 @@ export class SimHostPort extends HostCalls {
   }
 
   #arrive(command: HostCommand, validUntil: number, boot: number): Outcome {
-    const { network, node, process, watcher } = this.#terms;
+    const { network, node, process, watcher } = this.#options;
     const bears = validUntil !== Number.POSITIVE_INFINITY;
     if (bears && (network.time.now > validUntil || this.machine.boots !== boot)) return lost;
     const { verb, units = [], epoch } = command;

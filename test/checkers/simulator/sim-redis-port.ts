@@ -8,7 +8,7 @@ import type { Outcome } from '../../../reconcilers/action.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { done } from '../../support/node/outcomes.ts';
 import { outcomeOf, RedisCalls } from '../../support/node/redis-calls.ts';
-import type { ClientTerms } from './client-connection.ts';
+import type { ClientOptions } from './client-connection.ts';
 import { HeldClient } from './client-connection.ts';
 
 /** Deadlines of this machine's own clock mean nothing in simulated time: the connection keeps its own. */
@@ -17,14 +17,14 @@ const deadline = (): Deadline => new Deadline(Number.MAX_SAFE_INTEGER);
 /** A Redis by simulated messages: the production's EpochClaim, and RedisNode's commands. */
 export class SimRedisPort extends RedisCalls implements RedisNodePort {
   readonly #held: HeldClient;
-  readonly #terms: ClientTerms;
+  readonly #options: ClientOptions;
   readonly #claim: EpochClaim;
   readonly #lastProbe = new LastProbe();
 
-  constructor(terms: ClientTerms, nextId: () => number) {
+  constructor(options: ClientOptions, nextId: () => number) {
     super();
-    this.#terms = terms;
-    this.#held = new HeldClient(terms, nextId);
+    this.#options = options;
+    this.#held = new HeldClient(options, nextId);
     this.#claim = new EpochClaim(this.#held, 'understudy:sim');
   }
 
@@ -44,8 +44,8 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
 
   /** The stop hook of a node without a host announces itself in Redis. */
   #isStopping(): boolean {
-    const { stage } = this.#terms.network;
-    return !stage.options.hasHosts && stage.machine(this.#terms.node).leaving !== undefined;
+    const { stage } = this.#options.network;
+    return !stage.options.hasHosts && stage.machine(this.#options.node).leaving !== undefined;
   }
 
   claim(epoch: number): Promise<Outcome> {

@@ -4,7 +4,7 @@ import { Stage } from '../../support/node/stage.ts';
 import type { ExcuseCounts } from '../excuses/ledger.ts';
 import type { ExcuseCosts } from '../excuses/shipped.ts';
 import { Chance } from './chance.ts';
-import { ControllerSeat, type SeatTerms } from './controller-seat.ts';
+import { ControllerSeat, type SeatOptions } from './controller-seat.ts';
 import { Election } from './election.ts';
 import { expect } from './expectations.ts';
 import { FaultSchedule } from './fault-schedule.ts';
@@ -170,10 +170,10 @@ export class Simulation {
       isShipped,
       note,
     });
-    const terms = this.#seatTerms(setting, note);
+    const settings = this.#seatOptions(setting, note);
     if (setting.placement === 'nodes')
-      this.#onNodes = new NodeControllers(terms, this.#judge, new Chance(seed, 'election'));
-    this.#seats = this.#onNodes?.seats ?? this.#seatsApart(setting, terms);
+      this.#onNodes = new NodeControllers(settings, this.#judge, new Chance(seed, 'election'));
+    this.#seats = this.#onNodes?.seats ?? this.#seatsApart(setting, settings);
     this.#schedule = new FaultSchedule({
       chance: new Chance(seed, 'schedule'),
       mistakes: new Chance(seed, 'mistakes'),
@@ -192,7 +192,7 @@ export class Simulation {
     if (setting.hasTls === true) note('Redis has TLS');
   }
 
-  #seatTerms(setting: Setting, note: (words: string) => void): SeatTerms {
+  #seatOptions(setting: Setting, note: (words: string) => void): SeatOptions {
     let ids = 0;
     return {
       network: this.#network,
@@ -210,10 +210,12 @@ export class Simulation {
     };
   }
 
-  #seatsApart(setting: Setting, terms: SeatTerms): ControllerSeat[] {
+  #seatsApart(setting: Setting, settings: SeatOptions): ControllerSeat[] {
     const names = ['@1', '@2'].slice(0, setting.controllers);
     const election = names.length > 1 ? new Election(this.#time) : undefined;
-    const seats = names.map((name) => new ControllerSeat(name, { ...terms, ...(election && { election }) }));
+    const seats = names.map(
+      (name) => new ControllerSeat(name, { ...settings, ...(election && { election }) }),
+    );
     if (election !== undefined) for (const seat of seats) election.join(seat);
     return seats;
   }

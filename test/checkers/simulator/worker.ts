@@ -5,7 +5,7 @@ import type { Placement } from './setting.ts';
 import type { SetupChoice } from './setups.ts';
 
 /** What a worker is started with: it runs the seeds that it is sent, one after the other. */
-export interface WorkerTerms {
+export interface WorkerOptions {
   readonly hours: number;
   readonly except: readonly string[];
   readonly placement?: Placement | undefined;
@@ -18,7 +18,7 @@ export interface WorkerTerms {
   readonly isOrderly?: boolean | undefined;
 }
 
-const { hours, except, placement, setup, sabotage, scenario: told, isOrderly } = workerData as WorkerTerms;
+const { hours, except, placement, setup, sabotage, scenario: told, isOrderly } = workerData as WorkerOptions;
 if (sabotage !== undefined) loadMutated(sabotage.mutation);
 // Only now: whatever it imports is broken before it is loaded.
 const { Simulation } = await import('./simulation.ts');

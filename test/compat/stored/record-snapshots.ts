@@ -20,7 +20,7 @@ import { writeSampleData } from '../sample-data.ts';
 export const places = ['state', 'backups', 'volume', 'database'] as const;
 type Place = (typeof places)[number];
 
-type PullTerms = Parameters<
+type PullOptions = Parameters<
   typeof import('../../../controller/loop/connect/connect-snapshots.ts').pulledSnapshots
 >[1];
 
@@ -72,8 +72,8 @@ export class SnapshotPlaces {
       ...(place === 'volume' && { divergedData: { sidecarPort: await this.#startSidecar() } }),
     };
     const login = { password: new Secret(this.redis.password), managedSettings: [], connectionName: 'test' };
-    const terms: PullTerms = {
-      group: { metadata: { name: 'stage' }, spec } as PullTerms['group'],
+    const options: PullOptions = {
+      group: { metadata: { name: 'stage' }, spec } as PullOptions['group'],
       secrets: { read: () => assert.fail('no secret is needed') },
       node: 'b',
       status,
@@ -83,7 +83,7 @@ export class SnapshotPlaces {
       ...(place === 'database' && { databaseFolder: await this.#databaseFolder() }),
     };
     // Only a disconnected replica is read key by key.
-    const snapshots = pulledSnapshots({} as never, terms) ?? assert.fail(`no place ${place}`);
+    const snapshots = pulledSnapshots({} as never, options) ?? assert.fail(`no place ${place}`);
     this.#cleanup.defer(() => snapshots.close());
     return snapshots;
   }
@@ -103,7 +103,7 @@ export class SnapshotPlaces {
     return port;
   }
 
-  async #databaseFolder(): Promise<PullTerms['databaseFolder']> {
+  async #databaseFolder(): Promise<PullOptions['databaseFolder']> {
     const { Database } = await importFrom<
       typeof import('../../../controller/adapters/stores/postgres/database.ts')
     >(this.#root, 'controller/adapters/stores/postgres/database.ts');

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type {
   Election,
   ElectionEvent,
-  ElectionTerms,
+  ElectionOptions,
   Term,
 } from '../../../controller/adapters/leadership/election.ts';
 import type { LeaseRecord } from '../../../controller/adapters/leadership/lease-port.ts';
@@ -14,7 +14,9 @@ import { until } from '../../support/redis/until.ts';
 /** A place for leases, and how somebody else reads and changes them. */
 export interface ElectionStage {
   readonly leaseMs: number;
-  contend(terms: { name: string } & Omit<ElectionTerms<unknown>, 'times'>): Pick<Election<unknown>, 'run'>;
+  contend(
+    options: { name: string } & Omit<ElectionOptions<unknown>, 'times'>,
+  ): Pick<Election<unknown>, 'run'>;
   lease(name: string): Promise<Partial<LeaseRecord> | undefined>;
   /** Creates the lease. */
   write(name: string, record: Partial<LeaseRecord>): Promise<void>;

@@ -354,8 +354,8 @@ function renewing(suite: Suite): void {
     if (stage.lease === undefined) return;
     const host = stage.host();
     const seen: unknown[] = [];
-    for (const terms of [undefined, { seconds: 15, epoch: 1 }, { seconds: 0, epoch: 1 }]) {
-      const view = await host.observe(terms);
+    for (const options of [undefined, { seconds: 15, epoch: 1 }, { seconds: 0, epoch: 1 }]) {
+      const view = await host.observe(options);
       assert.ok(view.state === 'answers', inspect(view));
       seen.push(view.lease?.state);
     }

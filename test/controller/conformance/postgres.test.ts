@@ -44,10 +44,10 @@ describe('A lease in PostgreSQL', { concurrency: 10 }, () => {
     ));
   electionSuite({
     leaseMs: times.leaseMs,
-    contend: (terms) => {
+    contend: (options) => {
       const mirror = stage.mirror();
       void mirror.start();
-      return new Election(new RowLease(mirror, terms.name), { ...terms, times });
+      return new Election(new RowLease(mirror, options.name), { ...options, times });
     },
     lease: async (name) =>
       (await stage.sql(`SELECT value FROM understudy_state ${where(name)}`))[0]?.value as

@@ -24,8 +24,8 @@ onShells('a timer', (stage) => {
     return parseProbe(stdout.split('\n'), [redis, timer])?.units[0];
   };
   const expireLease = async () => {
-    const terms = ['1001', bootId, 'abc1', '3', '6379', '-', timer];
-    assert.equal(await order('arm', ...terms), 'done');
+    const args = ['1001', bootId, 'abc1', '3', '6379', '-', timer];
+    assert.equal(await order('arm', ...args), 'done');
     await stage().put('state/role', 'slave\n');
     await stage().put('state/after/100300', `rm ${run}/terms`);
     await stage().run(['watch', group]);

@@ -248,13 +248,13 @@ onShells('the watch', (stage) => {
     await ran();
   });
 
-  for (const [terms, state] of [
+  for (const [options, state] of [
     ['abc1', 'carrying-on'],
     ['other', 'expired'],
   ])
-    it(`is ${state} after its own restart, with an extension under the terms ${terms}`, async () => {
+    it(`is ${state} after its own restart, with an extension under the terms ${options}`, async () => {
       await set('');
-      await stage().put(`${run}/extended`, `${terms} 100400\n`);
+      await stage().put(`${run}/extended`, `${options} 100400\n`);
       const [first] = await watch(stage(), { until: '990', end: 1002 });
       assert.match(first ?? '', new RegExp(` ${state}$`));
     });

@@ -11,7 +11,7 @@ import { type Pod, PodNetwork, password } from './pod.ts';
 
 export const slowly = { everyMs: 500, timeoutMs: 120_000 } as const;
 
-export interface Terms {
+export interface Options {
   readonly primary: number;
   readonly appendonly: 'yes' | 'no';
 }
@@ -33,7 +33,7 @@ async function haveSameOffset(pods: readonly Pod[]): Promise<boolean> {
 export function manage(
   network: PodNetwork,
   pods: readonly Pod[],
-  { primary, appendonly, secret = password }: Terms & { readonly secret?: string },
+  { primary, appendonly, secret = password }: Options & { readonly secret?: string },
   authority?: TlsAuthority,
 ) {
   const folder = mkdtempSync(join(network.folder, 'group-'));
@@ -87,7 +87,7 @@ export async function startPods(pods: readonly Pod[]): Promise<void> {
   await Promise.all(pods.map((pod) => pod.start()));
 }
 
-export async function groupOfPods(t: TestContext, terms: Terms, authority?: TlsAuthority) {
+export async function groupOfPods(t: TestContext, options: Options, authority?: TlsAuthority) {
   const network = await PodNetwork.create(t);
   const pods = [await network.pod(0), await network.pod(1)] as const;
   for (const pod of pods) {
@@ -96,7 +96,7 @@ export async function groupOfPods(t: TestContext, terms: Terms, authority?: TlsA
     if (authority !== undefined) await pod.mountTls(authority);
   }
   await startPods(pods);
-  const group = manage(network, pods, terms, authority);
+  const group = manage(network, pods, options, authority);
   await group.settled();
   return { network, pods, ...group };
 }

@@ -88,13 +88,13 @@ export class PodNetwork {
     return ['nsenter', '-t', String(this.#pid), '--net', '--mount'];
   }
 
-  async pod(ordinal: number, terms: PodTerms = {}): Promise<Pod> {
-    const at = firstAddress[terms.namespace ?? 'production'] + ordinal;
+  async pod(ordinal: number, options: PodOptions = {}): Promise<Pod> {
+    const at = firstAddress[options.namespace ?? 'production'] + ordinal;
     const pid = await this.hold(`hostname redis-${ordinal}; ip link set lo up`);
     shell(`${this.enter.join(' ')} sh -ec '
       ip link add pod${at} type veth peer name eth0 netns ${pid}; ip link set pod${at} master pods up'
       nsenter -t ${pid} --net sh -ec 'ip address add 192.0.2.${at}/24 dev eth0; ip link set eth0 up'`);
-    return new Pod(this, ordinal, pid, terms);
+    return new Pod(this, ordinal, pid, options);
   }
 
   /** Connects a pod of production to the bridge, or cuts it off. */
@@ -109,7 +109,7 @@ export class PodNetwork {
   }
 }
 
-export interface PodTerms {
+export interface PodOptions {
   readonly namespace?: Namespace;
   /** Its tools are BusyBox's, as in Alpine. */
   readonly isBusyBox?: boolean;
@@ -129,8 +129,8 @@ export class Pod {
   #redis: ChildProcess | undefined;
   #sidecar: ChildProcess | undefined;
 
-  constructor(network: PodNetwork, ordinal: number, pid: number, terms: PodTerms) {
-    const { isBusyBox = false, namespace = 'production' } = terms;
+  constructor(network: PodNetwork, ordinal: number, pid: number, options: PodOptions) {
+    const { isBusyBox = false, namespace = 'production' } = options;
     this.#domain = domainOf(namespace);
     [this.#network, this.#pid, this.host] = [network, pid, `redis-${ordinal}.${this.#domain}`];
     this.#root = join(network.folder, this.host);

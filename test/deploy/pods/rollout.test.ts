@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { TlsAuthority } from '../../support/redis/tls-authority.ts';
 import { until } from '../../support/redis/until.ts';
-import { accepts, groupOfPods, slowly, type Terms } from './group.ts';
+import { accepts, groupOfPods, type Options, slowly } from './group.ts';
 import type { Pod } from './pod.ts';
 
 /** Each pod must be ready before the next is replaced. `beforeStop` runs between a pod's stop hook and its SIGTERM. */
@@ -22,20 +22,20 @@ async function rollOut(pods: readonly Pod[], edit: (pod: Pod) => unknown, before
   }
 }
 
-const cases: readonly (Terms & { readonly turns: 'on' | 'off' })[] = [
+const cases: readonly (Options & { readonly turns: 'on' | 'off' })[] = [
   { turns: 'on', primary: 0, appendonly: 'yes' },
   { turns: 'on', primary: 1, appendonly: 'no' },
   { turns: 'off', primary: 0, appendonly: 'no' },
   { turns: 'off', primary: 1, appendonly: 'yes' },
 ];
 
-for (const terms of cases)
-  test(`turning TLS ${terms.turns} keeps the last write of the primary, pod ${terms.primary}`, async (t) => {
+for (const options of cases)
+  test(`turning TLS ${options.turns} keeps the last write of the primary, pod ${options.primary}`, async (t) => {
     const authority = await TlsAuthority.create();
     t.after(() => authority.remove());
-    const [before, after] = terms.turns === 'on' ? [undefined, authority] : [authority, undefined];
-    const { pods, apply, settled } = await groupOfPods(t, terms, before);
-    const primary = pods[terms.primary] ?? assert.fail();
+    const [before, after] = options.turns === 'on' ? [undefined, authority] : [authority, undefined];
+    const { pods, apply, settled } = await groupOfPods(t, options, before);
+    const primary = pods[options.primary] ?? assert.fail();
     assert.equal(await primary.cli('set', 'first', '1'), 'OK');
     apply(after);
     const writeAlone = async (pod: Pod): Promise<void> => {

@@ -7,7 +7,7 @@ import type { Library } from './libraries.ts';
 export type Way = 'address' | 'sentinel' | 'haproxy';
 
 /** The options that a program gets through its environment. */
-export interface ClientTerms {
+export interface ClientOptions {
   readonly by: Way;
   readonly host: string;
   readonly port: number;
@@ -32,17 +32,17 @@ export class ClientRun {
   readonly #acked: { readonly count: number; readonly at: number }[] = [];
   readonly #faults: { readonly text: string; readonly at: number }[] = [];
 
-  constructor(library: Library, terms: ClientTerms) {
+  constructor(library: Library, options: ClientOptions) {
     this.library = library;
-    this.key = `client:${terms.by}:${library.name}`;
-    const [command = '', ...words] = [...terms.behind, ...library.argv];
+    this.key = `client:${options.by}:${library.name}`;
+    const [command = '', ...words] = [...options.behind, ...library.argv];
     const env = {
       ...process.env,
-      BY: terms.by,
-      HOST: terms.host,
-      PORT: String(terms.port),
-      NAME: terms.name,
-      PASSWORD: terms.password,
+      BY: options.by,
+      HOST: options.host,
+      PORT: String(options.port),
+      NAME: options.name,
+      PASSWORD: options.password,
       KEY: this.key,
     };
     this.#child = spawn(command, words, { env, stdio: ['ignore', 'pipe', 'pipe'] });

@@ -21,7 +21,7 @@ export interface Row extends Partial<Readonly<Record<EventName, Seen>>> {
   readonly away?: Sight;
 }
 
-export interface WayTerms {
+export interface WayOptions {
   readonly by: Way;
   readonly host: string;
   readonly port: number;
@@ -60,11 +60,11 @@ const strikes: Readonly<Record<EventName, (stage: Stage) => Promise<() => Promis
 };
 
 /** Runs every library side by side, moves the primary in each way, and says what they saw. */
-export async function playWay(stage: Stage, terms: WayTerms): Promise<readonly Row[]> {
-  const { by, host, port, say } = terms;
+export async function playWay(stage: Stage, options: WayOptions): Promise<readonly Row[]> {
+  const { by, host, port, say } = options;
   const password = readFileSync(stage.lab.passwordFile, 'utf8').trim();
   const behind = stage.lab.enter([]);
-  const clients = terms.libraries.map(
+  const clients = options.libraries.map(
     (library) => new ClientRun(library, { by, host, port, name: groupName, password, behind }),
   );
   try {
@@ -87,7 +87,7 @@ export async function playWay(stage: Stage, terms: WayTerms): Promise<readonly R
       });
     }
     // A proxy must not take the primary out because no controller answers it.
-    const away = by === 'haproxy' ? await withoutController(stage, clients, terms) : [];
+    const away = by === 'haproxy' ? await withoutController(stage, clients, options) : [];
     return clients.map(({ key, library }, index) => ({
       name: library.name,
       by,
@@ -130,7 +130,7 @@ const awayMs = 3_000;
 async function withoutController(
   stage: Stage,
   clients: readonly ClientRun[],
-  { say, startController }: WayTerms,
+  { say, startController }: WayOptions,
 ): Promise<readonly Sight[]> {
   const begin = performance.now();
   await stage.stopController();

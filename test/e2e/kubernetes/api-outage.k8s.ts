@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { acted, type LogLine } from '../../support/controller/controller-log.ts';
 import { ApiServer } from './api-server.ts';
 import type { ClusterController } from './cluster-controller.ts';
-import { FailoverStage, type StageTerms } from './failover-stage.ts';
+import { FailoverStage, type StageOptions } from './failover-stage.ts';
 
 /** How long the API server is away (ms): after half a minute without contact a person is asked, and a busy one takes long to come back. */
 const outageMs = 20_000;
@@ -37,12 +37,12 @@ interface Led {
 async function on(
   count: number,
   play: (led: readonly Led[]) => Promise<void>,
-  terms: Partial<StageTerms> = {},
+  options: Partial<StageOptions> = {},
 ): Promise<void> {
   const led: Led[] = [];
   try {
     for (let index = 0; index < count; index += 1) {
-      const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig, ...terms });
+      const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig, ...options });
       led.push({ stage, controller: stage.controller('one') });
     }
     await Promise.all(led.map(({ stage }) => stage.untilLed('a')));

@@ -5,7 +5,7 @@ import { ControllerProcess, compileCache, mainFile } from '../../support/control
 const withFolderHosts = join(import.meta.dirname, 'folder-hosts-controller.ts');
 const sourceAddress = join(import.meta.dirname, 'source-address.ts');
 
-export interface ControllerTerms {
+export interface ControllerOptions {
   readonly kubeconfig: string;
   readonly leaseNamespace: string;
   /** Only this one's groups; absent: the whole cluster. */
@@ -26,22 +26,22 @@ export class ClusterController extends ControllerProcess {
   readonly identity: string;
   readonly address: string;
 
-  constructor(terms: ControllerTerms) {
+  constructor(options: ControllerOptions) {
     const args = [
-      ...['run', '--kubernetes', '--kubeconfig', terms.kubeconfig, '--identity', terms.identity],
-      ...['--lease-namespace', terms.leaseNamespace, '--http', '127.0.0.1:0'],
-      ...(terms.namespace === undefined ? [] : ['--namespace', terms.namespace]),
-      ...(terms.selector === undefined ? [] : ['--selector', terms.selector]),
-      ...(terms.probeMs === undefined ? [] : ['--probe-ms', String(terms.probeMs)]),
+      ...['run', '--kubernetes', '--kubeconfig', options.kubeconfig, '--identity', options.identity],
+      ...['--lease-namespace', options.leaseNamespace, '--http', '127.0.0.1:0'],
+      ...(options.namespace === undefined ? [] : ['--namespace', options.namespace]),
+      ...(options.selector === undefined ? [] : ['--selector', options.selector]),
+      ...(options.probeMs === undefined ? [] : ['--probe-ms', String(options.probeMs)]),
     ];
-    const marked = terms.address === undefined ? [] : ['--import', sourceAddress];
-    const program = terms.folderHosts === true ? withFolderHosts : mainFile;
+    const marked = options.address === undefined ? [] : ['--import', sourceAddress];
+    const program = options.folderHosts === true ? withFolderHosts : mainFile;
     super(args, {
-      command: [...(terms.behind ?? []), process.execPath, ...marked, program],
-      env: { ...compileCache, ...(terms.address && { UNDERSTUDY_TEST_ADDRESS: terms.address }) },
+      command: [...(options.behind ?? []), process.execPath, ...marked, program],
+      env: { ...compileCache, ...(options.address && { UNDERSTUDY_TEST_ADDRESS: options.address }) },
     });
-    this.identity = terms.identity;
-    this.address = terms.address ?? '127.0.0.1';
+    this.identity = options.identity;
+    this.address = options.address ?? '127.0.0.1';
   }
 
   async leads(mark = 0): Promise<LogLine> {

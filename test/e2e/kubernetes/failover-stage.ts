@@ -29,7 +29,7 @@ const secret = 'redis-auth';
 /** What is to come, comes within this (ms), on a machine that is shared with others. */
 const patienceMs = 60_000;
 
-export interface StageTerms {
+export interface StageOptions {
   /** Of an administrator of the API server. */
   readonly kubeconfig: string;
   /** Over the usual spec, as a merge patch would do it. */
@@ -48,26 +48,26 @@ export type NodeName = 'a' | 'b';
 export class FailoverStage extends RedisStage {
   readonly namespace = `stage-${randomBytes(4).toString('hex')}`;
   readonly access: KubeAccess;
-  readonly #terms: StageTerms;
+  readonly #options: StageOptions;
   readonly #proxies: FaultProxy[] = [];
   readonly #traffic: Traffic[] = [];
   #bots: Bots | undefined;
 
-  private constructor(terms: StageTerms) {
-    super({ server: { settings: witnessed }, hosts: terms.units === true });
-    this.#terms = terms;
-    this.access = KubeAccess.from(terms.kubeconfig);
+  private constructor(options: StageOptions) {
+    super({ server: { settings: witnessed }, hosts: options.units === true });
+    this.#options = options;
+    this.access = KubeAccess.from(options.kubeconfig);
   }
 
-  static async raise(terms: StageTerms): Promise<FailoverStage> {
-    const stage = new FailoverStage(terms);
+  static async raise(options: StageOptions): Promise<FailoverStage> {
+    const stage = new FailoverStage(options);
     try {
       await stage.startServers({ inSync: true });
-      if (terms.units === true) stage.#bots = new Bots(stage);
+      if (options.units === true) stage.#bots = new Bots(stage);
       const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: stage.namespace } };
       await stage.call({ method: 'POST', path: '/api/v1/namespaces', body });
-      if (terms.without !== 'secret') await stage.createSecret();
-      if (terms.without !== 'group') await stage.createGroup();
+      if (options.without !== 'secret') await stage.createSecret();
+      if (options.without !== 'group') await stage.createGroup();
       return stage;
     } catch (cause) {
       await stage.dispose();
@@ -85,7 +85,7 @@ export class FailoverStage extends RedisStage {
   }
 
   get kubeconfig(): string {
-    return this.#terms.kubeconfig;
+    return this.#options.kubeconfig;
   }
 
   server(node: NodeName): RedisServer {
@@ -133,7 +133,7 @@ export class FailoverStage extends RedisStage {
         failover: { cooldownSeconds: 0 },
         switchover: { trialSeconds: 0 },
         ...(this.#bots && { units: [{ name: botUnit }] }),
-        ...this.#terms.spec,
+        ...this.#options.spec,
         ...spec,
       }),
     });
@@ -229,7 +229,7 @@ export class FailoverStage extends RedisStage {
       namespace: this.namespace,
       identity,
       address: `127.0.0.${11 + this.controllers.length}`,
-      folderHosts: this.#terms.folderHosts ?? this.#bots !== undefined,
+      folderHosts: this.#options.folderHosts ?? this.#bots !== undefined,
     });
     this.controllers.push(controller);
     return controller;

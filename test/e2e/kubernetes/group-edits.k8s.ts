@@ -3,7 +3,7 @@ import { after, before, describe, test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import { ApiServer } from './api-server.ts';
 import type { ClusterController } from './cluster-controller.ts';
-import { condition, FailoverStage, messageOf, reasonOf, type StageTerms } from './failover-stage.ts';
+import { condition, FailoverStage, messageOf, reasonOf, type StageOptions } from './failover-stage.ts';
 
 let server: ApiServer;
 before(async () => {
@@ -18,9 +18,9 @@ interface Led {
   readonly controller: ClusterController;
 }
 
-/** A group and its controller. `terms` decide whether the group already has a primary. */
-async function on(terms: Partial<StageTerms>, play: (led: Led) => Promise<void>): Promise<void> {
-  const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig, ...terms });
+/** A group and its controller. `options` decide whether the group already has a primary. */
+async function on(options: Partial<StageOptions>, play: (led: Led) => Promise<void>): Promise<void> {
+  const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig, ...options });
   try {
     const controller = stage.controller('one');
     await controller.leads();

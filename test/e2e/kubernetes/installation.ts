@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import type { KubeObject } from '../../../controller/adapters/stores/kubernetes/kube-access.ts';
 import type { ApiServer } from './api-server.ts';
-import type { ControllerTerms } from './cluster-controller.ts';
+import type { ControllerOptions } from './cluster-controller.ts';
 
 const overlays = join(import.meta.dirname, '../../../deploy/kubernetes/overlays');
 const account = 'understudy-controller';
@@ -113,7 +113,7 @@ export class Installation {
   }
 
   /** As a pod of the Deployment: its arguments, and a token of its account as the only credential. */
-  async controllerTerms(pod: string): Promise<ControllerTerms> {
+  async controllerOptions(pod: string): Promise<ControllerOptions> {
     const { args, env } = this.#container;
     const fields: Readonly<Record<string, string>> = {
       'metadata.name': pod,

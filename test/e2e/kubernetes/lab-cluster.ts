@@ -8,7 +8,7 @@ import { Lab } from '../lab/lab.ts';
 import { LabPaths } from '../lab/lab-paths.ts';
 import { groupName, nodeNames, units } from '../scenarios/group-document.ts';
 import { ApiServer } from './api-server.ts';
-import { ClusterController, type ControllerTerms } from './cluster-controller.ts';
+import { ClusterController, type ControllerOptions } from './cluster-controller.ts';
 import { condition } from './failover-stage.ts';
 import { LoopbackDoor } from './loopback-door.ts';
 
@@ -62,8 +62,8 @@ export class LabCluster {
   }
 
   /** At the controller's place in the lab's network. */
-  startController(terms: ControllerTerms): ClusterController {
-    const controller = new ClusterController({ ...terms, behind: this.lab.enter([]) });
+  startController(options: ControllerOptions): ClusterController {
+    const controller = new ClusterController({ ...options, behind: this.lab.enter([]) });
     this.#controllers.push(controller);
     return controller;
   }

@@ -29,7 +29,7 @@ async function write(name: string, spec: Partial<LeaseRecord>): Promise<void> {
 describe('A lease', { concurrency: 6 }, () =>
   electionSuite({
     leaseMs: 15_000,
-    contend: (terms) => new LeaderElection(access, { ...terms, namespace }),
+    contend: (options) => new LeaderElection(access, { ...options, namespace }),
     lease,
     write,
     steal: async (name, holderIdentity) => {

@@ -21,8 +21,8 @@ test('the guide brings the data of another Redis into a group, after a rehearsal
   const stage = ends.adopt(await FailoverStage.raise({ kubeconfig: server.kubeconfig }), (one) =>
     one.dispose(),
   );
-  const terms = await installation.controllerTerms('pod');
-  const controller = new ClusterController(terms);
+  const options = await installation.controllerOptions('pod');
+  const controller = new ClusterController(options);
   ends.defer(async () => void (await controller.kill()));
   await stage.untilLed('a');
 
@@ -47,7 +47,7 @@ test('the guide brings the data of another Redis into a group, after a rehearsal
   const env = {
     PATH: `${join(repository, 'deploy')}:${process.env.PATH}`,
     HOME: '/dev/null',
-    KUBECONFIG: terms.kubeconfig,
+    KUBECONFIG: options.kubeconfig,
     OLD_PASSWORD: old.password,
   };
   await run(['sh', '-ec', script], { env });

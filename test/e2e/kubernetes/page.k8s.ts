@@ -61,7 +61,7 @@ async function deployed(overlay: Overlay): Promise<void> {
   const installed = await Installation.render(cluster.server, overlay);
   const { namespace } = installed;
   await parts.deployed(namespace, deployment);
-  await cluster.startController(await installed.controllerTerms(`${overlay}-pod-1`)).leads();
+  await cluster.startController(await installed.controllerOptions(`${overlay}-pod-1`)).leads();
   await parts.rollOut(namespace, deployment);
 }
 

@@ -61,8 +61,8 @@ async function stage(context: TestContext, overlay: Overlay, suffix = 'svc') {
         everyMs: 250,
       }),
     start: async (wrapper: readonly string[] = []): Promise<ClusterController> => {
-      const terms = await installed.controllerTerms(`pod-${controllers.length}`);
-      const controller = new ClusterController({ ...terms, behind: [...wrapper, ...behind] });
+      const options = await installed.controllerOptions(`pod-${controllers.length}`);
+      const controller = new ClusterController({ ...options, behind: [...wrapper, ...behind] });
       controllers.push(controller);
       await controller.leads();
       return controller;

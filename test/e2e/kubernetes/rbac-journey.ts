@@ -4,14 +4,14 @@ import type { KubeObject } from '../../../controller/adapters/stores/kubernetes/
 import { closeAdmin, connectAdmin } from '../../../controller/commands/demo/admin-connection.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
-import { ClusterController, type ControllerTerms } from './cluster-controller.ts';
+import { ClusterController, type ControllerOptions } from './cluster-controller.ts';
 import { isOwnedBy, OwnGroup } from './own-group.ts';
 
 const patienceMs = 60_000;
 const primaryService = 'pair-primary';
 const primarySlice = 'pair-primary-ipv4';
 
-export interface JourneyTerms {
+export interface JourneyOptions {
   /** Of an administrator. */
   readonly kubeconfig: string;
   /** Where the group is; there already. */
@@ -19,25 +19,25 @@ export interface JourneyTerms {
   /** Where the Lease is. */
   readonly leaseNamespace: string;
   /** Each a replica of the controller. */
-  readonly replicas: readonly [ControllerTerms, ControllerTerms];
+  readonly replicas: readonly [ControllerOptions, ControllerOptions];
 }
 
 /** Two controllers taken through everything that they ever ask of the API server. Both have ended at its end. */
 export class RbacJourney {
   readonly group: OwnGroup;
   readonly controllers: ClusterController[] = [];
-  readonly #terms: JourneyTerms;
+  readonly #options: JourneyOptions;
   readonly #pair: RedisPair;
 
-  private constructor(terms: JourneyTerms, pair: RedisPair) {
-    this.#terms = terms;
+  private constructor(options: JourneyOptions, pair: RedisPair) {
+    this.#options = options;
     this.#pair = pair;
-    this.group = new OwnGroup(terms.kubeconfig, terms.namespace);
+    this.group = new OwnGroup(options.kubeconfig, options.namespace);
   }
 
-  static async travel(terms: JourneyTerms): Promise<RbacJourney> {
+  static async travel(options: JourneyOptions): Promise<RbacJourney> {
     const pair = await startPair();
-    const journey = new RbacJourney(terms, pair);
+    const journey = new RbacJourney(options, pair);
     try {
       await journey.#arrive();
       await journey.#publish();
@@ -56,13 +56,13 @@ export class RbacJourney {
   }
 
   get leasePath(): string {
-    const { leaseNamespace } = this.#terms;
+    const { leaseNamespace } = this.#options;
     return `/apis/coordination.k8s.io/v1/namespaces/${leaseNamespace}/leases/understudy-controller`;
   }
 
   /** As with kubectl exec in the controller's pod. It gets as far as the snapshot, of which there is none. */
   async #runDiff(): Promise<void> {
-    const { namespace, replicas } = this.#terms;
+    const { namespace, replicas } = this.#options;
     const { out, err } = await runCommand([
       'diff',
       'kept',
@@ -74,8 +74,8 @@ export class RbacJourney {
     assert.match(out + err, /There is no preserved snapshot/);
   }
 
-  #start(terms: ControllerTerms): ClusterController {
-    const controller = new ClusterController(terms);
+  #start(options: ControllerOptions): ClusterController {
+    const controller = new ClusterController(options);
     this.controllers.push(controller);
     return controller;
   }
@@ -83,7 +83,7 @@ export class RbacJourney {
   /** The Lease is made anew, the group claimed, its Secret waited for; another replica follows. */
   async #arrive(): Promise<void> {
     const { group } = this;
-    const [one, other] = this.#terms.replicas;
+    const [one, other] = this.#options.replicas;
     await this.#obstruct();
     await group.create([this.#pair.primary.port, this.#pair.replica.port]);
     const first = this.#start(one);

@@ -39,8 +39,8 @@ const grantText = ({ verb, group, resource }: Grant | Judged): string =>
 async function travel(installed: Installation, namespace: string): Promise<readonly Judged[]> {
   const { mark } = audit;
   const replicas = [
-    await installed.controllerTerms('pod-1'),
-    await installed.controllerTerms('pod-2'),
+    await installed.controllerOptions('pod-1'),
+    await installed.controllerOptions('pod-2'),
   ] as const;
   const { kubeconfig } = server;
   await RbacJourney.travel({ kubeconfig, namespace, leaseNamespace: installed.namespace, replicas });
@@ -86,7 +86,7 @@ describe('the whole cluster', () => {
     await group.createSecret('nobody asks for it');
     await group.create([1, 2]);
     const { mark } = audit;
-    const controller = new ClusterController(await installed.controllerTerms('pod-3'));
+    const controller = new ClusterController(await installed.controllerOptions('pod-3'));
     try {
       const refusal = await refused(installed, mark);
       assert.match(grantText(refusal), /^create (core\/services|discovery.k8s.io\/endpointslices)$/);

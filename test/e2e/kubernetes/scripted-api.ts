@@ -22,7 +22,8 @@ export class ScriptedApi {
   get access(): KubeAccess {
     return {
       call: (call: ApiCall) => this.#call(call),
-      watch: (_path: string, query: Record<string, string>, terms: WatchTerms) => this.#open(query, terms),
+      watch: (_path: string, query: Record<string, string>, options: WatchOptions) =>
+        this.#open(query, options),
     } as unknown as KubeAccess;
   }
 
@@ -64,7 +65,7 @@ export class ScriptedApi {
     return { metadata: { resourceVersion: String(this.version) }, items: this.objects };
   }
 
-  #open({ resourceVersion }: Record<string, string>, { onEvent, signal }: WatchTerms): Promise<unknown> {
+  #open({ resourceVersion }: Record<string, string>, { onEvent, signal }: WatchOptions): Promise<unknown> {
     const { promise, resolve, reject } = Promise.withResolvers<unknown>();
     const end = (fault?: ApiFault | 'cut') =>
       typeof fault === 'object' ? reject(fault) : resolve(fault ?? 'complete');
@@ -77,7 +78,7 @@ export class ScriptedApi {
   }
 }
 
-interface WatchTerms {
+interface WatchOptions {
   readonly onEvent: (event: WatchEvent) => void;
   readonly signal: AbortSignal;
 }

@@ -252,7 +252,7 @@ test('two Helm releases manage disjoint groups and move one with only the rights
         const wish = { verb: 'update', group: 'coordination.k8s.io', resource: 'leases', namespace };
         const user = { name: installation.user };
         assert.equal(await may(server.kubeconfig, user, { ...wish, name: 'understudy-controller' }), false);
-        const controller = new ClusterController(await installation.controllerTerms(namespace));
+        const controller = new ClusterController(await installation.controllerOptions(namespace));
         context.after(() => controller.kill());
         return controller;
       };

@@ -9,8 +9,8 @@ const connect: unknown = Socket.prototype.connect;
 
 function connectFrom(this: Socket, ...words: unknown[]): unknown {
   for (const word of words.flat()) {
-    const terms = word as (NetConnectOpts & { host?: string; localAddress?: string }) | null;
-    if (typeof terms === 'object' && terms?.host === '127.0.0.1') terms.localAddress ??= address ?? '';
+    const options = word as (NetConnectOpts & { host?: string; localAddress?: string }) | null;
+    if (typeof options === 'object' && options?.host === '127.0.0.1') options.localAddress ??= address ?? '';
   }
   return Reflect.apply(connect as (...all: unknown[]) => unknown, this, words);
 }

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { acted, type LogLine } from '../../support/controller/controller-log.ts';
 import type { ClusterController } from './cluster-controller.ts';
-import { FailoverStage, type StageTerms } from './failover-stage.ts';
+import { FailoverStage, type StageOptions } from './failover-stage.ts';
 import { sharedServer } from './shared-server.ts';
 
 /** The lease of the election (ms): after so long without a renewal nobody acts on it any more. */
@@ -20,8 +20,8 @@ interface Pair {
 }
 
 /** A led group, its leader and a standby that knows it. */
-async function twoOn(terms: Partial<StageTerms>, play: (pair: Pair) => Promise<void>): Promise<void> {
-  const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig, ...terms });
+async function twoOn(options: Partial<StageOptions>, play: (pair: Pair) => Promise<void>): Promise<void> {
+  const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig, ...options });
   try {
     const leader = stage.controller('leader');
     await leader.leads();

@@ -123,8 +123,8 @@ test('a switchover completes while hashes expire', options, async (t) => {
 });
 
 function nodeOf({ endpoint }: RedisServer): GroupNode {
-  const terms = endpoint as RedisNodeOptions;
-  return { direct: () => directClient(terms), bulk: () => BulkConnection.open(terms) } as GroupNode;
+  const options = endpoint as RedisNodeOptions;
+  return { direct: () => directClient(options), bulk: () => BulkConnection.open(options) } as GroupNode;
 }
 
 test(

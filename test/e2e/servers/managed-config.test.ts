@@ -135,8 +135,8 @@ for (const [name, lines, own] of [
     ];
     const observed = () => files.take(withFiles, { redis }).ownKeepalive;
     await until('the host answers', async () => observed() !== 'pending');
-    const terms = { settings: { 'tcp-keepalive': observed() ?? '' }, replicationLogin: false };
-    assert.deepEqual(await applyConfig(withFiles, terms, 1), done);
+    const options = { settings: { 'tcp-keepalive': observed() ?? '' }, replicationLogin: false };
+    assert.deepEqual(await applyConfig(withFiles, options, 1), done);
     assert.equal(await setting('tcp-keepalive'), own);
     await restart();
     assert.equal(await setting('tcp-keepalive'), own);

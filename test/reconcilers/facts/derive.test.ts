@@ -7,7 +7,7 @@ import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { endProcess, takesWrites } from '../../support/node/server.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
-import { ago, type GroupTerms, groupOf, openSwitchover, primaryView, silentFor } from '../group-of.ts';
+import { ago, type GroupOptions, groupOf, openSwitchover, primaryView, silentFor } from '../group-of.ts';
 
 const links = ({ name, follows, hearsPrimary, inSyncWith }: NodeFacts) => [
   name,
@@ -56,13 +56,13 @@ test('another record changes what is on record of a node, and nothing that the l
   assert.equal(withStatus(group, group.status), group);
 });
 
-const fenced = (proof: Fence['proof']): GroupTerms => ({
+const fenced = (proof: Fence['proof']): GroupOptions => ({
   status: { fences: [{ node: 'ct100', proof, epoch: 3, time: ago(60) }] },
 });
-const confirmed = (node: string, epoch: number): GroupTerms => ({
+const confirmed = (node: string, epoch: number): GroupOptions => ({
   overrides: { confirmedFenced: { node, epoch } },
 });
-const showing = (redis: RedisView): GroupTerms => ({
+const showing = (redis: RedisView): GroupOptions => ({
   ...fenced('PoweredOff'),
   nodes: { ct100: { ...silentFor(60), redis } },
 });
@@ -73,7 +73,7 @@ const forwarded = groupOf().spec.nodes.map((node) => ({
 }));
 
 /** A wrong proof lets programs start twice. */
-const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
+const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = [
   ['it is only silent', {}, undefined],
   ['a fence had switched it off before this process began', fenced('PoweredOff'), 'PoweredOff'],
   ['a fence switched it off, and its Redis answers', showing(primaryView()), undefined],
@@ -96,9 +96,9 @@ const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
   ],
 ];
 
-for (const [what, terms, expected] of cases)
+for (const [what, options, expected] of cases)
   test(`ct100 is ${expected === undefined ? 'not proved off' : `proved off (${expected})`} when ${what}`, () =>
-    assert.equal(nodeOf(groupOf({ nodes: { ct100: silentFor(60) }, ...terms }), 'ct100').off, expected));
+    assert.equal(nodeOf(groupOf({ nodes: { ct100: silentFor(60) }, ...options }), 'ct100').off, expected));
 
 /** A group of a and b under lease, and x, a replica of a that the spec does not name. */
 async function withOutsideReplica({ hasOldWatches }: { hasOldWatches: boolean }): Promise<SimGroup> {

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { endedHistories, fastestPace, measured, sightsNow } from '../../../reconcilers/facts/last-seen.ts';
 import type { Pace } from '../../../reconcilers/facts/memory.ts';
-import { ago, crashed, groupOf, type NodeTerms, now, primaryView, replicaOf } from '../group-of.ts';
+import { ago, crashed, groupOf, type NodeOptions, now, primaryView, replicaOf } from '../group-of.ts';
 
 const before = { replicationId: 'id-0', offset: 9_000, keys: 10, aofBytes: 700, time: ago(1) };
-const seen = (node: NodeTerms) => {
+const seen = (node: NodeOptions) => {
   const group = groupOf({ nodes: { ct100: node } });
   return sightsNow(group, nodeOf(group, 'ct100'), undefined);
 };

@@ -11,14 +11,14 @@ import { plainUnit } from '../../support/node/plain-unit.ts';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
-import { groupOf, machine, type NodeTerms, now } from '../group-of.ts';
+import { groupOf, machine, type NodeOptions, now } from '../group-of.ts';
 
 const dropped: RedisView = { state: 'unusable', detail: '', connection: 'dropped' };
 const unitIs = (state: UnitState) =>
   machine('stopped', { redisUnit: plainUnit('redis-server.service', state) });
 
 const failed: RedisView = { ...dropped, connection: 'failed' };
-const ports: readonly (readonly [string, NodeTerms, RedisView['state']])[] = [
+const ports: readonly (readonly [string, NodeOptions, RedisView['state']])[] = [
   ['drops connections beside a failed unit', { redis: dropped, host: unitIs('failed') }, 'refused'],
   ['drops connections beside a stopped unit', { redis: dropped, host: unitIs('stopped') }, 'refused'],
   ['drops connections beside a starting unit', { redis: dropped, host: unitIs('starting') }, 'refused'],

@@ -5,7 +5,7 @@ import { SimGroup } from '../../support/world/sim-group.ts';
 import { simNodes } from '../../support/world/sim-ports.ts';
 import { fenceOf } from '../group-of.ts';
 
-interface Terms {
+interface Options {
   readonly leaseSeconds?: number;
   readonly hasPowerOn?: boolean;
   /** false: the nodes have no `ssh`, and the group no programs. */
@@ -20,7 +20,7 @@ export async function fencedGroup({
   hasPowerOn,
   hasHosts = true,
   named,
-}: Terms = {}): Promise<SimGroup> {
+}: Options = {}): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b'], 15);
   group.world.hasHypervisor = true;
   const fence = (name: string) => ({

@@ -10,7 +10,7 @@ import {
   renewals,
   unitsEndedInMs,
 } from '../../../reconcilers/fencing/lease.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { groupOf, now, primaryView, silentFor } from '../group-of.ts';
 
 const before = (seconds: number): number => now - seconds * 1000;
@@ -197,7 +197,7 @@ const withSentinel = {
 };
 
 /** How long (s) the lease is that the next probe gives each node. 0 ends the watchdog. */
-const renewed: readonly (readonly [string, GroupTerms, object])[] = [
+const renewed: readonly (readonly [string, GroupOptions, object])[] = [
   ['all is well', { nodes: both }, { ct100: 15, ct101: 15 }],
   ['ct101’s host did not answer', { nodes: { ct100: { memory: heard } } }, { ct100: 15 }],
   ['ct101 was last seen as a primary', { nodes: beside(replaced) }, { ct100: 15 }],
@@ -235,9 +235,9 @@ const renewed: readonly (readonly [string, GroupTerms, object])[] = [
   ['there never was a program', { nodes: neverArmed, spec: { units: [] } }, {}],
 ];
 
-for (const [what, terms, expected] of renewed)
+for (const [what, options, expected] of renewed)
   test(`leases that are renewed when ${what}: ${JSON.stringify(expected)}`, () => {
-    const { spec, status, memory } = groupOf(terms);
+    const { spec, status, memory } = groupOf(options);
     const due = [...renewals(spec, status, memory)];
     assert.deepEqual(Object.fromEntries(due.map(([name, { seconds }]) => [name, seconds])), expected);
     assert.ok(due.every(([, { epoch }]) => epoch === 3));

@@ -8,14 +8,14 @@ import {
   proofOfStop,
   proofsElsewhere,
 } from '../../../reconcilers/fencing/proofs.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, cutOff, groupOf, machine, now, silentFor } from '../group-of.ts';
 
 const fence = (proof: Fence['proof']): Fence => ({ node: 'ct100', proof, epoch: 3, time: ago(60) });
 const confirmed = (epoch: number) => ({ confirmedFenced: { node: 'ct100', epoch } });
 
 /** What is known of ct100, the proof that it is off, and the proof that no program runs there. */
-const cases: readonly (readonly [string, GroupTerms, string | undefined, string | undefined])[] = [
+const cases: readonly (readonly [string, GroupOptions, string | undefined, string | undefined])[] = [
   ['it answers, and its programs run', {}, undefined, undefined],
   [
     'it answers, and its programs are stopped',
@@ -76,9 +76,9 @@ const cases: readonly (readonly [string, GroupTerms, string | undefined, string 
   ],
 ];
 
-for (const [what, terms, off, stopped] of cases)
+for (const [what, options, off, stopped] of cases)
   test(`the proof that ct100 is off (${off ?? 'none'}), and that its programs are stopped (${stopped ?? 'none'}), when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const node = nodeOf(group, 'ct100');
     assert.equal(proofOfFence(node, now), off);
     assert.equal(proofOfStop(node, group), stopped);

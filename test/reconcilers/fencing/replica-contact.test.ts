@@ -9,7 +9,7 @@ import {
   replicaContactNow,
 } from '../../../reconcilers/fencing/replica-contact.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import { type GroupTerms, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
+import { type GroupOptions, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
 
 const contact = (secondsAgo: number, isOver: boolean): ReplicaContact => ({
   ct101: { until: now - secondsAgo * 1000, isOver },
@@ -20,7 +20,7 @@ const redisStopped = {
   host: machine('stopped', { redisUnit: plainUnit('redis-server.service', 'stopped') }),
 } as const;
 
-type Seen = NonNullable<GroupTerms['nodes']>[string];
+type Seen = NonNullable<GroupOptions['nodes']>[string];
 
 /** What the probe shows of ct101, what was known before, and how long ago (s) it may last have heard ct100. */
 const cases: readonly (readonly [string, Seen, ReplicaContact | undefined, number, 'goes on' | 'is over'])[] =
@@ -83,10 +83,10 @@ for (const [what, seen, known, seconds, state] of cases)
   });
 
 test('a node that is proved off acknowledges nothing, and is not missing', () => {
-  const terms = { nodes: { ct101: silentFor(60) } };
-  const others = (of: GroupTerms) => [nodeOf(groupOf(of), 'ct101')];
-  const confirmed = { ...terms, overrides: { confirmedFenced: { node: 'ct101', epoch: 3 } } };
-  assert.equal(missingNode(others(terms)), 'ct101');
+  const options = { nodes: { ct101: silentFor(60) } };
+  const others = (of: GroupOptions) => [nodeOf(groupOf(of), 'ct101')];
+  const confirmed = { ...options, overrides: { confirmedFenced: { node: 'ct101', epoch: 3 } } };
+  assert.equal(missingNode(others(options)), 'ct101');
   assert.equal(missingNode(others(confirmed)), undefined);
   assert.equal(missingNode(others({ nodes: { ct101: redisStopped } })), undefined);
 });

@@ -6,21 +6,21 @@ import { proofOfStop } from '../../../reconcilers/fencing/proofs.ts';
 import { nodeStatuses } from '../../../reconcilers/report/status-report.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
-import type { GroupTerms, NodeTerms } from '../group-of.ts';
+import type { GroupOptions, NodeOptions } from '../group-of.ts';
 import { cutOff, groupOf, machine, now, openSwitchover, primaryView } from '../group-of.ts';
 
 const unwatched = { lease: { state: 'absent' } } as const;
 const leaving = { ...unwatched, leaving: 'goes' } as const;
-const idle: NodeTerms = { host: machine('stopped', leaving) };
+const idle: NodeOptions = { host: machine('stopped', leaving) };
 const neverWatched = { recorded: { lease: { state: 'absent', seconds: 15 } } } as const;
-const withoutRedis: NodeTerms = {
+const withoutRedis: NodeOptions = {
   redis: { state: 'refused' },
   host: machine('stopped', { ...unwatched, redisUnit: plainUnit('redis-server.service', 'stopped') }),
 };
 
 /** The proof for ct101 a minute after this last probe, from its record alone. */
-function proofAfter(ct101: NodeTerms, terms: GroupTerms = {}) {
-  const [, recorded = {}] = nodeStatuses(groupOf({ ...terms, nodes: { ct101 } }), 'ct100');
+function proofAfter(ct101: NodeOptions, options: GroupOptions = {}) {
+  const [, recorded = {}] = nodeStatuses(groupOf({ ...options, nodes: { ct101 } }), 'ct100');
   const silent = cutOff(60);
   const contact = { ct100: { until: now - 60_000, isOver: true } };
   const memory = { ...silent.memory, replicaContact: contact, reception: contact };
@@ -33,7 +33,7 @@ test('a standby whose shutdown has stopped its watchdog is proved free of progra
     assert.equal(proofAfter(node), 'LeaseExpired');
 });
 
-const unproved: readonly (readonly [string, NodeTerms, GroupTerms?])[] = [
+const unproved: readonly (readonly [string, NodeOptions, GroupOptions?])[] = [
   ['its program was still stopping', { host: machine('stopping', leaving) }],
   ['it was not going down', { host: machine('stopped', unwatched) }],
   ['it never had one, and only its Redis was down', { ...withoutRedis, ...neverWatched }],
@@ -42,9 +42,9 @@ const unproved: readonly (readonly [string, NodeTerms, GroupTerms?])[] = [
   ['it was being promoted', idle, { status: openSwitchover() }],
   ['the group was paused', idle, { spec: { paused: true } }],
 ];
-for (const [when, node, terms] of unproved)
+for (const [when, node, options] of unproved)
   test(`a node without a watchdog is not proved free of programs if ${when}`, () => {
-    assert.equal(proofAfter(node, terms), undefined);
+    assert.equal(proofAfter(node, options), undefined);
   });
 
 test('a hold is complete once the lease of a node that is off has expired', async () => {

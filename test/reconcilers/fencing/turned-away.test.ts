@@ -15,7 +15,7 @@ import { endProcess, isShut, takesWrites } from '../../support/node/server.ts';
 import { killWatchdogUnit, restartWatchdog } from '../../support/node/watchdog.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
-import { ago, groupOf, machine, type NodeTerms, now, primaryView } from '../group-of.ts';
+import { ago, groupOf, machine, type NodeOptions, now, primaryView } from '../group-of.ts';
 
 async function watchedGroup({ stopsRedis = true, hasHook = true } = {}): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b'], 15);
@@ -267,12 +267,12 @@ test('a later stop by a person is left alone', async () => {
 });
 
 const failover = { kind: 'Failover', from: 'ct101', to: 'ct100' } as TransitionRecord;
-const wrongPassword: NodeTerms = {
+const wrongPassword: NodeOptions = {
   redis: { state: 'unauthorised', detail: 'WRONGPASS' },
   recorded: { inSync: undefined },
 };
 const attached = { host: 'ct101', port: 6379, state: 'syncing', offset: 0, lagSeconds: 0 } as const;
-const stops: readonly (readonly [string, boolean, Record<string, NodeTerms>, TransitionRecord[]?])[] = [
+const stops: readonly (readonly [string, boolean, Record<string, NodeOptions>, TransitionRecord[]?])[] = [
   ['was replaced in a failover', true, {}],
   ['was never the primary', false, {}, []],
   ['has handed over', false, {}, [{ ...failover, kind: 'Switchover' }]],
@@ -297,7 +297,7 @@ for (const [what, isStopped, nodes, history = [failover]] of stops)
   });
 
 test('a replaced primary that still replies long after its stop is killed, and one that saves is not', () => {
-  const kills = (redis: NodeTerms['redis'] = { state: 'silent' }, seconds = 20): number => {
+  const kills = (redis: NodeOptions['redis'] = { state: 'silent' }, seconds = 20): number => {
     const host = machine('stopped', { redisUnit: plainUnit('redis-server.service', 'stopping') });
     const memory = { redisProcess: { says: 'stopping', since: now - seconds * 1000 } } as const;
     const nodes = { ct101: { ...wrongPassword, redis, host, memory } };
@@ -309,9 +309,10 @@ test('a replaced primary that still replies long after its stop is killed, and o
 
 test("after any node has rejected the credentials, no promotion counts on the watchdog's stop of Redis", () => {
   const host = machine('running', { lease: { state: 'armed', stopsRedis: true } });
-  const full: NodeTerms = { redis: { state: 'unusable', detail: 'maxclients' }, host };
-  const afterProbe = (nodes: Record<string, NodeTerms>) => nodeMemory(noteProbe(groupOf({ nodes })), 'ct100');
-  const waitsInPartition = (nodes: Record<string, NodeTerms>): boolean => {
+  const full: NodeOptions = { redis: { state: 'unusable', detail: 'maxclients' }, host };
+  const afterProbe = (nodes: Record<string, NodeOptions>) =>
+    nodeMemory(noteProbe(groupOf({ nodes })), 'ct100');
+  const waitsInPartition = (nodes: Record<string, NodeOptions>): boolean => {
     const cutOff = { redis: { state: 'silent' }, host: { state: 'silent' } } as const;
     const memory = afterProbe({ ct100: { ...cutOff, memory: afterProbe(nodes) } });
     return cannotBeClosed(nodeOf(groupOf({ nodes: { ct100: { ...cutOff, memory } } }), 'ct100'));

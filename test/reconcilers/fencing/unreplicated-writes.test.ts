@@ -11,7 +11,7 @@ import {
   wroteUntil,
 } from '../../../reconcilers/fencing/unreplicated-writes.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
 
 const before = (seconds: number): number => now - seconds * 1000;
@@ -42,7 +42,7 @@ const { linkDownSeconds: _never, ...neverLinked } = replicaOf('ct100', { link: '
 const farBehind = { inSync: false, lagBytes: 2_000_000 };
 
 /** For how long (s) ct100 may have taken writes that ct101 never got, and whether ct101 heard it to its end. */
-const cases: readonly (readonly [string, GroupTerms['nodes'], number, boolean])[] = [
+const cases: readonly (readonly [string, GroupOptions['nodes'], number, boolean])[] = [
   ['ct101 lost its link as ct100’s process ended', { ct100: ended(10), ct101: linkDown(10) }, 0, true],
   ['ct101 heard ct100 a moment ago', { ct100: silent(), ct101: {} }, 0, true],
   [
@@ -148,7 +148,7 @@ const off = {
 };
 
 /** How long ago (s) ct100 surely took its last write. */
-const lastWrites: readonly (readonly [string, GroupTerms, number])[] = [
+const lastWrites: readonly (readonly [string, GroupOptions, number])[] = [
   ['nothing shows its end', { nodes: { ct100: silent() } }, 0],
   ['its process ended 10 s ago', { nodes: { ct100: ended(10) } }, 10],
   ['a fence switched it off 20 s ago', off, 20],
@@ -159,10 +159,10 @@ const lastWrites: readonly (readonly [string, GroupTerms, number])[] = [
   ],
 ];
 
-for (const [what, terms, seconds] of lastWrites)
+for (const [what, options, seconds] of lastWrites)
   test(`ct100 took its last write ${seconds} s ago at the latest when ${what}`, () => {
     assert.equal(
-      (now - wroteUntil(nodeOf(groupOf(terms), 'ct100'), { now, wall: agreedWall })) / 1000,
+      (now - wroteUntil(nodeOf(groupOf(options), 'ct100'), { now, wall: agreedWall })) / 1000,
       seconds,
     );
   });

@@ -59,8 +59,8 @@ test('the settings for two machines bound the downtime at 15 s', () => {
 });
 
 test('a group that waits for an operator has no bound', () => {
-  for (const terms of [{ failover: { mode: 'Manual' } }, { spec: { paused: true } }] as const) {
-    const { spec, status } = groupOf(terms);
+  for (const options of [{ failover: { mode: 'Manual' } }, { spec: { paused: true } }] as const) {
+    const { spec, status } = groupOf(options);
     assert.equal(worstDowntime(spec, status), undefined);
   }
 });

@@ -7,9 +7,9 @@ import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { units } from '../../support/world/sim-group.ts';
-import { ago, type GroupTerms, groupOf, machine, now, primaryView, replicaOf } from '../group-of.ts';
+import { ago, type GroupOptions, groupOf, machine, now, primaryView, replicaOf } from '../group-of.ts';
 
-function statusOf(nodes: NonNullable<GroupTerms['nodes']>) {
+function statusOf(nodes: NonNullable<GroupOptions['nodes']>) {
   const facts = groupOf({ nodes });
   const primaryLastSeen = { replicationId: 'id-1', offset: 5_000, keys: 1, time: ago(1_000) };
   const group = { ...facts, status: { ...facts.status, primaryLastSeen } };

@@ -17,7 +17,7 @@ import { units } from '../../support/world/sim-group.ts';
 import {
   ago,
   crashed,
-  type GroupTerms,
+  type GroupOptions,
   groupOf,
   machine,
   now,
@@ -36,7 +36,7 @@ const listed = (group: GroupFacts): string[] =>
     (one) => `${one.acknowledged ? 'acknowledged' : one.severity} ${one.reason} ${one.subject}`,
   );
 
-const primary = (view: Partial<PrimaryView>): GroupTerms => ({
+const primary = (view: Partial<PrimaryView>): GroupOptions => ({
   nodes: { ct100: { redis: primaryView(view) } },
 });
 const full = (policy: string) => ({
@@ -56,7 +56,7 @@ const atBoot = {
     }),
   },
 };
-const rolledBack = (seconds: number, more: Partial<FailedAttempt> = {}): GroupTerms => {
+const rolledBack = (seconds: number, more: Partial<FailedAttempt> = {}): GroupOptions => {
   const time = ago(seconds);
   const cause = { reason: 'UnitsNotRunning', message: 'It did not stay up.' };
   return { status: { failedAttempt: { to: 'ct101', count: 1, time, retryTime: time, ...cause, ...more } } };
@@ -65,7 +65,7 @@ const unfit = 'warning UnitsNotRunning ct101';
 const oom = 'critical OutOfMemory ct100';
 const wasNear = { findings: judged(groupOf(clients(95))).findings };
 
-const cases: readonly (readonly [string, GroupTerms, ...string[]])[] = [
+const cases: readonly (readonly [string, GroupOptions, ...string[]])[] = [
   ['a healthy group', {}],
   ['a full primary that may not evict', primary(full('noeviction')), oom],
   ['a full primary without volatile keys', primary(full('volatile-lru')), oom],
@@ -155,9 +155,9 @@ const cases: readonly (readonly [string, GroupTerms, ...string[]])[] = [
   ],
 ];
 
-for (const [what, terms, ...expected] of cases)
+for (const [what, options, ...expected] of cases)
   test(`${what} is listed as: ${expected.join(', ') || 'nothing'}`, () => {
-    assert.deepEqual(listed(groupOf(terms)), expected);
+    assert.deepEqual(listed(groupOf(options)), expected);
   });
 
 test('a controller on the standby hides neither crashing programs nor failed checks', () => {
@@ -186,7 +186,7 @@ test('a controller on the standby hides neither crashing programs nor failed che
 });
 
 test('a critical finding about writes is the reason of Ready, and an expired certificate is not', () => {
-  const ready = (terms: GroupTerms) => judged(groupOf(terms)).conditions[0]?.reason;
+  const ready = (options: GroupOptions) => judged(groupOf(options)).conditions[0]?.reason;
   assert.deepEqual(
     [ready(primary(full('noeviction'))), ready(valid(-350, -1))],
     ['OutOfMemory', 'Converged'],
@@ -235,8 +235,8 @@ for (const options of [
     assert.deepEqual(read.trimEnd().split('\n'), remedy.args);
   });
 
-function doctor(terms: GroupTerms, recorded?: readonly ReportedFinding[]): string[] {
-  const facts = groupOf(terms);
+function doctor(options: GroupOptions, recorded?: readonly ReportedFinding[]): string[] {
+  const facts = groupOf(options);
   const group = { ...facts, status: { ...facts.status, findings: judged(facts).findings } };
   const nodes = group.nodes.map((node) => ({
     facts: { ...node, host: { state: 'none' } as const },

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttachedReplica } from '../../../reconcilers/facts/observation.ts';
 import { redisFindings } from '../../../reconcilers/findings/redis-limits.ts';
-import { type GroupTerms, groupOf, type NodeTerms, primaryView, replicaOf, silentFor } from '../group-of.ts';
+import {
+  type GroupOptions,
+  groupOf,
+  type NodeOptions,
+  primaryView,
+  replicaOf,
+  silentFor,
+} from '../group-of.ts';
 
 const at = (host: string, port = 6379): AttachedReplica => ({
   host,
@@ -12,13 +19,13 @@ const at = (host: string, port = 6379): AttachedReplica => ({
   lagSeconds: 0,
 });
 
-const attached = (replicas: readonly AttachedReplica[], ct101: NodeTerms = {}): GroupTerms => ({
+const attached = (replicas: readonly AttachedReplica[], ct101: NodeOptions = {}): GroupOptions => ({
   nodes: { ct100: { redis: primaryView({ replicas }) }, ct101 },
 });
 
 const listed = { reason: 'ReplicaNotInSpec', subject: 'ct100', severity: 'warning', message: '' } as const;
 
-const cases: readonly (readonly [string, GroupTerms, RegExp])[] = [
+const cases: readonly (readonly [string, GroupOptions, RegExp])[] = [
   ['a stranger is named', attached([at('ct101'), at('10.0.0.9')]), /^ct100 has .* \(10\.0\.0\.9:6379\)/],
   [
     'a stranger beside a node behind NAT is one of two',
@@ -41,9 +48,9 @@ const cases: readonly (readonly [string, GroupTerms, RegExp])[] = [
   ['an unreachable node under another address is no stranger', attached([at('nat')], silentFor(3)), /^$/],
 ];
 
-for (const [sentence, terms, expected] of cases)
+for (const [sentence, options, expected] of cases)
   test(sentence, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const found = redisFindings(group, group.nodes[0]).filter(({ reason }) => reason === 'ReplicaNotInSpec');
     assert.match(found.map(({ message }) => message).join('\n'), expected);
   });

@@ -7,7 +7,7 @@ import { whyNotWritten } from '../../../reconcilers/findings/settings.ts';
 import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
-import { type GroupTerms, groupOf, machine, type NodeTerms, now, replicaOf } from '../group-of.ts';
+import { type GroupOptions, groupOf, machine, type NodeOptions, now, replicaOf } from '../group-of.ts';
 
 const rewrites = {
   'Permission denied': /chown redis: \/etc\/redis \/etc\/redis\/redis\.conf$/,
@@ -29,8 +29,8 @@ for (const [error, remedy] of Object.entries(rewrites))
     assert.equal(said.includes('chown'), error === 'Permission denied');
   });
 
-function aboutStandby(ct101: NodeTerms, terms: GroupTerms = {}): string {
-  const group = groupOf({ ...terms, nodes: { ct101 } });
+function aboutStandby(ct101: NodeOptions, options: GroupOptions = {}): string {
+  const group = groupOf({ ...options, nodes: { ct101 } });
   const [from, node] = [nodeOf(group, 'ct100'), nodeOf(group, 'ct101')];
   return whyNotTakeOver({ group, node, from, planned: true })?.message ?? '';
 }
@@ -56,7 +56,7 @@ test('a closed port of a running Redis points to bind and port', () => {
 test('a Redis that a person stopped on a local host is explained, and one that the controller starts is not', () => {
   const spec = { nodes: simSpec(['ct100', 'ct101']).nodes };
   const unit = plainUnit('redis-server.service', 'stopped');
-  const stopped = (redisUnit: typeof unit): NodeTerms => ({
+  const stopped = (redisUnit: typeof unit): NodeOptions => ({
     redis: { state: 'refused' },
     host: machine('stopped', { redisUnit }),
   });
@@ -69,7 +69,7 @@ test('a Redis that a person stopped on a local host is explained, and one that t
 });
 
 test('a hold and a drain claim only what was observed', () => {
-  const said = (ct100: NodeTerms): string[] =>
+  const said = (ct100: NodeOptions): string[] =>
     operatorRequests({
       ...groupOf({ nodes: { ct100 } }),
       held: [{ name: 'bot-a.service', bySpec: true }],

@@ -6,9 +6,9 @@ import { redisFindings } from '../../../reconcilers/findings/redis-limits.ts';
 import { setbackFindings } from '../../../reconcilers/findings/setbacks.ts';
 import { noteProbe } from '../../../reconcilers/note-probe.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import { groupOf, machine, type NodeTerms, primaryView, replicaOf } from '../group-of.ts';
+import { groupOf, machine, type NodeOptions, primaryView, replicaOf } from '../group-of.ts';
 
-type Probe = { readonly ct100?: NodeTerms; readonly ct101?: NodeTerms };
+type Probe = { readonly ct100?: NodeOptions; readonly ct101?: NodeOptions };
 
 function reasonsAfter(probes: readonly Probe[]): string[] {
   let group = groupOf();

@@ -108,8 +108,8 @@ test('without an AOF, the count of unsaved changes tells the GETACK of a clean s
   assert.deepEqual([idleWith(5), idleWith(6)], [1_000, undefined]);
 });
 
-const appendOnlyFileIsWhole = (...terms: Parameters<typeof appendOnlySurplus>): boolean =>
-  (appendOnlySurplus(...terms) ?? -1) >= 0;
+const appendOnlyFileIsWhole = (...options: Parameters<typeof appendOnlySurplus>): boolean =>
+  (appendOnlySurplus(...options) ?? -1) >= 0;
 
 const position = { replicationId: 'old', offset: 1_000 };
 const primary = { replicationId: 'new', offset: 0 };

@@ -19,8 +19,15 @@ const empties: readonly (readonly [string, Partial<Server>, boolean])[] = [
   ['has never had data', {}, false],
 ];
 
-for (const [what, terms, expected] of empties)
+for (const [what, options, expected] of empties)
   test(`beside a primary with an old file, an empty replica that ${what} has ${expected ? 'deletions' : 'nothing'} to lose`, () => {
-    const node: Server = { runId: 'b', role: 'replica', replicationId: 'new', offset: 1, keys: 0, ...terms };
+    const node: Server = {
+      runId: 'b',
+      role: 'replica',
+      replicationId: 'new',
+      offset: 1,
+      keys: 0,
+      ...options,
+    };
     assert.equal(mayLoseData(ledger, node, primary), expected);
   });

@@ -8,7 +8,7 @@ import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import type { Analysis } from '../../../reconcilers/primary/analysis.ts';
 import { simAddressUnit } from '../../support/node/held-address.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import type { GroupTerms, NodeTerms } from '../group-of.ts';
+import type { GroupOptions, NodeOptions } from '../group-of.ts';
 import { crashed, groupOf, machine, primaryView, replicaOf, silentFor, withFences } from '../group-of.ts';
 
 const words = (action: Effect): string => {
@@ -16,8 +16,8 @@ const words = (action: Effect): string => {
   return 'node' in action ? `${action.kind} ${action.node}${early}` : action.kind;
 };
 
-function plan(fence: Analysis['fence'], terms: GroupTerms): Plan {
-  const group = groupOf(terms);
+function plan(fence: Analysis['fence'], options: GroupOptions): Plan {
+  const group = groupOf(options);
   const analysis: Analysis = { verdict: 'dead', reason: 'PrimaryHostDown', message: '', fence };
   const found = failover(group, { from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101'), analysis });
   assert.ok(!('reason' in found));
@@ -27,7 +27,7 @@ function plan(fence: Analysis['fence'], terms: GroupTerms): Plan {
 const bestEffort = { fencing: 'BestEffort' } as const;
 
 /** ct101 takes over from ct100, and ct102 is another replica. */
-const cases: readonly (readonly [string, Analysis['fence'], GroupTerms, readonly string[]])[] = [
+const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, readonly string[]])[] = [
   [
     'ct100 has crashed: writes come back before the programs',
     'none',
@@ -54,9 +54,9 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupTerms, readonly
   ],
 ];
 
-for (const [what, fence, terms, expected] of cases)
+for (const [what, fence, options, expected] of cases)
   test(`the steps of a failover when ${what}`, () =>
-    assert.deepEqual(plan(fence, terms).actions.map(words), expected));
+    assert.deepEqual(plan(fence, options).actions.map(words), expected));
 
 test('a promotion names what it rests on: the data, and that the old primary is out of reach', () => {
   const promotion = (ct100: object) => {
@@ -73,7 +73,7 @@ test('a promotion names what it rests on: the data, and that the old primary is 
 });
 
 /** A planned move had prepared the address on ct101, and did not come about. */
-const preparedAddress = (redis: NodeTerms['redis'], old: UnitState = 'running'): GroupTerms => {
+const preparedAddress = (redis: NodeOptions['redis'], old: UnitState = 'running'): GroupOptions => {
   const holds = (state: UnitState) => ({ units: [plainUnit(simAddressUnit, state)] });
   return {
     spec: { units: [{ name: simAddressUnit }] },

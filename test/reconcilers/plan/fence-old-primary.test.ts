@@ -8,7 +8,7 @@ import type { Analysis } from '../../../reconcilers/primary/analysis.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { isolate } from '../../support/world/events.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, fenceOf, groupOf, now, openSwitchover, silentFor, withFences } from '../group-of.ts';
 
 const before = (seconds: number): number => now - seconds * 1000;
@@ -34,7 +34,7 @@ const keptWriting = { lease: { state: 'armed', seconds: 15 }, outsideReplica: tr
 const failed = (failedFences: number) => ({ status: openSwitchover(), progress: { failedFences } });
 
 /** What ct100 needs before ct101 may accept writes, and what the plan does for it. A wrong 'nothing' is a split brain. */
-const cases: readonly (readonly [string, Analysis['fence'], GroupTerms, string])[] = [
+const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, string])[] = [
   ['it is proved dead', 'none', {}, 'nothing'],
   ['it hangs, and its host answers', 'stopRedis', {}, 'stopRedis'],
   [
@@ -155,9 +155,9 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupTerms, string])
   ],
 ];
 
-for (const [what, fence, terms, expected] of cases)
+for (const [what, fence, options, expected] of cases)
   test(`to fence ct100 when ${what}: ${expected}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const analysis: Analysis = { verdict: 'dead', reason: 'PrimaryHostDown', message: '', fence };
     const found = fenceOldPrimary(group, nodeOf(group, 'ct100'), analysis);
     const { actions, power, byRefusal, waitsFor } = found;

@@ -6,7 +6,7 @@ import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
 import { makeReplicas, moveFollowers } from '../../../reconcilers/plan/followers.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
-import { crashed, type GroupTerms, groupOf, machine, now, primaryView, replicaOf } from '../group-of.ts';
+import { crashed, type GroupOptions, groupOf, machine, now, primaryView, replicaOf } from '../group-of.ts';
 
 /** An action in a few words: `demote` is a repoint that also sends the node's clients away. */
 const words = (action: Effect): string => {
@@ -20,7 +20,7 @@ const ownData = { replicationId: 'id-9' };
 const toCt101 = { redis: replicaOf('ct101') };
 
 /** ct101 takes over from ct100. */
-const moves: readonly (readonly [string, 'handOver' | 'promote', GroupTerms, readonly string[]])[] = [
+const moves: readonly (readonly [string, 'handOver' | 'promote', GroupOptions, readonly string[]])[] = [
   ['ct100 hands over', 'handOver', { nodes: { ct102: {} } }, ['move ct102 to ct101']],
   [
     'ct100 is dead: only as far as ct102 was seen',
@@ -43,9 +43,9 @@ const moves: readonly (readonly [string, 'handOver' | 'promote', GroupTerms, rea
   ],
 ];
 
-for (const [what, how, terms, expected] of moves)
+for (const [what, how, options, expected] of moves)
   test(`replicas that move when ${what}: ${expected.join(', ') || 'none'}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const takeover = { from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101'), how };
     assert.deepEqual(moveFollowers(group, takeover).map(words), expected);
   });
@@ -65,7 +65,7 @@ const emptied = (from: number, offset: number) => ({
 const silentHost = { host: { state: 'silent' } } as const;
 
 /** What is done with every other node while ct100 is primary, and why one does not replicate yet. */
-const replicas: readonly (readonly [string, GroupTerms, readonly string[], string?])[] = [
+const replicas: readonly (readonly [string, GroupOptions, readonly string[], string?])[] = [
   ['ct101 follows ct100', {}, []],
   ['ct101 does not answer', { nodes: { ct101: crashed } }, []],
   [
@@ -163,13 +163,13 @@ const replicas: readonly (readonly [string, GroupTerms, readonly string[], strin
   ],
 ];
 
-for (const [what, terms, expected, reason] of replicas)
+for (const [what, options, expected, reason] of replicas)
   test(`${expected.join(', ') || 'nothing is done'}${reason === undefined ? '' : ` (${reason})`} when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const { actions, notFollowing } = makeReplicas(group, nodeOf(group, 'ct100'));
     assert.deepEqual(actions.map(words), expected);
     assert.equal(notFollowing.ct101?.reason, reason);
-    if (reason === 'PreservingData' && terms.nodes?.ct102 !== undefined)
+    if (reason === 'PreservingData' && options.nodes?.ct102 !== undefined)
       assert.equal(notFollowing.ct102?.reason, reason);
   });
 

@@ -8,30 +8,37 @@ import { endProcess, startProcess } from '../../support/node/server.ts';
 import { changeIntegrity } from '../../support/node/sim-integrity.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
-import { type GroupTerms, groupOf, machine, type NodeTerms, primaryView, replicaOf } from '../group-of.ts';
+import {
+  type GroupOptions,
+  groupOf,
+  machine,
+  type NodeOptions,
+  primaryView,
+  replicaOf,
+} from '../group-of.ts';
 
-interface Case extends Pick<GroupTerms, 'spec'> {
+interface Case extends Pick<GroupOptions, 'spec'> {
   readonly primary?: Partial<PrimaryView>;
   readonly replica?: Partial<ReplicaView>;
-  readonly ct100?: NodeTerms;
-  readonly ct102?: NodeTerms;
+  readonly ct100?: NodeOptions;
+  readonly ct102?: NodeOptions;
 }
 
 const version = 'Redis 8.0.2';
 const online = { host: 'ct101', port: 6379, state: 'online', offset: 5_000, lagSeconds: 0 } as const;
 
 /** ct101 has rejected a write, and could be resynced but for what the case says. */
-function actionsOf({ primary, replica, ct100, ct102, ...terms }: Case) {
+function actionsOf({ primary, replica, ct100, ct102, ...options }: Case) {
   const nodes = {
     ct100: { redis: primaryView({ version, replicas: [online], ...primary }), ...ct100 },
     ct101: { redis: replicaOf('ct100', { version, errorReplies: 1, ...replica }) },
     ...(ct102 && { ct102 }),
   };
-  const group = groupOf({ ...terms, nodes });
+  const group = groupOf({ ...options, nodes });
   return planFor(group, decidePrimary(group)).actions;
 }
 
-const resyncs = (terms: Case) => actionsOf(terms).filter(({ kind }) => kind === 'resyncReplica');
+const resyncs = (options: Case) => actionsOf(options).filter(({ kind }) => kind === 'resyncReplica');
 
 test('a standby that has rejected a write is resynced', () => {
   assert.deepEqual(resyncs({}), [
@@ -65,12 +72,12 @@ const leftAlone: Readonly<Record<string, Case>> = {
   'the group is paused': { spec: { paused: true } },
 };
 
-for (const [when, terms] of Object.entries(leftAlone))
-  test(`a standby is not resynced when ${when}`, () => assert.deepEqual(resyncs(terms), []));
+for (const [when, options] of Object.entries(leftAlone))
+  test(`a standby is not resynced when ${when}`, () => assert.deepEqual(resyncs(options), []));
 
 test('the write fence stays for a resync while another standby acknowledges', () => {
-  const terms = { primary: { ...fenced, replicas: [online, online] }, ct102: {} };
-  assert.equal(resyncs(terms).length, 1);
+  const options = { primary: { ...fenced, replicas: [online, online] }, ct102: {} };
+  assert.equal(resyncs(options).length, 1);
 });
 
 /** Runs a pass each second, and counts the forced resyncs. */

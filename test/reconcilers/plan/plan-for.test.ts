@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
-import { ago, crashed, type GroupTerms, groupOf, machine, primaryView, replicaOf } from '../group-of.ts';
+import { ago, crashed, type GroupOptions, groupOf, machine, primaryView, replicaOf } from '../group-of.ts';
 import { actionLabel } from './action-label.ts';
 
 const twice = { ct101: { host: machine('running') } };
@@ -28,7 +28,7 @@ const closed = {
 const paused = { paused: true };
 
 /** Where the programs run on both nodes, that is the least that is put right. */
-const cases: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
+const cases: readonly (readonly [string, GroupOptions, readonly string[]])[] = [
   ['ct100 is well', { nodes: twice }, ['stopUnits ct101']],
   ['a Sentinel changes things, too', { nodes: sentinel }, []],
   ['the group is paused', { nodes: twice, spec: paused }, []],
@@ -51,9 +51,9 @@ const cases: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
   ['ct100 has crashed, and nobody can take over', { nodes: nobody }, ['stopUnits ct101', 'startRedis ct100']],
 ];
 
-for (const [what, terms, expected] of cases)
+for (const [what, options, expected] of cases)
   test(`${expected.join(', ') || 'nothing'} is planned when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     assert.deepEqual(planFor(group, decidePrimary(group)).actions.map(actionLabel), expected);
   });
 
@@ -76,7 +76,7 @@ const down = { redis: { state: 'refused' }, host: machine('stopped') } as const;
 
 const downFor = (seconds: number) => ({ ...down, memory: { outOfSyncSince: Date.parse(ago(seconds)) } });
 
-const stops: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
+const stops: readonly (readonly [string, GroupOptions, readonly string[]])[] = [
   [
     'the primary waits for the switchover that this begins',
     { nodes: { ct100: { host: waiting('running') } } },
@@ -143,9 +143,9 @@ const stops: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
   ],
 ];
 
-for (const [name, terms, expected] of stops)
+for (const [name, options, expected] of stops)
   test(name, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const { actions } = planFor(group, decidePrimary(group));
     const told = actions.map(actionLabel);
     assert.deepEqual(told, expected);

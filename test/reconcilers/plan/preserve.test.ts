@@ -5,7 +5,7 @@ import { whatKeeps } from '../../../reconcilers/plan/preserve.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { groupOf, machine, type NodeTerms, now, primaryView, replicaOf } from '../group-of.ts';
+import { groupOf, machine, type NodeOptions, now, primaryView, replicaOf } from '../group-of.ts';
 
 /** a took writes that nobody got, and crashed; b is primary, and a is back with all its data. */
 async function returned(): Promise<SimGroup> {
@@ -48,7 +48,7 @@ test('no copy of diverged data is begun where the disk has no room for it, and s
 
 const own = { replicationId: 'own', usedMemoryBytes: 1e9 };
 const hostless = { redis: primaryView(own), host: { state: 'none' }, pulled: { copies: [] } } as const;
-const withoutHost: readonly (readonly [string, NodeTerms, string, string | undefined])[] = [
+const withoutHost: readonly (readonly [string, NodeOptions, string, string | undefined])[] = [
   ['a second primary has no host', hostless, 'PreservingData', 'pull'],
   ['it has a host', { ...hostless, host: machine('stopped') }, 'PreservingData', 'save'],
   [

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Effect } from '../../../reconcilers/action.ts';
 import { withSafeResyncs } from '../../../reconcilers/plan/resync-gate.ts';
-import { groupOf, machine, type NodeTerms, primaryView, replicaOf } from '../group-of.ts';
+import { groupOf, machine, type NodeOptions, primaryView, replicaOf } from '../group-of.ts';
 
 const guard = { isOn: true, admitted: [] };
 const admit: Effect = { kind: 'admitReplicas', node: 'ct100', runId: 'run', replicas: ['ct101'] };
 const repoint: Effect = { kind: 'repoint', node: 'ct101', to: 'ct100', wasPrimary: false };
 const unrelated = { replicationId: 'id-2', offset: 70, keys: 5, link: 'down', guard } as const;
 
-const passed = (ct101: NodeTerms, actions: readonly Effect[]) =>
+const passed = (ct101: NodeOptions, actions: readonly Effect[]) =>
   withSafeResyncs(groupOf({ nodes: { ct100: { redis: primaryView({ guard }) }, ct101 } }), { actions })
     .actions;
 

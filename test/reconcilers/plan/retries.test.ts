@@ -6,10 +6,18 @@ import type { BackupReport, ReplicaView } from '../../../reconcilers/facts/obser
 import { freshRepairs, repairsOnRecord } from '../../../reconcilers/facts/repairs.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
-import { ago, now as dueAt, type GroupTerms, groupOf, machine, primaryView, replicaOf } from '../group-of.ts';
+import {
+  ago,
+  now as dueAt,
+  type GroupOptions,
+  groupOf,
+  machine,
+  primaryView,
+  replicaOf,
+} from '../group-of.ts';
 
 /** Plays half an hour in which every backup takes 20 s and ends with `result`. */
-function play(result: Omit<BackupReport, 'time'>, spec: GroupTerms['spec'] = {}) {
+function play(result: Omit<BackupReport, 'time'>, spec: GroupOptions['spec'] = {}) {
   const retriedMinutes: number[] = [];
   let announced = 0;
   let startedAt = dueAt;
@@ -47,8 +55,8 @@ test('a failed backup is not repeated in a paused group, or when the repair is t
 const room = { freeDiskBytes: 1e12 };
 
 /** The nodes that are sent a command to save. Each must also be on record as a repair. */
-function saved(terms: GroupTerms): string[] {
-  const group = groupOf(terms);
+function saved(options: GroupOptions): string[] {
+  const group = groupOf(options);
   const { actions, repairs = [] } = planFor(group, decidePrimary(group));
   const nodes = actions.flatMap((action) => (action.kind === 'saveSnapshot' ? [action.node] : []));
   assert.deepEqual(
@@ -58,7 +66,7 @@ function saved(terms: GroupTerms): string[] {
   return nodes;
 }
 
-const standby = (view: Partial<ReplicaView> = {}, disk: { freeDiskBytes?: number } = room): GroupTerms => ({
+const standby = (view: Partial<ReplicaView> = {}, disk: { freeDiskBytes?: number } = room): GroupOptions => ({
   nodes: {
     ct101: { redis: replicaOf('ct100', { diskFailing: true, ...view }), host: machine('stopped', disk) },
   },
@@ -69,7 +77,7 @@ test('a standby whose last snapshot failed saves again once its disk has room', 
 });
 
 const tried = { kind: 'failedSaves', node: 'ct101', since: ago(20), time: ago(2), attempts: 5 };
-const leftAlone: Readonly<Record<string, GroupTerms>> = {
+const leftAlone: Readonly<Record<string, GroupOptions>> = {
   'that saves without errors': standby({ diskFailing: false }),
   'whose disk is still full': standby({}, { freeDiskBytes: 0 }),
   'whose free space is unknown': standby({}, {}),
@@ -81,8 +89,8 @@ const leftAlone: Readonly<Record<string, GroupTerms>> = {
   'when the repair is turned off': { ...standby(), spec: { repair: { failedSaves: false } } },
 };
 
-for (const [name, terms] of Object.entries(leftAlone))
-  test(`no BGSAVE is sent to a standby ${name}`, () => assert.deepEqual(saved(terms), []));
+for (const [name, options] of Object.entries(leftAlone))
+  test(`no BGSAVE is sent to a standby ${name}`, () => assert.deepEqual(saved(options), []));
 
 test('a primary that no switchover has relieved saves again after 30 s', () => {
   const failingFor = (seconds: number) => ({

@@ -5,17 +5,17 @@ import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observ
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
-import { type GroupTerms, groupOf, type NodeTerms, now, primaryView, replicaOf } from '../group-of.ts';
+import { type GroupOptions, groupOf, type NodeOptions, now, primaryView, replicaOf } from '../group-of.ts';
 
-interface Case extends Pick<GroupTerms, 'spec'> {
+interface Case extends Pick<GroupOptions, 'spec'> {
   readonly primary?: Partial<PrimaryView>;
   readonly replica?: Partial<ReplicaView>;
-  readonly ct100?: NodeTerms;
-  readonly ct101?: NodeTerms;
+  readonly ct100?: NodeOptions;
+  readonly ct101?: NodeOptions;
 }
 
 /** A partition has just healed, and ct101 lacks 4,000 bytes of a backlog of 10,000, but for what the case says. */
-function planned({ primary, replica, ct100, ct101, ...terms }: Case): Plan {
+function planned({ primary, replica, ct100, ct101, ...options }: Case): Plan {
   const backlog = { start: 1, bytes: 10_000 };
   const guard = { isOn: true, admitted: ['ct101'] };
   const stalled = replicaOf('ct100', { lastIoSeconds: 20, guard, ...replica });
@@ -23,11 +23,12 @@ function planned({ primary, replica, ct100, ct101, ...terms }: Case): Plan {
     ct100: { redis: primaryView({ offset: 9_000, backlog, guard, ...primary }), ...ct100 },
     ct101: { redis: stalled, reachesPrimary: true, ...ct101 },
   };
-  const group = groupOf({ ...terms, nodes });
+  const group = groupOf({ ...options, nodes });
   return planFor(group, decidePrimary(group));
 }
 
-const reconnects = (terms: Case) => planned(terms).actions.filter(({ kind }) => kind === 'reconnectReplica');
+const reconnects = (options: Case) =>
+  planned(options).actions.filter(({ kind }) => kind === 'reconnectReplica');
 
 test('a stalled link is closed once the standby reaches its primary again', () => {
   assert.deepEqual(reconnects({}), [
@@ -69,5 +70,5 @@ const leftAlone: Readonly<Record<string, Case>> = {
   'the group is paused': { spec: { paused: true } },
 };
 
-for (const [when, terms] of Object.entries(leftAlone))
-  test(`the link stays when ${when}`, () => assert.deepEqual(reconnects(terms), []));
+for (const [when, options] of Object.entries(leftAlone))
+  test(`the link stays when ${when}`, () => assert.deepEqual(reconnects(options), []));

@@ -4,7 +4,7 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import { arrangeAround } from '../../../reconcilers/plan/steady-state.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import {
   groupOf,
   machine,
@@ -17,8 +17,8 @@ import {
 } from '../group-of.ts';
 import { actionLabel } from './action-label.ts';
 
-const around = (terms: GroupTerms, primary = 'ct100'): Plan => {
-  const group = groupOf(terms);
+const around = (options: GroupOptions, primary = 'ct100'): Plan => {
+  const group = groupOf(options);
   return arrangeAround(group, nodeOf(group, primary));
 };
 
@@ -38,7 +38,7 @@ const held = {
 const idle = { host: machine('stopped') };
 
 /** The steps around a primary that is well, in their order. */
-const cases: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
+const cases: readonly (readonly [string, GroupOptions, readonly string[]])[] = [
   ['all is as it should be', {}, []],
   [
     'the programs run beside ct101',
@@ -82,9 +82,9 @@ const cases: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
   ],
 ];
 
-for (const [what, terms, expected] of cases)
+for (const [what, options, expected] of cases)
   test(`${expected.join(', ') || 'nothing'} is planned when ${what}`, () =>
-    assert.deepEqual(around(terms).actions.map(actionLabel), expected));
+    assert.deepEqual(around(options).actions.map(actionLabel), expected));
 
 test('after a switchover by a process that died, the old primary is released before the programs start, and roles are written after that', () => {
   const nodes = { ct100: { redis: replicaOf('ct101'), ...idle }, ct101: { redis: primaryView(), ...idle } };

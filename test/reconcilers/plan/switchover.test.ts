@@ -5,7 +5,7 @@ import { switchover } from '../../../reconcilers/plan/switchover.ts';
 import { simAddressUnit } from '../../support/node/held-address.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { units } from '../../support/world/sim-group.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { groupOf, machine, now } from '../group-of.ts';
 import { actionLabel } from './action-label.ts';
 
@@ -23,7 +23,7 @@ const stopping = {
 const hostSilent = { host: { state: 'silent' }, memory: { hostSilentSince: now - 1_000 } } as const;
 
 /** From ct100 to ct101: the steps, or what is waited for. */
-const cases: readonly (readonly [string, GroupTerms['nodes'], readonly string[] | string])[] = [
+const cases: readonly (readonly [string, GroupOptions['nodes'], readonly string[] | string])[] = [
   [
     'programs start at once',
     {},

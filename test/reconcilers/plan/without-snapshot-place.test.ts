@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
-import { type GroupTerms, groupOf, primaryView, replicaOf } from '../group-of.ts';
+import { type GroupOptions, groupOf, primaryView, replicaOf } from '../group-of.ts';
 
 const host = { state: 'none' } as const;
 const admitting = (...admitted: string[]) => ({ guard: { isOn: true, admitted } });
 
-function pass(terms: GroupTerms) {
-  const group = groupOf({ ...terms, spec: { units: [], ...terms.spec } });
+function pass(options: GroupOptions) {
+  const group = groupOf({ ...options, spec: { units: [], ...options.spec } });
   const verdict = decidePrimary(group);
   const plan = planFor(group, verdict);
   const { findings, record } = conditionsOf(group, verdict, plan);

@@ -9,7 +9,7 @@ import { endProcess, startProcess, takesWrites } from '../../support/node/server
 import { afterTakeOver } from '../../support/node/start-hook.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop, runWithWrites } from '../../support/world/sim-steps.ts';
-import { groupOf, machine, type NodeTerms, primaryView, replicaOf } from '../group-of.ts';
+import { groupOf, machine, type NodeOptions, primaryView, replicaOf } from '../group-of.ts';
 
 async function hooked(names = ['a', 'b']): Promise<SimGroup> {
   const group = new SimGroup(names, 15);
@@ -135,13 +135,13 @@ const away = { redis: { state: 'silent' }, host: { state: 'silent' } } as const;
 const running = { units: (machine('running') as Required<NonNullable<Host>>).units };
 
 /** ct100 is the primary of epoch 5, and ct101 that of epoch 6, but for `nodes`. */
-function lostStatus(nodes: Record<string, NodeTerms>) {
+function lostStatus(nodes: Record<string, NodeOptions>) {
   const ct100 = { redis: own('old'), host: assigned('primary', 5), ...nodes.ct100 };
   const ct101 = { redis: own('new'), host: assigned('primary', 6), ...nodes.ct101 };
   return { ...groupOf({ nodes: { ...nodes, ct100, ct101 } }), status: {} };
 }
 
-const cases: readonly (readonly [string, Record<string, NodeTerms>, string])[] = [
+const cases: readonly (readonly [string, Record<string, NodeOptions>, string])[] = [
   ['both run', {}, 'ct101'],
   ['the older one is down, and its host answers', { ct100: { redis: down } }, 'ct101'],
   [
@@ -208,7 +208,7 @@ for (const [when, nodes, outcome] of cases)
     assert.equal(expected.kind === 'node' ? expected.node : expected.finding.reason, outcome);
   });
 
-const restored: readonly (readonly [string, Record<string, NodeTerms>, string])[] = [
+const restored: readonly (readonly [string, Record<string, NodeOptions>, string])[] = [
   ['the recorded one has started closed', { ct100: { redis: own('old', fence('1002')) } }, 'ct101'],
   ['the recorded one is down', { ct100: { redis: down } }, 'ct101'],
   ['only the other runs the programs', { ct101: { host: assigned('primary', 6, running) } }, 'ct101'],

@@ -9,7 +9,7 @@ import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
 import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
-import { ago, type GroupTerms, groupOf, type NodeTerms, primaryView, replicaOf } from '../group-of.ts';
+import { ago, type GroupOptions, groupOf, type NodeOptions, primaryView, replicaOf } from '../group-of.ts';
 
 const file = { node: 'ct101', runId: 'before', offset: 5_000, aofBytes: 4_000, aofBaseBytes: 0 };
 const position = { replicationId: 'id-1', offset: 5_000, syncedOffset: 5_000, idleFrom: 5_000 };
@@ -18,21 +18,21 @@ const status: Status = { primaryLastSeen, internal: { resyncGuard: 'Verified' } 
 
 const loaded = (replicationId: string, aofBytes: number, isOn = true) =>
   ({ replicationId, offset: 0, keys: 10, aofBytes, guard: { isOn, admitted: [] } }) as const;
-const asPrimary = (view: Partial<PrimaryView>): NodeTerms => ({ redis: primaryView(view) });
-const asReplica = (of: string, view: Partial<ReplicaView>): NodeTerms => ({
+const asPrimary = (view: Partial<PrimaryView>): NodeOptions => ({ redis: primaryView(view) });
+const asReplica = (of: string, view: Partial<ReplicaView>): NodeOptions => ({
   redis: replicaOf(of, { ...view, link: 'down' }),
 });
 
 /** The first pass of a new controller. */
-function decided(terms: GroupTerms) {
-  const before = groupOf({ status, ...terms });
+function decided(options: GroupOptions) {
+  const before = groupOf({ status, ...options });
   const group = withMemory(before, noteProbe(before));
   const verdict = decidePrimary(group);
   const next = verdict.change?.to ?? verdict.blocked?.reason ?? verdict.current;
   return { next, actions: planFor(group, verdict).actions };
 }
 
-const roles: Readonly<Record<string, (first: number, second: number) => GroupTerms['nodes']>> = {
+const roles: Readonly<Record<string, (first: number, second: number) => GroupOptions['nodes']>> = {
   'in their roles': (first, second) => ({
     ct100: asPrimary(loaded('id-2', first)),
     ct101: asReplica('ct100', loaded('id-3', second)),
@@ -58,13 +58,13 @@ for (const [how, nodesWith] of Object.entries(roles))
 
 test('an emptied primary waits for a standby that stopped a moment before it', () => {
   const ct100 = asPrimary({ ...loaded('id-2', 0), keys: 0 });
-  const ct101: NodeTerms = { redis: { state: 'refused' }, recorded: { inSync: false } };
+  const ct101: NodeOptions = { redis: { state: 'refused' }, recorded: { inSync: false } };
   assert.equal(decided({ nodes: { ct100, ct101 } }).next, 'PrimaryUnverified');
 });
 
 test('a primary that restarts as a replica of itself waits for a silent standby, unless no Redis runs there', () => {
   const ct100 = asReplica('ct100', { ...loaded('id-1', 3_900), offset: 4_900 });
-  const nextWith = (redis: NodeTerms['redis'] & {}) =>
+  const nextWith = (redis: NodeOptions['redis'] & {}) =>
     decided({ nodes: { ct100, ct101: { redis, recorded: { inSync: true } } } }).next;
   assert.equal(nextWith({ state: 'silent' }), 'PrimaryUnverified');
   assert.equal(nextWith({ state: 'refused' }), 'ct100');
@@ -94,8 +94,8 @@ test('a standby that restarts as an unguarded primary while the primary is down 
 });
 
 /** What is done to ct101, a primary without the guard, while ct100 is down. */
-function kindsFor(view: Partial<PrimaryView>, terms: NodeTerms = {}): string[] {
-  const ct101 = { ...asPrimary({ ...loaded('id-3', 4_000, false), ...view }), ...terms };
+function kindsFor(view: Partial<PrimaryView>, options: NodeOptions = {}): string[] {
+  const ct101 = { ...asPrimary({ ...loaded('id-3', 4_000, false), ...view }), ...options };
   return decided({ nodes: { ct100: { redis: { state: 'refused' } }, ct101 } }).actions.map(
     ({ kind }) => kind,
   );

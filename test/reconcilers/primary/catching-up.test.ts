@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
-import { type GroupTerms, groupOf, now, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
+import { type GroupOptions, groupOf, now, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
 
 /** The primary has written 10 MB since the probe before. */
-function behind(offset: number, { probedMsAgo = 1_000, lastIoSeconds = 0 } = {}): GroupTerms {
+function behind(offset: number, { probedMsAgo = 1_000, lastIoSeconds = 0 } = {}): GroupOptions {
   const earlier = { offset: 10_000_000, at: now - probedMsAgo };
   const pace = { replicationId: 'id-1', offset: 20_000_000, at: now, earlier };
   return {
@@ -16,7 +16,7 @@ function behind(offset: number, { probedMsAgo = 1_000, lastIoSeconds = 0 } = {})
   };
 }
 
-const cases: readonly (readonly [string, GroupTerms, string])[] = [
+const cases: readonly (readonly [string, GroupOptions, string])[] = [
   ['a switchover begins with more than maxLagBytes in flight', behind(17_000_000), 'ct101'],
   ['it waits for a replica that lacks older writes', behind(9_000_000), 'WaitingForCatchUp'],
   [
@@ -32,8 +32,8 @@ const cases: readonly (readonly [string, GroupTerms, string])[] = [
   ],
 ];
 
-for (const [name, terms, expected] of cases)
+for (const [name, options, expected] of cases)
   test(name, () => {
-    const { change, blocked } = decidePrimary(groupOf(terms));
+    const { change, blocked } = decidePrimary(groupOf(options));
     assert.equal(change?.to ?? blocked?.reason, expected);
   });

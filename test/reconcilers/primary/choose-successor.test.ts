@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, crashed, groupOf, openSwitchover, primaryView, replicaOf, silentFor } from '../group-of.ts';
 
 /** ct100 has crashed; these are its replicas. */
-const replicas = (ct101: Partial<ReplicaView>, ct102: Partial<ReplicaView>): GroupTerms => ({
+const replicas = (ct101: Partial<ReplicaView>, ct102: Partial<ReplicaView>): GroupOptions => ({
   nodes: {
     ct100: crashed,
     ct101: { redis: replicaOf('ct100', ct101) },
@@ -19,7 +19,7 @@ const megabytes = { offset: 3_000_000 };
 const otherHistory = { replicationId: 'id-9', offset: 9_000 };
 
 /** The node that is asked for, if any, and the one that takes over. maxLagBytes is 1 MB. */
-const cases: readonly (readonly [string, GroupTerms, string | undefined, string])[] = [
+const cases: readonly (readonly [string, GroupOptions, string | undefined, string])[] = [
   ['both hold the same data, and ct101 is first in the spec', replicas({}, {}), undefined, 'ct101'],
   ['ct102 holds more', replicas({}, kilobyte), undefined, 'ct102'],
   [
@@ -126,9 +126,9 @@ const cases: readonly (readonly [string, GroupTerms, string | undefined, string]
   ],
 ];
 
-for (const [what, terms, asked, expected] of cases)
+for (const [what, options, asked, expected] of cases)
   test(`${expected} takes over when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     assert.deepEqual(chooseSuccessor(group, nodeOf(group, 'ct100'), asked), { name: expected });
   });
 

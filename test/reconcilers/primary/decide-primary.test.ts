@@ -8,7 +8,7 @@ import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
   crashed,
-  type GroupTerms,
+  type GroupOptions,
   groupOf,
   now,
   openSwitchover,
@@ -33,7 +33,7 @@ const busy = {
 const restartedEmpty = { redis: primaryView({ replicationId: 'id-2', offset: 0, keys: 0 }) };
 
 /** ct100 came back empty as a replica of ct101, by an old config file, and this controller never saw it as the primary. */
-const swapped: GroupTerms = {
+const swapped: GroupOptions = {
   nodes: {
     ct100: { redis: replicaOf('ct101', { replicationId: 'id-2', offset: 0, keys: 0, link: 'down' }) },
     ct101: {
@@ -53,7 +53,7 @@ function words({ settled, change, blocked, remedy }: PrimaryVerdict): string {
   return verdict.join(', ');
 }
 
-const cases: readonly (readonly [string, GroupTerms, string])[] = [
+const cases: readonly (readonly [string, GroupOptions, string])[] = [
   [
     'ct100 lost everything and its old config file makes it a replica (seed 300093)',
     swapped,
@@ -109,8 +109,8 @@ const cases: readonly (readonly [string, GroupTerms, string])[] = [
   ],
 ];
 
-for (const [what, terms, expected] of cases)
-  test(`${expected} when ${what}`, () => assert.equal(words(decidePrimary(groupOf(terms))), expected));
+for (const [what, options, expected] of cases)
+  test(`${expected} when ${what}`, () => assert.equal(words(decidePrimary(groupOf(options))), expected));
 
 test('a new primary that dies at once is replaced, though it had been primary before', async () => {
   const group = await settledGroup(['a', 'b']);
@@ -139,16 +139,16 @@ test('a new primary that dies at once is replaced, though it had been primary be
 });
 
 test('where a new primary falls silent and the old one is back, a person can go on with that one (seed 330180)', () => {
-  const terms = {
+  const options = {
     status: openSwitchover({ kind: 'Failover', cause: 'PrimaryProcessDead' }),
     nodes: { ct101: silentFor(60) },
     progress: { promotedAt: now - 70_000, promotedAs: 'own' },
     ledger: [{ replicationId: 'own', node: 'ct101', parent: { replicationId: 'id-1', offset: 5_000 } }],
-  } satisfies GroupTerms;
-  const asked = decidePrimary(groupOf(terms));
+  } satisfies GroupOptions;
+  const asked = decidePrimary(groupOf(options));
   assert.equal(words(asked), 'blocked: PrimaryUnreachable');
   assert.match(asked.blocked?.message ?? '', /power ct101 off and run: understudy confirm-off ct101$/);
-  const answered = { ...terms, overrides: { confirmedFenced: { node: 'ct101', epoch: 4 } } };
+  const answered = { ...options, overrides: { confirmedFenced: { node: 'ct101', epoch: 4 } } };
   assert.equal(words(decidePrimary(groupOf(answered))), 'Failover to ct100 (promote, PrimaryHostDown)');
 });
 

@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { heardEnough, isCloseBehind } from '../../../reconcilers/primary/enough-data.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, crashed, groupOf, now, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
 
-interface Terms extends GroupTerms {
+interface Options extends GroupOptions {
   readonly node?: string;
   readonly accepted?: boolean;
   readonly rescues?: boolean;
 }
 
 /** The first reason why ct101, which holds 5000 bytes of ct100's history, has not got enough of it. */
-function reasonOf({ node: name = 'ct101', accepted = false, rescues = false, ...terms }: Terms) {
-  const group = groupOf(terms);
+function reasonOf({ node: name = 'ct101', accepted = false, rescues = false, ...options }: Options) {
+  const group = groupOf(options);
   const node = nodeOf(group, name);
   const { data } = node;
   assert.ok(data !== undefined);
@@ -48,7 +48,11 @@ const cameBackWith = (offset: number) => ({
 });
 
 /** ct101 lost its link two minutes ago, just after the last probe that reached both nodes. */
-const late = (refusesAlone: boolean, exitedSeconds: number, ct102?: ReturnType<typeof silentFor>): Terms => ({
+const late = (
+  refusesAlone: boolean,
+  exitedSeconds: number,
+  ct102?: ReturnType<typeof silentFor>,
+): Options => ({
   nodes: {
     ct100: {
       redis: { state: 'refused' },
@@ -68,7 +72,7 @@ const late = (refusesAlone: boolean, exitedSeconds: number, ct102?: ReturnType<t
 });
 
 /** maxLagBytes is 1 MB; loss of contact is tolerated for 50 s: 30 s, unreachableAfterSeconds and leaseSeconds. */
-const cases: readonly (readonly [string, Terms, string | undefined])[] = [
+const cases: readonly (readonly [string, Options, string | undefined])[] = [
   ['ct100 was last seen with 1 MB more', { nodes: seenWith(1_005_000) }, undefined],
   ['ct100 was last seen with 1 MB and a byte more', { nodes: seenWith(1_005_001) }, 'CandidateTooFarBehind'],
   ['the controller is late, and the write fence closed when the link did', late(true, 0), undefined],
@@ -111,9 +115,9 @@ const cases: readonly (readonly [string, Terms, string | undefined])[] = [
   ],
 ];
 
-for (const [what, terms, reason] of cases)
+for (const [what, options, reason] of cases)
   test(`the data is ${reason === undefined ? 'enough' : `not enough (${reason})`} when ${what}`, () =>
-    assert.equal(reasonOf(terms), reason));
+    assert.equal(reasonOf(options), reason));
 
 test('of a node that died right after a handover, what it was handed counts, and not what it had as a primary long ago (seed 350781)', () => {
   const handed = { replicationId: 'id-2', offset: 5_000, keys: 1_000, time: ago(9) };

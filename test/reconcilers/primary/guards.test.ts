@@ -15,7 +15,7 @@ import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
   crashed,
-  type GroupTerms,
+  type GroupOptions,
   groupOf,
   now,
   openSwitchover,
@@ -46,7 +46,7 @@ const askedFor = { primary: 'ct101' };
 const failedOver = (seconds: number) => ({ lastTransition: record(seconds) });
 
 /** ct100 has crashed and ct101 can take over. failover.cooldownSeconds is 10. */
-const failovers: readonly (readonly [string, GroupTerms, string | undefined])[] = [
+const failovers: readonly (readonly [string, GroupOptions, string | undefined])[] = [
   ['nothing is in the way', {}, undefined],
   ['failover.mode is Manual', { failover: manual }, 'FailoverIsManual'],
   ['a person asks for ct101 in mode Manual', { failover: manual, spec: askedFor }, undefined],
@@ -110,9 +110,9 @@ const failovers: readonly (readonly [string, GroupTerms, string | undefined])[] 
   ],
 ];
 
-for (const [what, terms, reason] of failovers)
+for (const [what, options, reason] of failovers)
   test(`when ${what}, ${reason === undefined ? 'the failover is made' : `it waits: ${reason}`}`, () => {
-    const group = groupOf({ nodes: dead, ...terms });
+    const group = groupOf({ nodes: dead, ...options });
     const found = whyNotFailOver({ group, from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101') });
     assert.equal(found?.reason, reason);
     // What holds a failover up always has a way past it.
@@ -126,8 +126,8 @@ test('a failover that cools down is due again as soon as that is over', () => {
 });
 
 test('while all is well the same guards say what would hold a failover up', () => {
-  const ask = (terms: GroupTerms) =>
-    firstFinding([...policyGuards, ...passingGuards], { group: groupOf(terms), from: undefined })?.reason;
+  const ask = (options: GroupOptions) =>
+    firstFinding([...policyGuards, ...passingGuards], { group: groupOf(options), from: undefined })?.reason;
   assert.equal(ask({}), undefined);
   assert.equal(ask({ failover: manual }), 'FailoverIsManual');
   assert.equal(ask({ status: failedOver(4) }), undefined);
@@ -151,7 +151,7 @@ const linkDown = { ct101: { redis: replicaOf('ct100', { link: 'down' }) } };
 const writable = { ct100: { redis: primaryView({ config: { 'replica-read-only': 'no' } }) } };
 
 /** Somebody asks for ct101 while ct100 is well. */
-const switchovers: readonly (readonly [string, GroupTerms, string | undefined])[] = [
+const switchovers: readonly (readonly [string, GroupOptions, string | undefined])[] = [
   ['nothing is in the way', {}, undefined],
   ['the last attempt failed 2 s ago', { status: attempt() }, 'RetryingLater'],
   ['the last attempt was for ct102', { status: attempt({ to: 'ct102' }) }, undefined],
@@ -206,24 +206,24 @@ const switchovers: readonly (readonly [string, GroupTerms, string | undefined])[
   ],
 ];
 
-for (const [what, terms, reason] of switchovers)
+for (const [what, options, reason] of switchovers)
   test(`a switchover ${reason === undefined ? 'goes ahead' : `waits (${reason})`} when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const found = whyNotSwitchOver({ group, from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101') });
     assert.equal(found?.reason, reason);
   });
 
-const cases: readonly (readonly [string, GroupTerms, number | undefined])[] = [
+const cases: readonly (readonly [string, GroupOptions, number | undefined])[] = [
   ['waits for the rest of waitForReplicaSeconds', {}, 20_000],
   ['does not wait by default', { failover: {} }, undefined],
   ['does not wait once the time is over', { failover: { waitForReplicaSeconds: 10 } }, undefined],
   ['does not wait when it is requested', { spec: { primary: 'ct101' } }, undefined],
 ];
 
-for (const [what, terms, retryInMs] of cases)
+for (const [what, options, retryInMs] of cases)
   test(`with an unreachable replica, a failover ${what}`, () => {
     const nodes = { ct100: silentFor(10), ct102: silentFor(10) };
-    const group = groupOf({ nodes, failover: { waitForReplicaSeconds: 30 }, ...terms });
+    const group = groupOf({ nodes, failover: { waitForReplicaSeconds: 30 }, ...options });
     assert.equal(
       whyNotFailOver({ group, from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101') })?.retryInMs,
       retryInMs,

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
-import { type GroupTerms, groupOf, openSwitchover, primaryView } from '../group-of.ts';
+import { type GroupOptions, groupOf, openSwitchover, primaryView } from '../group-of.ts';
 
-const saving = (socketsHeldSeconds: number): GroupTerms => ({
+const saving = (socketsHeldSeconds: number): GroupOptions => ({
   nodes: { ct100: { redis: primaryView({ socketsHeldSeconds }) } },
 });
 const stopping = primaryView({ socketsHeldSeconds: 0, isStopping: true });
 const spec = { primary: 'ct101' };
 
-const cases: readonly (readonly [string, GroupTerms, string])[] = [
+const cases: readonly (readonly [string, GroupOptions, string])[] = [
   ['a requested switchover waits for a snapshot', { ...saving(0), spec }, 'WaitingForSnapshot'],
   ['it does not wait for one that may be stuck', { ...saving(300), spec }, 'ct101'],
   ['it goes on once it has begun', { ...saving(0), spec, status: openSwitchover() }, 'ct101'],
@@ -20,8 +20,8 @@ const cases: readonly (readonly [string, GroupTerms, string])[] = [
   ],
 ];
 
-for (const [name, terms, expected] of cases)
+for (const [name, options, expected] of cases)
   test(name, () => {
-    const { change, blocked } = decidePrimary(groupOf(terms));
+    const { change, blocked } = decidePrimary(groupOf(options));
     assert.equal(change?.to ?? blocked?.reason, expected);
   });

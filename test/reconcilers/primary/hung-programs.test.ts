@@ -12,9 +12,9 @@ const restart = `restart ${first}`;
 
 /** A group whose programs have worked for a while. */
 async function working(
-  ...terms: ConstructorParameters<typeof SimBots>
+  ...options: ConstructorParameters<typeof SimBots>
 ): Promise<SimBots & { readonly bot: Bot }> {
-  const story = new SimBots(...terms);
+  const story = new SimBots(...options);
   await story.minutes(6);
   assert.deepEqual(story.told, []);
   assert.equal(story.alive?.status, 'True');

@@ -5,7 +5,7 @@ import type { GroupFacts } from '../../../reconcilers/facts/group-facts.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { placement } from '../../../reconcilers/restore/open-restore.ts';
 import { plannedSteps } from '../../../reconcilers/rollout/open-rollout.ts';
-import { ago, groupOf, machine, type NodeTerms, now, primaryView, replicaOf } from '../group-of.ts';
+import { ago, groupOf, machine, type NodeOptions, now, primaryView, replicaOf } from '../group-of.ts';
 
 const target = (group: GroupFacts): string | undefined => decidePrimary(group).change?.to;
 
@@ -27,12 +27,12 @@ function restored(group: GroupFacts): string | undefined {
   return 'to' in placed ? placed.to : placed.message;
 }
 
-const refusing: NodeTerms = {
+const refusing: NodeOptions = {
   redis: primaryView({ diskFailing: true, writeBlock: 'disk' }),
   memory: { writeBlock: { cause: 'disk', since: now - 60_000 } },
 };
 
-const choices: readonly (readonly [string, NodeTerms, (group: GroupFacts) => string | undefined])[] = [
+const choices: readonly (readonly [string, NodeOptions, (group: GroupFacts) => string | undefined])[] = [
   [
     'a drain',
     {},

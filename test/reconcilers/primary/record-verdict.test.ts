@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { recordVerdict } from '../../../reconcilers/primary/record-verdict.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, crashed, groupOf, machine, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
 
-function recorded(terms: GroupTerms): Status {
-  const group = groupOf(terms);
+function recorded(options: GroupOptions): Status {
+  const group = groupOf(options);
   return recordVerdict(group, decidePrimary(group), group.status.nodes ?? []).status;
 }
 
@@ -19,7 +19,7 @@ const handedOver = {
 const seenEpoch = (epoch: number) => ({ ct101: { host: machine('stopped', { epoch }) } });
 
 /** The record after one probe: the primary, the epoch, the request that counts as met, and the open change. */
-const cases: readonly (readonly [string, GroupTerms, readonly unknown[]])[] = [
+const cases: readonly (readonly [string, GroupOptions, readonly unknown[]])[] = [
   ['nothing has changed', {}, ['ct100', 3, 'ct100', undefined]],
   ['ct101 is asked for: that is met only when it is primary', { spec }, ['ct100', 3, 'ct100', undefined]],
   [
@@ -54,9 +54,9 @@ const cases: readonly (readonly [string, GroupTerms, readonly unknown[]])[] = [
   ],
 ];
 
-for (const [what, terms, expected] of cases)
+for (const [what, options, expected] of cases)
   test(`primary, epoch, request and open change on record are ${expected.map((one) => one ?? 'none').join(', ')} when ${what}`, () => {
-    const { currentPrimary, epoch, lastRequestedPrimary, transition } = recorded(terms);
+    const { currentPrimary, epoch, lastRequestedPrimary, transition } = recorded(options);
     assert.deepEqual([currentPrimary, epoch, lastRequestedPrimary, transition?.to], expected);
   });
 

@@ -10,7 +10,7 @@ import {
   wayBack,
 } from '../../../reconcilers/primary/remedy.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, crashed, groupOf, machine, now, replicaOf, silentFor } from '../group-of.ts';
 
 const simNode = (name: string) => ({ name, redis: { host: name, port: 6379 } });
@@ -28,7 +28,7 @@ const started = (seconds: number, count: number) => ({
 const neverInSync = { ...silentFor(5), recorded: { inSync: false } };
 
 /** ct100 is down, and nobody can take over: whose Redis is started. */
-const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
+const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = [
   ['ct100 crashed, and keeps an append-only file', { nodes: { ct100: withFile } }, 'ct100'],
   [
     'ct100 would come back with an old snapshot, which ct101 would copy',
@@ -77,9 +77,9 @@ const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
   ['ct100 was started a minute ago for the ninth time', { nodes: { ct100: started(60, 9) } }, 'ct100'],
 ];
 
-for (const [what, terms, expected] of cases)
+for (const [what, options, expected] of cases)
   test(`${expected === undefined ? 'no Redis' : `Redis on ${expected}`} is started when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     assert.equal(redisToStart(group, nodeOf(group, 'ct100'))?.node, expected);
   });
 
@@ -96,7 +96,7 @@ test('Redis on the controller’s own machine is started for the first time by t
 });
 
 test('a script that blocks Redis is ended once; one that has written something stays', () => {
-  const remedy = (terms: GroupTerms) => scriptToEnd(nodeOf(groupOf(terms), 'ct100'))?.kind;
+  const remedy = (options: GroupOptions) => scriptToEnd(nodeOf(groupOf(options), 'ct100'))?.kind;
   const busy = { redis: { state: 'busy' } } as const;
   assert.equal(remedy({}), undefined);
   assert.equal(remedy({ nodes: { ct100: busy } }), 'endScript');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailedAttempt } from '../../../crd/status.ts';
 import { askedInstead, requestOf } from '../../../reconcilers/primary/request.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, groupOf, now, openSwitchover } from '../group-of.ts';
 
 const spec = { primary: 'ct101' };
@@ -23,7 +23,7 @@ const attempt = (change: Partial<FailedAttempt>) => ({
 });
 
 /** ct100 is primary. */
-const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
+const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = [
   ['spec.primary is ct100', {}, undefined],
   ['spec.primary was changed to ct101', { spec }, 'Switchover to ct101 (Requested)'],
   ['spec.primary was ct101 before the failover', { spec, status: failedOver }, undefined],
@@ -82,14 +82,14 @@ const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
   ],
 ];
 
-for (const [what, terms, expected] of cases)
+for (const [what, options, expected] of cases)
   test(`${expected ?? 'no change'} is asked for when ${what}`, () => {
-    const found = requestOf(groupOf(terms), 'ct100');
+    const found = requestOf(groupOf(options), 'ct100');
     assert.equal(found && `${found.kind} to ${found.to} (${found.cause})`, expected);
   });
 
 test('in place of a dead primary, only what a person asks for counts, never the failback policy', () => {
-  const asked = (terms: GroupTerms) => askedInstead(groupOf(terms), 'ct100');
+  const asked = (options: GroupOptions) => askedInstead(groupOf(options), 'ct100');
   assert.equal(asked({ spec }), 'ct101');
   assert.equal(asked({ spec, status: failedOver, overrides: { failbackEpoch: 3 } }), 'ct101');
   assert.equal(asked({ spec: automatic, status: failedOver, nodes: inSyncFor(30) }), undefined);

@@ -6,33 +6,41 @@ import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observ
 import type { ContentResult } from '../../../reconcilers/lineage/content.ts';
 import { admissible, heldBack } from '../../../reconcilers/plan/admission.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
-import { ago, type GroupTerms, groupOf, type NodeTerms, now, primaryView, replicaOf } from '../group-of.ts';
+import {
+  ago,
+  type GroupOptions,
+  groupOf,
+  type NodeOptions,
+  now,
+  primaryView,
+  replicaOf,
+} from '../group-of.ts';
 
 const guard = { isOn: true, admitted: [] };
 const seenBefore = { replicationId: 'id-1', offset: 5_000, keys: 1_000, aofBytes: 100, time: ago(5) };
 
 /** ct100 is back, since so many seconds, from an append-only file of the size that it had before. */
-const restarted = (change: Partial<PrimaryView> = {}, seconds = 0): NodeTerms => ({
+const restarted = (change: Partial<PrimaryView> = {}, seconds = 0): NodeOptions => ({
   redis: primaryView({ replicationId: 'id-2', offset: 0, keys: 1_000, aofBytes: 100, guard, ...change }),
   restartedFrom: seenBefore,
   memory: { run: { runId: 'next', keys: 0, since: now - seconds * 1000 } },
 });
-const standby = (content?: ContentResult, change: Partial<ReplicaView> = {}): NodeTerms => ({
+const standby = (content?: ContentResult, change: Partial<ReplicaView> = {}): NodeOptions => ({
   redis: replicaOf('ct100', { link: 'down', keys: 1_000, guard, ...change }),
   ...(content && { content }),
 });
 const rebooted = { replicationId: 'id-3', offset: 1 };
-const away: NodeTerms = { redis: { state: 'loading' } };
+const away: NodeOptions = { redis: { state: 'loading' } };
 const running = { state: 'running' } as const;
 const different = { state: 'different', isPrimaryUnchanged: true } as const;
 const written = { state: 'different', isPrimaryUnchanged: false } as const;
 
-function outcome(terms: GroupTerms): string {
-  const { settled, change, blocked } = decidePrimary(groupOf(terms));
+function outcome(options: GroupOptions): string {
+  const { settled, change, blocked } = decidePrimary(groupOf(options));
   return change?.to ?? (settled ? 'stays' : String(blocked?.reason));
 }
 
-const cases: readonly (readonly [string, NodeTerms, NodeTerms, string])[] = [
+const cases: readonly (readonly [string, NodeOptions, NodeOptions, string])[] = [
   ['the keys are being compared', restarted(), standby(running), 'PrimaryUnverified'],
   [
     'the comparison takes long, and the file has the expected size',
@@ -166,10 +174,10 @@ test('a replica of a second primary loses its earlier admission, through which i
 });
 
 const oldConfig = { isOn: false, admitted: [] };
-const follower = (change: Partial<ReplicaView>): NodeTerms => ({
+const follower = (change: Partial<ReplicaView>): NodeOptions => ({
   redis: replicaOf('ct101', { link: 'down', guard: oldConfig, ...change }),
 });
-const leader = (end: number, change: Partial<PrimaryView> = {}): NodeTerms => ({
+const leader = (end: number, change: Partial<PrimaryView> = {}): NodeOptions => ({
   redis: primaryView({
     ...{ replicationId: 'id-2', offset: end, previousReplicationId: 'id-1', previousEndOffset: end + 1 },
     ...{ guard: oldConfig, ...change },
@@ -182,7 +190,7 @@ test('a primary that old config files have made a replica of older data is promo
 });
 
 test('swapped roles are adopted if nothing is lost, or if a person swapped them', () => {
-  const adopted = (ct100: NodeTerms, ct101: NodeTerms) =>
+  const adopted = (ct100: NodeOptions, ct101: NodeOptions) =>
     decidePrimary(groupOf({ nodes: { ct100, ct101 } })).adopted;
   assert.equal(adopted(follower({}), leader(5_000)), 'byHand');
   assert.equal(adopted(follower({ guard }), leader(4_000, { guard })), 'byHand');

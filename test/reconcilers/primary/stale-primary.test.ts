@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import { isStale } from '../../../reconcilers/primary/stale-primary.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, crashed, groupOf, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
 
 /** ct100 has restarted from a snapshot that reaches up to `end` of the history that it wrote before. */
@@ -33,7 +33,7 @@ const promotedByHand = {
 };
 
 /** ct101 holds ct100's history up to 5000. A wrong no lets ct100 wipe that; a wrong yes gives up what ct100 has. */
-const cases: readonly (readonly [string, GroupTerms, boolean])[] = [
+const cases: readonly (readonly [string, GroupOptions, boolean])[] = [
   ['it did not restart', {}, false],
   ['it does not answer', { nodes: { ct100: crashed } }, false],
   ['it came back empty', { nodes: { ct100: empty } }, true],
@@ -82,8 +82,8 @@ const cases: readonly (readonly [string, GroupTerms, boolean])[] = [
   ],
 ];
 
-for (const [what, terms, expected] of cases)
+for (const [what, options, expected] of cases)
   test(`ct100 ${expected ? 'has lost data that ct101 still holds' : 'has lost nothing that ct101 could give back'} when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     assert.equal(isStale(group, nodeOf(group, 'ct100')), expected);
   });

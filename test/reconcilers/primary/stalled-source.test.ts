@@ -8,8 +8,8 @@ import { calm, simNodes } from '../../support/world/sim-ports.ts';
 const [first = ''] = units;
 const postgres = { connectionFrom: { env: 'URL' }, query: 'SELECT 1' };
 
-async function working(...terms: ConstructorParameters<typeof SimBots>) {
-  const story = new SimBots(...terms);
+async function working(...options: ConstructorParameters<typeof SimBots>) {
+  const story = new SimBots(...options);
   await story.minutes(3);
   const bot = story.bots[first];
   assert.ok(bot);

@@ -5,7 +5,7 @@ import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import type { ConditionType, Finding } from '../../../reconcilers/reasons.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import {
   ago,
   crashed,
@@ -17,14 +17,14 @@ import {
   silentFor,
 } from '../group-of.ts';
 
-interface Pass extends GroupTerms {
+interface Pass extends GroupOptions {
   readonly plan?: Partial<Plan>;
   /** Why a newer document is not in force. */
   readonly problem?: Finding;
 }
 
-function conditions({ plan, problem, ...terms }: Pass): ReturnType<typeof conditionsOf> {
-  const group = { ...groupOf(terms), problem };
+function conditions({ plan, problem, ...options }: Pass): ReturnType<typeof conditionsOf> {
+  const group = { ...groupOf(options), problem };
   return conditionsOf(group, decidePrimary(group), { actions: [], ...plan });
 }
 
@@ -176,7 +176,7 @@ test('a condition keeps its time until its status flips, whatever its reason', (
     ...condition,
     lastTransitionTime: ago(60),
   }));
-  const since = (nodes: GroupTerms['nodes'] = {}) =>
+  const since = (nodes: GroupOptions['nodes'] = {}) =>
     conditions({ nodes, status: { conditions: before } }).conditions.find(
       ({ type }) => type === 'ReplicaInSync',
     )?.lastTransitionTime;
@@ -199,7 +199,7 @@ test('a condition that asks whose data may be given up says so, whatever its wor
 
 test('a failback that would be refused is not offered before what a person has to fix', () => {
   const status = { lastRequestedPrimary: 'ct101' };
-  const message = (nodes: GroupTerms['nodes'] = {}) =>
+  const message = (nodes: GroupOptions['nodes'] = {}) =>
     conditions({ spec, status, nodes }).conditions.find(({ type }) => type === 'PrimaryAsRequested')?.message;
   assert.match(message() ?? '', /To make ct101 primary again, run: \S+ failback/);
   const full = { ct101: { redis: replicaOf('ct100', { diskFailing: true }) } };

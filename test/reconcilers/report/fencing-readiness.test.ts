@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { besideStandby, unfenced } from '../../../reconcilers/report/fencing-readiness.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { crashed, groupOf, machine, powerFence, silentFor } from '../group-of.ts';
 
 const unwatched = { recorded: { lease: { state: 'absent', seconds: 0 } as const } };
@@ -18,14 +18,14 @@ const nodesWith = (ct100: object, ct101: object = {}) => {
   };
 };
 const local = { local: { directory: '/units' } };
-const redisAlone: GroupTerms = { spec: { units: [] }, failover: { lease: 'Always' } };
+const redisAlone: GroupOptions = { spec: { units: [] }, failover: { lease: 'Always' } };
 const oldScript = {
   recorded: { lease: { state: 'armed', seconds: 15 } as const, outsideReplica: true },
   redis: { state: 'silent' } as const,
 };
 
 /** Why a failover away from ct100 could not be proved safe when its machine becomes unreachable. */
-const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
+const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = [
   ['its watch runs', {}, undefined],
   ['no watch runs', { nodes: { ct100: unwatched } }, 'FencingMissing'],
   [
@@ -70,14 +70,14 @@ const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
   ],
 ];
 
-for (const [what, terms, reason] of cases)
+for (const [what, options, reason] of cases)
   test(`fencing ct100 is ${reason === undefined ? 'possible' : `in doubt (${reason})`} when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const place = { group, node: nodeOf(group, 'ct100') };
     assert.equal((unfenced(place) ?? besideStandby(place))?.reason, reason);
   });
 
-function adviceFor(failover: NonNullable<GroupTerms['failover']>, host = machine('running')): string {
+function adviceFor(failover: NonNullable<GroupOptions['failover']>, host = machine('running')): string {
   const group = groupOf({ spec: { units: [] }, failover, nodes: { ct100: { ...unwatched, host } } });
   return unfenced({ group, node: nodeOf(group, 'ct100') })?.message ?? '';
 }

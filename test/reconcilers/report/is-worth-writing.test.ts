@@ -4,7 +4,15 @@ import type { Status } from '../../../crd/status.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
 import { isMomentary, isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
-import { crashed, type GroupTerms, groupOf, now, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
+import {
+  crashed,
+  type GroupOptions,
+  groupOf,
+  now,
+  openSwitchover,
+  replicaOf,
+  silentFor,
+} from '../group-of.ts';
 
 const node = { name: 'a', role: 'primary', reachable: true, lagBytes: 1, usedMemoryBytes: 5 } as const;
 const status: Status = { epoch: 2, currentPrimary: 'a', nodes: [{ ...node }], demoting: ['b', 'c'] };
@@ -44,7 +52,7 @@ test('every other change is a difference, in both directions', () => {
   }
 });
 
-interface Pass extends GroupTerms {
+interface Pass extends GroupOptions {
   readonly verdict?: Partial<PrimaryVerdict>;
   readonly observedGeneration?: number;
 }
@@ -102,9 +110,9 @@ const cases: readonly (readonly [string, Pass, 'at once' | 'when it lasts'])[] =
   ],
 ];
 
-for (const [what, { verdict, observedGeneration = 1, ...terms }, expected] of cases)
+for (const [what, { verdict, observedGeneration = 1, ...options }, expected] of cases)
   test(`status is written ${expected} when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const decided = { current: 'ct100', settled: true, ...verdict };
     const found = isMomentary({ ...group.status, observedGeneration }, group, decided);
     assert.equal(found ? 'when it lasts' : 'at once', expected);

@@ -4,10 +4,10 @@ import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import type { PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
 import { nextProbe } from '../../../reconcilers/report/next-probe.ts';
 import { units } from '../../support/world/sim-group.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import { ago, crashed, groupOf, machine, now, replicaOf } from '../group-of.ts';
 
-interface Pass extends GroupTerms {
+interface Pass extends GroupOptions {
   readonly verdict?: Partial<PrimaryVerdict>;
   readonly plan?: Partial<Plan>;
   readonly isPutOff?: boolean;
@@ -66,8 +66,8 @@ const cases: readonly (readonly [string, Pass, number | undefined])[] = [
   ['the primary has not answered for an hour', { verdict: waits, nodes: downFor(3_600_000) }, 200],
 ];
 
-for (const [what, { verdict, plan, isPutOff = false, ...terms }, expected] of cases)
+for (const [what, { verdict, plan, isPutOff = false, ...options }, expected] of cases)
   test(`the next look is ${expected === undefined ? 'the usual probe' : `due in ${expected} ms`} when ${what}`, () => {
     const decided = { current: 'ct100', settled: true, ...verdict };
-    assert.equal(nextProbe(groupOf(terms), decided, { actions: [], ...plan }, isPutOff), expected);
+    assert.equal(nextProbe(groupOf(options), decided, { actions: [], ...plan }, isPutOff), expected);
   });

@@ -9,7 +9,7 @@ import { units } from '../../support/world/sim-group.ts';
 import {
   ago,
   crashed,
-  type GroupTerms,
+  type GroupOptions,
   groupOf,
   machine,
   now,
@@ -18,8 +18,8 @@ import {
   silentFor,
 } from '../group-of.ts';
 
-function reported(terms: GroupTerms, actions: readonly Effect[] = []): Status {
-  const group = groupOf(terms);
+function reported(options: GroupOptions, actions: readonly Effect[] = []): Status {
+  const group = groupOf(options);
   return reportStatus(group, { verdict: decidePrimary(group), plan: { actions }, asked: {} });
 }
 
@@ -47,7 +47,7 @@ const attempt: FailedAttempt = {
 const spec = { primary: 'ct101' };
 
 /** ct100 is primary unless the record says otherwise. */
-const attempts: readonly (readonly [string, GroupTerms, Partial<FailedAttempt> | undefined])[] = [
+const attempts: readonly (readonly [string, GroupOptions, Partial<FailedAttempt> | undefined])[] = [
   ['ct101 is still asked for', { spec, status: { failedAttempt: attempt } }, attempt],
   ['ct101 is not asked for any more', { status: { failedAttempt: attempt } }, undefined],
   [
@@ -67,9 +67,9 @@ const attempts: readonly (readonly [string, GroupTerms, Partial<FailedAttempt> |
   ],
 ];
 
-for (const [what, terms, expected] of attempts)
+for (const [what, options, expected] of attempts)
   test(`a failed attempt is ${expected === undefined ? 'forgotten' : 'reported'} when ${what}`, () =>
-    assert.deepEqual(reported(terms).failedAttempt, expected));
+    assert.deepEqual(reported(options).failedAttempt, expected));
 
 test('a field that only a later version knows stays in the record', () => {
   const status = { epoch: 3, rehearsal: { at: ago(9) } };
@@ -89,39 +89,42 @@ test('work that is over leaves no empty list behind', () => {
 const [first = ''] = units;
 
 /** What status says of a node of a group whose primary is ct100. */
-const statusOf = (name: string, terms: GroupTerms): NodeStatus | undefined =>
-  nodeStatuses(groupOf(terms), 'ct100').find((node) => node.name === name);
+const statusOf = (name: string, options: GroupOptions): NodeStatus | undefined =>
+  nodeStatuses(groupOf(options), 'ct100').find((node) => node.name === name);
 
 const linkDown = { redis: replicaOf('ct100', { link: 'down' }) };
 const cameBackEmpty = { redis: primaryView({ replicationId: 'id-2', offset: 0, keys: 0 }) };
 const wasLagging = { inSync: false, lagBytes: 2_000_000 };
 
 /** Whether ct101 is on record as in sync, and how far behind. A wrong yes promotes a stale node; a wrong no keeps the group down. */
-const syncs: readonly (readonly [string, GroupTerms['nodes'], boolean | undefined, number | undefined])[] = [
-  ['it holds all that ct100 has', {}, true, 0],
+const syncs: readonly (readonly [string, GroupOptions['nodes'], boolean | undefined, number | undefined])[] =
   [
-    'it is 300 bytes behind, which is tolerated',
-    { ct101: { redis: replicaOf('ct100', { offset: 4_700 }) } },
-    true,
-    300,
-  ],
-  ['its link is down', { ct101: linkDown }, false, 0],
-  [
-    'it was never in sync, and still copies the data',
-    { ct101: { redis: replicaOf('ct100', { link: 'syncing' }), recorded: { inSync: undefined } as object } },
-    undefined,
-    0,
-  ],
-  ['ct100 is dead, and it was in sync', { ct100: crashed, ct101: linkDown }, true, undefined],
-  [
-    'ct100 is dead, and it was far behind',
-    { ct100: crashed, ct101: { ...linkDown, recorded: wasLagging } },
-    false,
-    2_000_000,
-  ],
-  ['ct100 came back without the data that it still holds', { ct100: cameBackEmpty }, true, undefined],
-  ['it does not answer', { ct101: silentFor(5) }, false, undefined],
-];
+    ['it holds all that ct100 has', {}, true, 0],
+    [
+      'it is 300 bytes behind, which is tolerated',
+      { ct101: { redis: replicaOf('ct100', { offset: 4_700 }) } },
+      true,
+      300,
+    ],
+    ['its link is down', { ct101: linkDown }, false, 0],
+    [
+      'it was never in sync, and still copies the data',
+      {
+        ct101: { redis: replicaOf('ct100', { link: 'syncing' }), recorded: { inSync: undefined } as object },
+      },
+      undefined,
+      0,
+    ],
+    ['ct100 is dead, and it was in sync', { ct100: crashed, ct101: linkDown }, true, undefined],
+    [
+      'ct100 is dead, and it was far behind',
+      { ct100: crashed, ct101: { ...linkDown, recorded: wasLagging } },
+      false,
+      2_000_000,
+    ],
+    ['ct100 came back without the data that it still holds', { ct100: cameBackEmpty }, true, undefined],
+    ['it does not answer', { ct101: silentFor(5) }, false, undefined],
+  ];
 
 for (const [what, nodes = {}, inSync, lagBytes] of syncs)
   test(`ct101 is recorded as ${inSync === undefined ? 'never judged' : inSync ? 'in sync' : 'not in sync'} when ${what}`, () => {
@@ -133,7 +136,7 @@ const told = (leaseTold: number) => ({ ct101: { memory: { leaseTold } } });
 const lease60 = { ct101: { recorded: { lease: { state: 'armed', seconds: 60 } as const } } };
 
 /** How long (s) the lease of ct101 lasts by the record: once it is unreachable, programs elsewhere wait for that. */
-const leases: readonly (readonly [string, GroupTerms, number | undefined])[] = [
+const leases: readonly (readonly [string, GroupOptions, number | undefined])[] = [
   ['leaseSeconds is 15', { nodes: told(15) }, 15],
   ['leaseSeconds has come down from 60, and its watch has not been told', { nodes: lease60 }, 60],
   [
@@ -149,11 +152,11 @@ const leases: readonly (readonly [string, GroupTerms, number | undefined])[] = [
   ],
 ];
 
-for (const [what, terms, seconds] of leases)
+for (const [what, options, seconds] of leases)
   test(`the lease of ct101 is recorded with ${seconds} s when ${what}`, () =>
-    assert.equal(statusOf('ct101', terms)?.lease?.seconds, seconds));
+    assert.equal(statusOf('ct101', options)?.lease?.seconds, seconds));
 
-const unitsOf = (terms: GroupTerms) => statusOf('ct101', terms)?.units?.map(({ state }) => state);
+const unitsOf = (options: GroupOptions) => statusOf('ct101', options)?.units?.map(({ state }) => state);
 
 test('a program in a crash loop is recorded as such, not as it happens to be at this look', () => {
   const unitRuns = { [first]: { ends: 3, crashes: 3, upSince: now } };
@@ -185,7 +188,7 @@ const demote: Effect = { kind: 'repoint', node: 'ct101', to: 'ct100', wasPrimary
 const pendingWork: readonly (readonly [
   string,
   'stoppedRedis' | 'demoting',
-  GroupTerms,
+  GroupOptions,
   readonly Effect[],
   boolean,
 ])[] = [
@@ -230,7 +233,7 @@ const pendingWork: readonly (readonly [
   ],
 ];
 
-for (const [what, list, terms, planned, expected] of pendingWork)
+for (const [what, list, options, planned, expected] of pendingWork)
   test(`ct101 is ${expected ? '' : 'not '}on record under ${list} when ${what}`, () => {
-    assert.deepEqual(reported(terms, planned)[list], expected ? ['ct101'] : undefined);
+    assert.deepEqual(reported(options, planned)[list], expected ? ['ct101'] : undefined);
   });

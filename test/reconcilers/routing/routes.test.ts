@@ -19,7 +19,7 @@ import {
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import {
   crashed,
-  type GroupTerms,
+  type GroupOptions,
   groupOf,
   machine,
   now,
@@ -28,8 +28,8 @@ import {
   replicaOf,
 } from '../group-of.ts';
 
-function pass(terms: GroupTerms) {
-  const { nodes, spec, generation, overrides, status: before, memory } = groupOf(terms);
+function pass(options: GroupOptions) {
+  const { nodes, spec, generation, overrides, status: before, memory } = groupOf(options);
   const observation = { nodes: nodes.map(({ name, redis, host }) => ({ name, redis, host })) };
   const { status, actions } = reconcile({
     spec,
@@ -43,7 +43,7 @@ function pass(terms: GroupTerms) {
   });
   return { known: { spec, status, probe: nodes }, actions };
 }
-const seeing = (ct100: RedisView, ct101: RedisView, more: GroupTerms = {}): GroupTerms => ({
+const seeing = (ct100: RedisView, ct101: RedisView, more: GroupOptions = {}): GroupOptions => ({
   ...more,
   nodes: { ct100: { redis: ct100 }, ct101: { redis: ct101 } },
 });

@@ -11,7 +11,7 @@ import { units } from '../../support/world/sim-group.ts';
 import {
   ago,
   crashed,
-  type GroupTerms,
+  type GroupOptions,
   groupOf,
   machine,
   now,
@@ -35,7 +35,7 @@ const putBack = openSwitchover({ cause: 'PutBack' });
 const demote: Effect = { kind: 'repoint', node: 'ct100', to: 'ct101', wasPrimary: true };
 
 /** A change to ct101, and what is still planned. Programs are on trial for 20 s. */
-const cases: readonly (readonly [string, GroupTerms, readonly Effect[], boolean])[] = [
+const cases: readonly (readonly [string, GroupOptions, readonly Effect[], boolean])[] = [
   ['the programs have run on ct101 for 20 s', { status, nodes: promoted(20) }, [], true],
   ['the programs have run on ct101 for 19 s', { status, nodes: promoted(19) }, [], false],
   ['the programs have just started after a failover', { status: failover, nodes: promoted(0) }, [], true],
@@ -63,9 +63,9 @@ const cases: readonly (readonly [string, GroupTerms, readonly Effect[], boolean]
   ['no change is open', { nodes: promoted(20) }, [], false],
 ];
 
-for (const [what, terms, remaining, expected] of cases)
+for (const [what, options, remaining, expected] of cases)
   test(`the change is ${expected ? 'over' : 'not over'} when ${what}`, () =>
-    assert.equal(isFinished(groupOf(terms), remaining), expected));
+    assert.equal(isFinished(groupOf(options), remaining), expected));
 
 test('a change that is over goes to the head of the history, with how long each part took', () => {
   const progress = {
@@ -96,7 +96,7 @@ test('a change that is over goes to the head of the history, with how long each 
 const nodes = { ct100: { redis: replicaOf('ct101') }, ct101: { redis: primaryView() } };
 
 /** ct101 has become primary: which previous primaries are released, and whose roles are written to config files. */
-const unfinished: readonly (readonly [string, GroupTerms, readonly string[], readonly string[]])[] = [
+const unfinished: readonly (readonly [string, GroupOptions, readonly string[], readonly string[]])[] = [
   ['no change is open', { nodes }, [], []],
   ['this process handed over', { nodes, status, progress: { handedOver: true } }, [], ['ct100', 'ct101']],
   [
@@ -127,9 +127,9 @@ const unfinished: readonly (readonly [string, GroupTerms, readonly string[], rea
   ],
 ];
 
-for (const [what, terms, released, written] of unfinished)
+for (const [what, options, released, written] of unfinished)
   test(`to release: ${released.join(', ') || 'nothing'}; roles to write: ${written.join(', ') || 'none'}, when ${what}`, () => {
-    const group = groupOf(terms);
+    const group = groupOf(options);
     const { release, persist } = unfinishedSteps(group, nodeOf(group, 'ct101'));
     assert.deepEqual(
       release,

@@ -8,7 +8,7 @@ import { unreplicatedSeconds } from '../../../reconcilers/transition/loss-bound.
 import { countedLosses, recountLosses } from '../../../reconcilers/transition/lost-writes.ts';
 import { lossByRestart } from '../../../reconcilers/transition/restart-loss.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import type { GroupTerms } from '../group-of.ts';
+import type { GroupOptions } from '../group-of.ts';
 import {
   ago,
   crashed,
@@ -30,7 +30,7 @@ const linkDown = { redis: replicaOf('ct100', { link: 'down', linkDownSeconds: 10
 const quietLink = { redis: replicaOf('ct100', { lastIoSeconds: 4 }) };
 
 /** A failover from ct100 to ct101 is about to begin. Without a probe of ct100, a second of lag is added. */
-const unheard: readonly (readonly [string, Reason, GroupTerms['nodes'], number | undefined])[] = [
+const unheard: readonly (readonly [string, Reason, GroupOptions['nodes'], number | undefined])[] = [
   [
     'ct100 was stopped cleanly while ct101 heard it',
     'PrimaryStopped',
@@ -163,7 +163,7 @@ const isOver = (change: Partial<TransitionRecord> = {}) => ({
 const back = (change: Partial<PrimaryView>) => ({ redis: primaryView(change) });
 
 /** After a failover that counted 500 lost bytes, ct100 is probed again. */
-const recounts: readonly (readonly [string, GroupTerms, number, boolean])[] = [
+const recounts: readonly (readonly [string, GroupOptions, number, boolean])[] = [
   ['ct100 is still away', { nodes: { ct100: crashed } }, 500, false],
   [
     'the same process of ct100 is back, with 900 bytes more than ct101 got',
@@ -203,9 +203,9 @@ const recounts: readonly (readonly [string, GroupTerms, number, boolean])[] = [
   ],
 ];
 
-for (const [what, terms, bytes, isExact] of recounts)
+for (const [what, options, bytes, isExact] of recounts)
   test(`the record says ${bytes} lost bytes${isExact ? ' exactly' : ''} when ${what}`, () => {
-    const group = groupOf({ status: isOver(), ...terms, nodes: { ct101: promoted, ...terms.nodes } });
+    const group = groupOf({ status: isOver(), ...options, nodes: { ct101: promoted, ...options.nodes } });
     const { lastTransition, history } = recountLosses(group);
     assert.deepEqual([lastTransition?.lostBytes, lastTransition?.lostBytesExact], [bytes, isExact]);
     assert.deepEqual(history?.[0], lastTransition);

@@ -8,7 +8,7 @@ import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
   crashed,
-  type GroupTerms,
+  type GroupOptions,
   groupOf,
   machine,
   openSwitchover,
@@ -28,7 +28,7 @@ const seenEpoch = { ct101: { host: machine('stopped', { epoch: 7 }) } };
 const status = openSwitchover();
 
 /** Whether a change that is due now is on record already. If not, it is recorded under a new epoch first. */
-const cases: readonly (readonly [string, Change, GroupTerms, boolean])[] = [
+const cases: readonly (readonly [string, Change, GroupOptions, boolean])[] = [
   ['this process began it', switchover, { status, progress: {} }, true],
   ['nothing is on record', switchover, {}, false],
   ['another process began it', switchover, { status }, false],
@@ -48,12 +48,12 @@ const cases: readonly (readonly [string, Change, GroupTerms, boolean])[] = [
   ],
 ];
 
-for (const [what, change, terms, expected] of cases)
+for (const [what, change, options, expected] of cases)
   test(`the change ${expected ? 'goes on under its record' : 'is recorded first'} when ${what}`, () =>
-    assert.equal(isUnderWay(groupOf(terms), change), expected));
+    assert.equal(isUnderWay(groupOf(options), change), expected));
 
-const opened = (change: Change, terms: GroupTerms): Transition =>
-  openTransition(groupOf(terms), change, 'Fence');
+const opened = (change: Change, options: GroupOptions): Transition =>
+  openTransition(groupOf(options), change, 'Fence');
 
 test('a new change gets an epoch above all that any node has seen', () => {
   const epochs = ({ epoch, fromEpoch }: Transition) => [fromEpoch, epoch];
@@ -87,9 +87,9 @@ test('a person who accepts unrelated data gives up all that the old primary had'
 
 test('a controller that never saw the old primary counts what its record has and the new one lacks (seed 170602)', () => {
   const loss = (offset: number) => {
-    const terms = { currentPrimary: 'ct100', primaryReplicationId: 'id-1', primaryLastSeen: lastSeen };
+    const options = { currentPrimary: 'ct100', primaryReplicationId: 'id-1', primaryLastSeen: lastSeen };
     const nodes = { ct100: silentFor(30), ct101: { redis: replicaOf('ct100', { offset }) } };
-    const { lostBytes, lostBytesExact } = opened(failover, { status: { epoch: 3, ...terms }, nodes });
+    const { lostBytes, lostBytesExact } = opened(failover, { status: { epoch: 3, ...options }, nodes });
     return [lostBytes, lostBytesExact];
   };
   assert.deepEqual(loss(4_000), [1_000, false]);

@@ -12,7 +12,7 @@ import { units } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
-  type GroupTerms,
+  type GroupOptions,
   groupOf,
   machine,
   now,
@@ -59,7 +59,7 @@ const outOfSync = { ...programEnded, ct100: { redis: replicaOf('ct101', { link: 
 type End = 'goes on' | 'is rolled back' | 'is rolled back for good' | 'is reverted';
 
 /** A switchover from ct100 to ct101 is under way; ct100 is primary still unless `nodes` say otherwise. */
-const cases: readonly (readonly [string, GroupTerms, End])[] = [
+const cases: readonly (readonly [string, GroupOptions, End])[] = [
   ['nothing has failed', { ...open(), progress: {} }, 'goes on'],
   ['ct101 did not catch up', { ...open(), progress: refused('CatchUpTimeout') }, 'is rolled back'],
   [
@@ -118,8 +118,8 @@ const cases: readonly (readonly [string, GroupTerms, End])[] = [
   ],
 ];
 
-function endOf(terms: GroupTerms): End {
-  const { transition, failedAttempt, currentPrimary } = withoutFailedChange(groupOf(terms));
+function endOf(options: GroupOptions): End {
+  const { transition, failedAttempt, currentPrimary } = withoutFailedChange(groupOf(options));
   if (transition !== undefined) return 'goes on';
   assert.equal(failedAttempt?.to, 'ct101');
   if (failedAttempt.back !== undefined) {
@@ -130,8 +130,8 @@ function endOf(terms: GroupTerms): End {
   return waitsForPerson(failedAttempt) ? 'is rolled back for good' : 'is rolled back';
 }
 
-for (const [what, terms, end] of cases)
-  test(`a change ${end} when ${what}`, () => assert.equal(endOf(terms), end));
+for (const [what, options, end] of cases)
+  test(`a change ${end} when ${what}`, () => assert.equal(endOf(options), end));
 
 test('each attempt that fails makes the next one wait for longer, up to 5 minutes', () => {
   const retryAfter = (count: number) => {

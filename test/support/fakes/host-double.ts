@@ -1,4 +1,4 @@
-import type { CopiedFile, CopyOrder, HostPort, LeaseTerms } from '../../../controller/ports/host.ts';
+import type { CopiedFile, CopyOrder, HostPort, LeaseOptions } from '../../../controller/ports/host.ts';
 import type { Reply } from '../../../controller/ports/redis-node.ts';
 import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
@@ -8,7 +8,7 @@ import type { HostView } from '../../../reconcilers/facts/observation.ts';
  * absent. A new one of `hostOrders` needs nothing here: the worlds in memory do it without a trace.
  */
 export class HostDouble implements HostPort {
-  async observe(_lease?: LeaseTerms): Promise<HostView> {
+  async observe(_lease?: LeaseOptions): Promise<HostView> {
     return { state: 'silent' };
   }
 

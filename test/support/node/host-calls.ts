@@ -1,4 +1,4 @@
-import type { CopiedFile, CopyOrder, LeaseTerms, RoleAtStart } from '../../../controller/ports/host.ts';
+import type { CopiedFile, CopyOrder, LeaseOptions, RoleAtStart } from '../../../controller/ports/host.ts';
 import type { Reply } from '../../../controller/ports/redis-node.ts';
 import { type HostOrder, type Outcome, refused } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
@@ -50,7 +50,7 @@ export abstract class HostCalls extends HostDouble {
     return invalid === undefined ? apply() : refused('UnitInvalid', `${invalid} is not a unit name.`);
   }
 
-  protected probe(lease: LeaseTerms | undefined, askedAt: number, units?: readonly string[]): HostView {
+  protected probe(lease: LeaseOptions | undefined, askedAt: number, units?: readonly string[]): HostView {
     const { machine } = this;
     const { now } = this.#stage;
     const watched = this.#stage.watched(machine.name);

@@ -101,8 +101,8 @@ test('a new adapter restarts the watchdog of 0.4.0 with its first renewal, and r
   const lease = { seconds: 15, epoch: status.epoch ?? 0 };
   world.get('a').isFull = true;
   const promised: boolean[] = [];
-  for (const terms of [undefined, undefined, lease, lease]) {
-    const view = await host.observe(terms);
+  for (const options of [undefined, undefined, lease, lease]) {
+    const view = await host.observe(options);
     promised.push(view.state === 'answers' && view.lease?.wakesFence === true);
   }
   assert.deepEqual(promised, [true, true, true, false]);

@@ -1,4 +1,4 @@
-import type { LeaseTerms } from '../../../controller/ports/host.ts';
+import type { LeaseOptions } from '../../../controller/ports/host.ts';
 import { awakeFence, fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { LeaseView } from '../../../reconcilers/facts/observation.ts';
 import { endingMs, leaseTimes, replicaPatienceMs } from '../../../reconcilers/fencing/watchdog-times.ts';
@@ -101,7 +101,7 @@ export function makeRoom(watched: Watched): void {
 }
 
 /** A hold on the write fence begins the promise, and a renewal that finds no waker ends it. */
-export function notePromise(watched: Watched, { holdsFence }: LeaseTerms): void {
+export function notePromise(watched: Watched, { holdsFence }: LeaseOptions): void {
   if (!hasWaker(watched)) watched.machine.hasPromised = false;
   else if (holdsFence) watched.machine.hasPromised = true;
 }
@@ -110,7 +110,7 @@ export const hasStoppedRedis = (machine: Machine, server: Server): boolean =>
   machine.stoppedRedis === server.incarnation && !isThere(server);
 
 /** A renewal is an absolute time: one that comes late lasts no longer than it was meant to. */
-export function renew(machine: Machine, lease: LeaseTerms, at: { askedAt: number; now: number }): void {
+export function renew(machine: Machine, lease: LeaseOptions, at: { askedAt: number; now: number }): void {
   if (lease.seconds === 0) {
     machine.leaseUntil = undefined;
     machine.renewed = undefined;

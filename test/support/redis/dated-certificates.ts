@@ -12,7 +12,7 @@ export interface DatedCertificate extends Certificate {
   readonly to: number;
 }
 
-interface Terms {
+interface Options {
   /** How long (ms) it has left. It has been valid for 300 days. */
   readonly leftMs: number;
   /** Absent: it signs itself. */
@@ -53,16 +53,16 @@ export class DatedCertificates {
     writeFileSync(join(folder, 'openssl.cnf'), config);
   }
 
-  authority(name: string, terms: Terms): DatedCertificate {
-    return this.#issue('authority', name, terms);
+  authority(name: string, options: Options): DatedCertificate {
+    return this.#issue('authority', name, options);
   }
 
   /** For a server on 127.0.0.1, or for a client of that name. */
-  leaf(terms: Terms, name = 'server'): DatedCertificate {
-    return this.#issue('leaf', name, terms);
+  leaf(options: Options, name = 'server'): DatedCertificate {
+    return this.#issue('leaf', name, options);
   }
 
-  #issue(kind: string, name: string, { leftMs, issuer, renews }: Terms): DatedCertificate {
+  #issue(kind: string, name: string, { leftMs, issuer, renews }: Options): DatedCertificate {
     this.#count += 1;
     const [keyFile, certificateFile] = [`${this.#count}.key`, `${this.#count}.crt`].map((file) =>
       join(this.#folder, file),

@@ -2,7 +2,7 @@ import type { Command } from '../../../controller/adapters/redis/answers.ts';
 import type { Clock } from '../../../controller/ports/clock.ts';
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
-import type { LeaseTerms } from '../../../controller/ports/host.ts';
+import type { LeaseOptions } from '../../../controller/ports/host.ts';
 import type { RedisNodePort, ReplicationPosition, Reply } from '../../../controller/ports/redis-node.ts';
 import { type Failure, type Outcome, refused } from '../../../reconcilers/action.ts';
 import type { HostView, RedisView } from '../../../reconcilers/facts/observation.ts';
@@ -169,7 +169,7 @@ class DirectHost extends HostCalls {
     this.#meddling = meddling;
   }
 
-  override async observe(lease?: LeaseTerms): Promise<HostView> {
+  override async observe(lease?: LeaseOptions): Promise<HostView> {
     const { now, askedUnits } = this.#world;
     return this.isReachable() ? this.probe(lease, now, askedUnits) : { state: 'silent' };
   }

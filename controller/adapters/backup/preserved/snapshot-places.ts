@@ -2,11 +2,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { FileStore, OpenFolder } from '../../../ports/files/file-store.ts';
 import { directClient } from '../../redis/direct-client.ts';
 import type { RedisNodeOptions } from '../../redis/options.ts';
-import { type StoreTerms, storeOf } from '../in-store.ts';
+import { type StoreOptions, storeOf } from '../in-store.ts';
 import { SidecarStore } from './sidecar-store.ts';
 import type { SnapshotPlace } from './stored-snapshots.ts';
 
-export interface PlaceTerms extends Pick<StoreTerms, 'group' | 'secrets'> {
+export interface PlaceOptions extends Pick<StoreOptions, 'group' | 'secrets'> {
   readonly node: string;
   /** Connection options that reach the node's own pod, even if DNS changes meanwhile. */
   readonly checkedOptions: () => Promise<RedisNodeOptions>;
@@ -24,7 +24,7 @@ export function snapshotPlaces({
   node,
   checkedOptions,
   databaseFolder,
-}: PlaceTerms): SnapshotPlace[] {
+}: PlaceOptions): SnapshotPlace[] {
   const { divergedData, backup } = group.spec;
   const port = divergedData?.sidecarPort;
   const places: SnapshotPlace[] = [];

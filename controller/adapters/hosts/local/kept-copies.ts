@@ -15,7 +15,7 @@ import { HostFault } from './host-fault.ts';
 const patienceMs = 1_000;
 
 export type Position = Pick<CopyOrder, 'replicationId' | 'offset'>;
-type Terms = Pick<CopyOrder, 'epoch' | 'keep'>;
+type CopyOptions = Pick<CopyOrder, 'epoch' | 'keep'>;
 
 interface Source {
   /** Names the snapshot, and appears in messages. */
@@ -40,11 +40,11 @@ export class KeptCopies {
   }
 
   /** Throws HostBusy at once if another copy is running. */
-  start(folder: string, terms: Terms, source: Source): Promise<CopiedFile> {
+  start(folder: string, options: CopyOptions, source: Source): Promise<CopiedFile> {
     if (this.#running !== undefined)
       throw new HostFault('HostBusy', `${folder}: another copy is still being made.`);
     this.#failure = undefined;
-    this.#running = copyInto(folder, terms, source)
+    this.#running = copyInto(folder, options, source)
       .catch((cause) => {
         this.#failure = wordsOf(cause);
         throw cause;
@@ -87,7 +87,7 @@ function existing(index: readonly HostCopy[], folder: string): HostCopy[] {
   return index.filter(({ path }) => names.has(basename(path)));
 }
 
-async function copyInto(folder: string, { epoch, keep }: Terms, source: Source): Promise<CopiedFile> {
+async function copyInto(folder: string, { epoch, keep }: CopyOptions, source: Source): Promise<CopiedFile> {
   const time = new Date(Date.now()).toISOString();
   const path = join(folder, `${time.replaceAll(':', '-')}-epoch${epoch}-${basename(source.path)}`);
   const partial = join(folder, `.partial-${randomUUID()}`);

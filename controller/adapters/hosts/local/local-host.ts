@@ -37,7 +37,7 @@ import { lastExitOf, probeUnit } from './unit-probe.ts';
 import { someProcessOf } from './unit-processes.ts';
 import type { UnitRecord } from './unit-record.ts';
 import { prepareUnit, startPrepared } from './unit-start.ts';
-import { answersOutsideUnit, killMain, stopProcesses, stopTermsOf } from './unit-stop.ts';
+import { answersOutsideUnit, killMain, stopOptionsOf, stopProcesses } from './unit-stop.ts';
 
 export interface LocalHostOptions {
   /** The folder with the unit files, `<name>.service`: spec.nodes[].local.directory. */
@@ -146,7 +146,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         .map((name) => folder.place(name))
         .filter(({ name, gate }) => this.#ignoring.has(name) || !new LocalGate(gate).isShut);
       const stops = places.map((place) =>
-        this.#shownAsStopping([place.name], stopProcesses(place, stopTermsOf(place))),
+        this.#shownAsStopping([place.name], stopProcesses(place, stopOptionsOf(place))),
       );
       const ends = await Promise.allSettled(stops);
       for (const end of ends) if (end.status === 'rejected') throw end.reason;
@@ -171,7 +171,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   /** Stops the units, including those that wait behind a shut gate. */
   #end(units: readonly string[], epoch: number): Promise<Outcome> {
     return this.#under('programs', epoch, async (folder) => {
-      for (const name of units) await stopProcesses(folder.place(name), stopTermsOf(folder.place(name)));
+      for (const name of units) await stopProcesses(folder.place(name), stopOptionsOf(folder.place(name)));
     });
   }
 
@@ -221,7 +221,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
           'UnknownUnit',
           `There is no unit file ${place.file}: Redis is run by somebody else.`,
         );
-      const { killSignal, stopSeconds } = stopTermsOf(place);
+      const { killSignal, stopSeconds } = stopOptionsOf(place);
       await stopProcesses(place, { killSignal, stopSeconds: Math.min(stopSeconds, fenceSeconds) });
       const parsed = this.#parsed(place);
       if (parsed?.ok === true && (await answersOutsideUnit(parsed.definition)))
@@ -366,7 +366,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       restartsItself: definition !== undefined && definition.restart !== 'no',
       ...(definition?.runsOnce === true ? { runsOnce: true } : {}),
       ...(this.#options.units.includes(name) ? { gate: await this.#gate(place, probe.record) } : {}),
-      ...(isEnding ? { stopSeconds: stopTermsOf(place).stopSeconds } : {}),
+      ...(isEnding ? { stopSeconds: stopOptionsOf(place).stopSeconds } : {}),
       ...(probe.cpuSeconds === undefined ? {} : { cpuSeconds: probe.cpuSeconds }),
       ...(probe.state === 'running' && probe.record?.main !== undefined
         ? { life: probe.record.main.pid }

@@ -84,8 +84,8 @@ function launch({ place, definition, command, environment }: StartableUnit): num
   try {
     const { restart, restartSeconds, stopSeconds, workingDirectory } = definition;
     const cleanCodes = [...usualCleanCodes, ...definition.successCodes].join(' ');
-    const terms = [restart, String(restartSeconds), String(Math.ceil(stopSeconds)), cleanCodes];
-    const supervisor = spawn('/bin/sh', [supervisorScript, place.record, ...terms, ...command], {
+    const options = [restart, String(restartSeconds), String(Math.ceil(stopSeconds)), cleanCodes];
+    const supervisor = spawn('/bin/sh', [supervisorScript, place.record, ...options, ...command], {
       cwd: workingDirectory,
       env: {
         ...environment,

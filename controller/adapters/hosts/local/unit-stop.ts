@@ -13,18 +13,18 @@ import { processesOf } from './unit-processes.ts';
 import { type UnitRecord, writeRecord } from './unit-record.ts';
 
 /** How a unit is stopped. */
-export interface StopTerms {
+export interface StopOptions {
   readonly killSignal: NodeJS.Signals;
   /** Seconds until SIGKILL. */
   readonly stopSeconds: number;
 }
 
-const defaultStopTerms: StopTerms = { killSignal: 'SIGTERM', stopSeconds: 10 };
+const defaultStopOptions: StopOptions = { killSignal: 'SIGTERM', stopSeconds: 10 };
 
 /** The stop options in the unit file, or defaults: a unit whose file is missing or invalid can still be stopped. */
-export function stopTermsOf(place: UnitPlace): StopTerms {
+export function stopOptionsOf(place: UnitPlace): StopOptions {
   const parsed = attempt(() => parseUnitFile(readFileSync(place.file, 'utf8'), place.file));
-  return parsed?.ok === true ? parsed.definition : defaultStopTerms;
+  return parsed?.ok === true ? parsed.definition : defaultStopOptions;
 }
 
 /** How long (ms) to wait for a process to end after SIGKILL. One that waits for a disk may not end at all. */
@@ -36,7 +36,7 @@ const supervisorMs = 1_000;
  * Stops the unit for good. Resolves when none of its processes is left, not even the supervisor. Call it only under the
  * folder's lock. Throws UnitDoesNotStop when a process survives SIGKILL.
  */
-export async function stopProcesses(place: UnitPlace, terms: StopTerms): Promise<void> {
+export async function stopProcesses(place: UnitPlace, options: StopOptions): Promise<void> {
   const record = recordOf(place);
   if (processesOf(place, record).length === 0) {
     settle(place, {});
@@ -45,7 +45,7 @@ export async function stopProcesses(place: UnitPlace, terms: StopTerms): Promise
   // The supervisor comes first, so that it does not restart the unit.
   signal(supervisorOf(place, record), 'SIGTERM');
   const asked = performance.now();
-  const killed = asked + terms.stopSeconds * 1_000;
+  const killed = asked + options.stopSeconds * 1_000;
   const givenUp = killed + killedMs;
   let timedOut = false;
   let signalled: readonly ProcessId[] = [];
@@ -59,7 +59,7 @@ export async function stopProcesses(place: UnitPlace, terms: StopTerms): Promise
     if (timedOut || signalled.every((process) => livingProcess(process) === undefined)) {
       signalled = left;
       for (const process of left) {
-        signal(process, timedOut ? 'SIGKILL' : terms.killSignal);
+        signal(process, timedOut ? 'SIGKILL' : options.killSignal);
         // A suspended process could not exit.
         signal(process, 'SIGCONT');
       }

@@ -4,7 +4,7 @@ import type { Endpoint } from '../../../ports/redis-node.ts';
 import type { Secret } from '../../../ports/secret.ts';
 
 /** The options that a node's watchdog needs to work without the controller. */
-export interface LeaseOptions {
+export interface WatchdogOptions {
   /** How long a renewal lasts. */
   readonly seconds: number;
   readonly redisPort: number;
@@ -24,7 +24,7 @@ export interface LeaseOrder {
    * A hash of the watchdog's options, which reveals a watchdog that runs with other ones. It excludes the password:
    * anyone who reads the hash could try passwords against it.
    */
-  readonly terms: string;
+  readonly optionsHash: string;
   /** DEADLINE REDISPORT PEERS UNIT… */
   readonly words: readonly string[];
   readonly input: string;
@@ -39,7 +39,7 @@ const patience = (seconds: number): string[] => [
   '0.0.0.0:3',
 ];
 
-export type RedisAccess = Pick<LeaseOptions, 'redisPort' | 'username' | 'password' | 'ca'>;
+export type RedisAccess = Pick<WatchdogOptions, 'redisPort' | 'username' | 'password' | 'ca'>;
 
 /** The credentials, as `read_login` in deploy/node/redis-client.sh takes them from stdin. */
 export function loginInput({ username = '', password, ca }: RedisAccess): string {
@@ -47,7 +47,7 @@ export function loginInput({ username = '', password, ca }: RedisAccess): string
 }
 
 export function leaseOrder(
-  options: LeaseOptions,
+  options: WatchdogOptions,
   units: readonly string[],
   scriptVersion: string,
 ): LeaseOrder {
@@ -62,7 +62,7 @@ export function leaseOrder(
   // `seconds` is hashed too: a renewal never shortens a lease, so a shorter one needs a new `arm`.
   const told = JSON.stringify([scriptVersion, seconds, words, username, password !== undefined, ca ?? null]);
   return {
-    terms: createHash('sha256').update(told).digest('hex').slice(0, 16),
+    optionsHash: createHash('sha256').update(told).digest('hex').slice(0, 16),
     words,
     input: loginInput(options),
   };

@@ -12,8 +12,8 @@ export interface NodeProbe extends Omit<Extract<HostView, { state: 'answers' }>,
   readonly uptime: number;
   /** The line of the start record, or `none`. Absent: the host has no start hook. */
   readonly startRecord?: string | undefined;
-  /** `terms`: the hash of the options that the node's watchdog runs with. */
-  readonly lease: LeaseView & { readonly terms?: string };
+  /** `optionsHash`: the hash of the options that the node's watchdog runs with. */
+  readonly lease: LeaseView & { readonly optionsHash?: string };
 }
 
 const leaseStates: Readonly<Record<string, LeaseView['state']>> = {
@@ -157,7 +157,7 @@ function number(text: string | undefined, shape: RegExp): number | undefined {
 
 /** `STATE UNTIL TERMS [wakes-fence] [stranded] [refuses-all] [stops-redis] [kills-after=SECONDS]` */
 function leaseOf(text: string | undefined): NodeProbe['lease'] | undefined {
-  const [word = '', , terms, ...facts] = (text ?? '').split(' ');
+  const [word = '', , optionsHash, ...facts] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
   if (state === undefined) return undefined;
   const refusal = facts.includes('refuses-all') ? { refusesAll: true } : {};
@@ -166,6 +166,6 @@ function leaseOf(text: string | undefined): NodeProbe['lease'] | undefined {
   const stop = facts.includes('stops-redis') ? { stopsRedis: true } : {};
   const seconds = /^kills-after=(\d+)$/.exec(facts.at(-1) ?? '')?.[1];
   const kill = seconds === undefined ? {} : { killAfterSeconds: Number(seconds) };
-  if (terms === undefined || terms === '-') return { state };
-  return { state, terms, ...waking, ...refusal, ...stranded, ...stop, ...kill };
+  if (optionsHash === undefined || optionsHash === '-') return { state };
+  return { state, optionsHash, ...waking, ...refusal, ...stranded, ...stop, ...kill };
 }

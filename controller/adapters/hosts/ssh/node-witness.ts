@@ -1,9 +1,9 @@
 import { isTimer } from '../../../../crd/spec/unit-spec.ts';
 import type { HostView, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { leaseTimes } from '../../../../reconcilers/fencing/watchdog-times.ts';
-import type { LeaseTerms } from '../../../ports/host.ts';
+import type { LeaseOptions } from '../../../ports/host.ts';
 import type { Deadline } from '../../time/deadline.ts';
-import { type LeaseOptions, type LeaseOrder, leaseOrder } from './lease-order.ts';
+import { type LeaseOrder, leaseOrder, type WatchdogOptions } from './lease-order.ts';
 import type { NodeCommands } from './node-commands.ts';
 import { type NodeProbe, parseProbe } from './node-probe.ts';
 import type { NodeScript } from './node-script.ts';
@@ -19,7 +19,7 @@ export interface WitnessOptions {
   /** The unit that runs Redis. */
   readonly redisUnit: string;
   /** Without it no watchdog is armed on the node. */
-  readonly lease?: LeaseOptions;
+  readonly lease?: WatchdogOptions;
   /** Probe timeout (ms); default 1.4 s. A probe in its own session also gets the time that the host needs to start it. */
   readonly probeMs?: number;
 }
@@ -29,9 +29,9 @@ const scriptSeconds = 2;
 
 /** A requested lease renewal. It counts from `askedAt`, not from its arrival at the node. */
 interface Renewal {
-  readonly terms: LeaseTerms;
+  readonly requested: LeaseOptions;
   readonly askedAt: number;
-  readonly lease: LeaseOptions;
+  readonly lease: WatchdogOptions;
 }
 
 /** Probes a node through its script, and renews the node's lease in the same call. */
@@ -67,22 +67,24 @@ export class NodeWitness {
   }
 
   /** Never rejects; see `probeMs` for the timeout. */
-  async probe(terms: LeaseTerms | undefined): Promise<HostView> {
+  async probe(requested: LeaseOptions | undefined): Promise<HostView> {
     const deadline = this.#deadline().patient();
     const askedAt = performance.now();
     const options = this.#options.lease;
     const renewal =
-      terms === undefined || terms.seconds === 0 || options === undefined || !isEpoch(terms.epoch)
+      requested === undefined || requested.seconds === 0 || options === undefined || !isEpoch(requested.epoch)
         ? undefined
-        : { terms, askedAt, lease: options };
+        : { requested, askedAt, lease: options };
     const first = await this.#ask(renewal, deadline);
     this.#onProbe('state' in first ? undefined : first.probe);
     if ('state' in first)
       return first.state === 'silent' ? { state: 'silent' } : { ...first, state: 'unusable' };
-    if (terms?.seconds === 0 && first.probe.lease.state !== 'absent')
+    if (requested?.seconds === 0 && first.probe.lease.state !== 'absent')
       return this.#view(
         first.probe,
-        this.#arming === undefined && (await this.#disarm(terms)) ? { state: 'absent' } : first.probe.lease,
+        this.#arming === undefined && (await this.#disarm(requested))
+          ? { state: 'absent' }
+          : first.probe.lease,
       );
     if (renewal === undefined) return this.#view(first.probe, first.probe.lease);
     const { lease } = first.probe;
@@ -91,11 +93,11 @@ export class NodeWitness {
     // An older script cannot start a watchdog on a machine that shuts down.
     if (isTooOld || first.probe.leaving !== undefined) return this.#view(first.probe, lease);
     const order = leaseOrder(renewal.lease, watched, this.#options.script.version);
-    if (lease.state === 'absent' || lease.terms !== order.terms || !this.#isToldByUs) {
+    if (lease.state === 'absent' || lease.optionsHash !== order.optionsHash || !this.#isToldByUs) {
       const isArmed = await this.#armBy(deadline, renewal, order);
       // Until a probe reports the new watchdog, assume it is like the last, or the slowest kind if the options changed.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
-      const next = lease.terms === order.terms ? lease : slowest;
+      const next = lease.optionsHash === order.optionsHash ? lease : slowest;
       return this.#view(first.probe, isArmed ? { ...next, state: 'armed' } : next);
     }
     if (first.isRenewed || deadline.left === 0) return this.#view(first.probe, lease);
@@ -149,12 +151,12 @@ export class NodeWitness {
     };
   }
 
-  #leaseWords({ terms, askedAt }: Renewal): string[] {
-    const lease = this.#time.after(askedAt, terms.seconds);
+  #leaseWords({ requested, askedAt }: Renewal): string[] {
+    const lease = this.#time.after(askedAt, requested.seconds);
     if (lease === undefined) return [];
-    const isHeld = terms.holdsFence === true && this.#wakesFence;
+    const isHeld = requested.holdsFence === true && this.#wakesFence;
     const hold = isHeld ? this.#time.after(askedAt, leaseTimes.fenceHoldMs / 1000) : undefined;
-    return ['--lease', lease.until, lease.bootId, String(terms.epoch), ...(hold ? [hold.until] : [])];
+    return ['--lease', lease.until, lease.bootId, String(requested.epoch), ...(hold ? [hold.until] : [])];
   }
 
   #deadline(): Deadline {
@@ -174,11 +176,18 @@ export class NodeWitness {
   }
 
   /** Starts the node's watchdog, or sends it the current options. */
-  async #arm({ terms, askedAt }: Renewal, order: LeaseOrder): Promise<boolean> {
-    const time = this.#time.after(askedAt, terms.seconds);
+  async #arm({ requested, askedAt }: Renewal, order: LeaseOrder): Promise<boolean> {
+    const time = this.#time.after(askedAt, requested.seconds);
     if (time === undefined) return false;
     const { group } = this.#options;
-    const words = [group, String(terms.epoch), time.until, time.bootId, order.terms, ...order.words];
+    const words = [
+      group,
+      String(requested.epoch),
+      time.until,
+      time.bootId,
+      order.optionsHash,
+      ...order.words,
+    ];
     const call = { verb: 'arm', words, input: order.input, limitSeconds: scriptSeconds };
     const asked = await this.#commands.ask(call, this.#deadline());
     if ('state' in asked) return false;
@@ -189,13 +198,13 @@ export class NodeWitness {
   }
 
   /** For a group that no longer uses leases: without renewals, the watchdog would stop its units. */
-  async #disarm({ epoch }: LeaseTerms): Promise<boolean> {
+  async #disarm({ epoch }: LeaseOptions): Promise<boolean> {
     const call = { verb: 'disarm', words: [this.#options.group, String(epoch)], limitSeconds: scriptSeconds };
     const asked = await this.#commands.ask(call, this.#deadline());
     return !('state' in asked) && asked.reply.kind === 'done';
   }
 
-  #view(probe: NodeProbe, { terms: _terms, ...lease }: NodeProbe['lease']): HostView {
+  #view(probe: NodeProbe, { optionsHash: _hash, ...lease }: NodeProbe['lease']): HostView {
     const { uptime: uptimeSeconds, lease: _before, startRecord: _record, ...facts } = probe;
     return {
       state: 'answers',

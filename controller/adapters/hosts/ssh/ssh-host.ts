@@ -12,7 +12,7 @@ import type {
   CopiedFile,
   CopyOrder,
   HostPort,
-  LeaseTerms,
+  LeaseOptions,
   RehearsalQuestion,
   Rehearsed,
   RoleAtStart,
@@ -94,7 +94,7 @@ export class SshHost implements Required<HostPort> {
     this.#witness = new NodeWitness(this.#commands, options, (probe) => this.#recorder?.noteProbe(probe));
   }
 
-  async observe(lease?: LeaseTerms): Promise<HostView> {
+  async observe(lease?: LeaseOptions): Promise<HostView> {
     return this.#witness.probe(lease);
   }
 

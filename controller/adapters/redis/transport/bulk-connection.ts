@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { BulkClient, BulkCommand, BulkReply, OtherLogin } from '../../../ports/direct-client.ts';
 import type { RedisNodeOptions } from '../options.ts';
-import { tlsTerms } from './tls-terms.ts';
+import { tlsOptions } from './tls-options.ts';
 
 const connectMs = 10_000;
 const silenceMs = 60_000;
@@ -25,7 +25,7 @@ export class BulkConnection implements BulkClient {
     const { host, port } = options;
     const { username = 'default' } = other ?? options;
     const password = other?.password ?? options.password?.reveal();
-    const tls = tlsTerms(options);
+    const tls = tlsOptions(options);
     const client = new BulkConnection(
       tls === undefined ? connect({ host, port }) : connectTls({ host, port, ...tls }),
     );

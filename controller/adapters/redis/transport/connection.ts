@@ -19,7 +19,7 @@ export interface ClientIdentity {
 }
 
 /** The options of a connection. */
-export interface ConnectionTerms extends RedisNodeOptions {
+export interface DialOptions extends RedisNodeOptions {
   /** Made from `tls` by tlsTerms. Absent: without TLS. */
   readonly secure?: ConnectionOptions;
   /** Records how long each handshake and reply took. */
@@ -48,7 +48,7 @@ export class Connection implements Wire {
   /** The TCP socket itself, below TLS. */
   readonly #tcp = new TcpSocket();
   readonly #redis: Redis;
-  readonly #options: ConnectionTerms;
+  readonly #options: DialOptions;
   #identity: ClientIdentity = { id: 0, address: '' };
   /** The connection logged in with the previous password. */
   isFormer = false;
@@ -61,7 +61,7 @@ export class Connection implements Wire {
   #error: unknown;
   #onLost: (() => void) | undefined;
 
-  private constructor(options: ConnectionTerms) {
+  private constructor(options: DialOptions) {
     this.#options = options;
     this.#redis = new Redis({ ...ioredisOptions(options), Connector: connectorOver(this.#tcp, options) });
     this.#redis.on('error', (error) => {
@@ -78,7 +78,7 @@ export class Connection implements Wire {
    * Connects and logs in. `predecessor` is this adapter's previous connection. The server ends it first, so that no command
    * sent over it can take effect after a command sent over the new one.
    */
-  static async open(options: ConnectionTerms, predecessor?: ClientIdentity): Promise<Opened> {
+  static async open(options: DialOptions, predecessor?: ClientIdentity): Promise<Opened> {
     const connection = new Connection(options);
     const deadline = loginDeadline(options);
     const outcome = await connection.#connect(deadline);
@@ -95,7 +95,7 @@ export class Connection implements Wire {
    * Logs in and runs the commands over a separate connection, which is not named. The usual login names its connection, and
    * a server that is busy with a script refuses that.
    */
-  static async once(options: ConnectionTerms, commands: readonly Command[]): Promise<Answers> {
+  static async once(options: DialOptions, commands: readonly Command[]): Promise<Answers> {
     const connection = new Connection(options);
     try {
       const outcome = await connection.#connect(loginDeadline(options));
@@ -342,7 +342,7 @@ function identityOf(answer: Answer | undefined): ClientIdentity {
 }
 
 /** We log in ourselves, under our own deadline: ioredis would keep the password in its options and print warnings. */
-function ioredisOptions(options: ConnectionTerms) {
+function ioredisOptions(options: DialOptions) {
   const { host, port, secure } = options;
   return {
     host,

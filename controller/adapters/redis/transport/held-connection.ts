@@ -7,9 +7,9 @@ import { type Answers, type Command, list } from '../answers.ts';
 import { withoutMark } from '../membership/group-mark.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
 import type { NoAnswer } from './classify-fault.ts';
-import { type ClientIdentity, Connection, type ConnectionTerms, type Opened } from './connection.ts';
+import { type ClientIdentity, Connection, type DialOptions, type Opened } from './connection.ts';
 import { RoundTrip } from './round-trip.ts';
-import { tlsTerms } from './tls-terms.ts';
+import { tlsOptions } from './tls-options.ts';
 
 /** A server that accepts and closes this many connections in a row counts as unusable. */
 const maxAttempts = 3;
@@ -21,7 +21,7 @@ const trialMs = 5_000;
 /** The one lasting connection to a node. It is opened when needed, with one attempt at a time. */
 export class HeldConnection {
   readonly roundTrip: RoundTrip = new RoundTrip();
-  readonly #terms: ConnectionTerms;
+  readonly #options: DialOptions;
   readonly #lostListeners: (() => void)[] = [];
   #current: Connection | undefined;
   #opening: Promise<Opened> | undefined;
@@ -32,8 +32,8 @@ export class HeldConnection {
   #foreign: Extract<Opened, { kind: 'none' }> | undefined;
 
   constructor(options: RedisNodeOptions) {
-    const secure = tlsTerms(options);
-    this.#terms = { ...options, roundTrip: this.roundTrip, ...(secure && { secure }) };
+    const secure = tlsOptions(options);
+    this.#options = { ...options, roundTrip: this.roundTrip, ...(secure && { secure }) };
   }
 
   /** The connection that is open, or a new one, or why there is none. */
@@ -46,26 +46,26 @@ export class HeldConnection {
       const opened = await deadline.race(this.#opening, late);
       if (opened.kind !== 'closed') return this.#stillForeign(opened);
       if (attempt === maxAttempts)
-        return { kind: 'none', view: droppedView(this.#terms.secure !== undefined) };
+        return { kind: 'none', view: droppedView(this.#options.secure !== undefined) };
     }
   }
 
   /** Runs the commands over a separate connection, which is closed after them. */
   once(commands: readonly Command[], commandTimeoutMs?: number): Promise<Answers> {
-    return Connection.once({ ...this.#terms, ...(commandTimeoutMs && { commandTimeoutMs }) }, commands);
+    return Connection.once({ ...this.#options, ...(commandTimeoutMs && { commandTimeoutMs }) }, commands);
   }
 
   /** Logs in over a separate connection, which is closed again. undefined: that works. */
   async tryLogin(): Promise<NoAnswer | undefined> {
     const opened = await Connection.open({
-      ...this.#terms,
+      ...this.#options,
       // Controllers know each other by the part before the colon.
-      connectionName: this.#terms.connectionName.replace(':', '-login:'),
+      connectionName: this.#options.connectionName.replace(':', '-login:'),
       connectTimeoutMs: trialMs,
       // A slow trial must not lengthen the timeouts of the probes.
       roundTrip: new RoundTrip(),
     });
-    if (opened.kind === 'closed') return droppedView(this.#terms.secure !== undefined);
+    if (opened.kind === 'closed') return droppedView(this.#options.secure !== undefined);
     // The probes report a server that is loading or busy.
     if (opened.kind === 'none')
       return ['loading', 'busy'].includes(opened.view.state) ? undefined : opened.view;
@@ -79,7 +79,7 @@ export class HeldConnection {
   get certificate(): Validity | undefined {
     const known = this.#certificates;
     if (known.presented.length === 0) return undefined;
-    known.chain ??= chainOf(known.presented, this.#terms.tls?.ca);
+    known.chain ??= chainOf(known.presented, this.#options.tls?.ca);
     return mostUrgent(known.chain, Date.now());
   }
 
@@ -110,7 +110,7 @@ export class HeldConnection {
   }
 
   async #open(): Promise<Opened> {
-    const opened = await Connection.open(this.#terms, this.#predecessor);
+    const opened = await Connection.open(this.#options, this.#predecessor);
     this.#opening = undefined;
     if (opened.kind !== 'open') return opened;
     const { connection } = opened;
@@ -131,7 +131,7 @@ export class HeldConnection {
 
   /** Disconnects from a server that only its host name identified, if that name later resolves to another address. */
   async #leaveIfMoved(connection: Connection): Promise<void> {
-    const [{ host, membership }, ip] = [this.#terms, connection.resolvedIp];
+    const [{ host, membership }, ip] = [this.#options, connection.resolvedIp];
     for (const seconds of ip === undefined ? [] : recheckSeconds) {
       await delay(seconds * 1000, undefined, { ref: false });
       if (!connection.isOpen) return;
@@ -144,10 +144,10 @@ export class HeldConnection {
 
   /** With this group's mark, the server would be rejected as foreign by the group that it belongs to. */
   async #removeOwnMark(connection: Connection): Promise<void> {
-    const { membership, triesWrites: isController } = this.#terms;
+    const { membership, triesWrites: isController } = this.#options;
     const reply = await connection.run([['config', 'GET', 'masterauth']], defaultTimeoutMs);
     const [, masterauth = ''] = reply.kind === 'answered' ? list(reply.answers[0]) : [];
-    if (isController && membership?.standingOf(this.#terms, { masterauth }) === 'member')
+    if (isController && membership?.standingOf(this.#options, { masterauth }) === 'member')
       await connection.run([['config', 'SET', 'masterauth', withoutMark(masterauth)]], defaultTimeoutMs);
   }
 }

@@ -25,7 +25,7 @@ export type KeptEvent =
   | { readonly kind: 'refused'; readonly fault: ApiFault }
   | { readonly kind: 'well' };
 
-export interface KeeperTerms {
+export interface KeeperOptions {
   readonly access: Pick<KubeAccess, 'call'>;
   readonly leadership: Leadership;
   /** Limits the writes that are not urgent. */
@@ -57,7 +57,7 @@ const mostFailures = 6;
  * that was compared. No write replaces an object with a higher epoch, and none is sent without time left on the lease.
  */
 export class KeptObject {
-  readonly #terms: KeeperTerms;
+  readonly #options: KeeperOptions;
   #live: KubeObject | undefined;
   #wish: Wish | undefined;
   #busy = false;
@@ -69,8 +69,8 @@ export class KeptObject {
   #timer: NodeJS.Timeout | undefined;
   #stopped = false;
 
-  constructor(terms: KeeperTerms, live: KubeObject | undefined) {
-    this.#terms = terms;
+  constructor(options: KeeperOptions, live: KubeObject | undefined) {
+    this.#options = options;
     this.#live = live;
   }
 
@@ -111,7 +111,7 @@ export class KeptObject {
     if (this.#wish === undefined) return;
     if (!this.#isTaken() && this.#next(this.#wish) === undefined) {
       // A deposed leader would report every object as newer.
-      if (this.#leads()) this.#terms.tell(this.#standing());
+      if (this.#leads()) this.#options.tell(this.#standing());
       return;
     }
     this.#busy = true;
@@ -124,7 +124,7 @@ export class KeptObject {
     };
     this.#begin = () => void begin();
     if (urgent) void begin();
-    else void this.#terms.queue.add(() => new Deadline(placeMs).patient().race(begin(), undefined));
+    else void this.#options.queue.add(() => new Deadline(placeMs).patient().race(begin(), undefined));
   }
 
   #ended(): void {
@@ -136,7 +136,7 @@ export class KeptObject {
 
   /** Never rejects: after a fault the rest is tried later. */
   async #work(): Promise<void> {
-    const { tell } = this.#terms;
+    const { tell } = this.#options;
     try {
       if (this.#isTaken()) await this.#read();
       for (let conflicts = 0; conflicts < mostConflicts; conflicts += 1) {
@@ -161,12 +161,12 @@ export class KeptObject {
   }
 
   #leads(): boolean {
-    return this.#terms.leadership.leftMs() >= callMs;
+    return this.#options.leadership.leftMs() >= callMs;
   }
 
   /** The request that is due, or nothing: the object is right, belongs to somebody else, or a newer leader has written it. */
   #next({ uid, object, sparesOrphan }: Wish): ApiCall | undefined {
-    const { path } = this.#terms;
+    const { path } = this.#options;
     const live = this.#live;
     if (live === undefined) {
       if (object === undefined) return undefined;
@@ -206,9 +206,9 @@ export class KeptObject {
   async #send(call: ApiCall): Promise<boolean> {
     try {
       const timeoutMs = backoffMs(this.#failures + 1, callMs, longestCallMs);
-      const answer = await this.#terms.access.call({ ...call, timeoutMs });
+      const answer = await this.#options.access.call({ ...call, timeoutMs });
       this.#live = call.method === 'DELETE' ? undefined : answer;
-      this.#terms.tell({ kind: 'written', method: call.method });
+      this.#options.tell({ kind: 'written', method: call.method });
       return true;
     } catch (cause) {
       if (cause instanceof ApiFault && (cause.code === 'Conflict' || cause.code === 'NotFound')) return false;
@@ -217,7 +217,7 @@ export class KeptObject {
   }
 
   async #read(): Promise<void> {
-    const { access, path } = this.#terms;
+    const { access, path } = this.#options;
     this.#live = await access.call({ method: 'GET', path, timeoutMs: callMs }).catch(unlessNotFound);
   }
 }

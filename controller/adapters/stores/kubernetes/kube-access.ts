@@ -182,10 +182,10 @@ export class KubeAccess {
     };
     if (over.aborted) stop();
     over.addEventListener('abort', stop, { once: true });
-    const terms = { ...query, allowWatchBookmarks: true, timeoutSeconds: watchSeconds };
+    const params = { ...query, allowWatchBookmarks: true, timeoutSeconds: watchSeconds };
     const begun = new Watch(this.#config).watch(
       path,
-      terms,
+      params,
       (type: string, object: unknown) => {
         // Events that were still in the buffer when the watch was stopped are ignored.
         if (over.aborted) return;

@@ -20,7 +20,7 @@ import {
 } from './group-object.ts';
 import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
 import { PrunedStatuses } from './pruned-statuses.ts';
-import { Reflector, type ReflectorTerms } from './reflector.ts';
+import { Reflector, type ReflectorOptions } from './reflector.ts';
 import type { Annotations, Claim } from './shards/claim.ts';
 
 /** Each request in progress uses its own TLS connection: a thousand groups at once would exhaust both sides. */
@@ -79,7 +79,7 @@ export class KubernetesStore implements StorePort {
   constructor(
     access: KubeAccess,
     namespace?: string,
-    onFault?: NonNullable<ReflectorTerms['onFault']>,
+    onFault?: NonNullable<ReflectorOptions['onFault']>,
     selector?: string,
   ) {
     this.#access = access;

@@ -1,4 +1,4 @@
-import { Election, type ElectionTerms, type ElectionTimes } from '../../leadership/election.ts';
+import { Election, type ElectionOptions, type ElectionTimes } from '../../leadership/election.ts';
 import type { LeasePort, LeaseRecord, SeenLease } from '../../leadership/lease-port.ts';
 import { ApiFault, unlessNotFound } from './api-fault.ts';
 import type { KubeAccess, KubeObject } from './kube-access.ts';
@@ -12,8 +12,8 @@ const mostUnreported = 3;
 
 /** The election among the replicas in a cluster. */
 export class LeaderElection extends Election<ApiFault> {
-  constructor(access: KubeAccess, terms: LeaseName & Omit<ElectionTerms<ApiFault>, 'times'>) {
-    super(new LeaderLease(access, terms), { ...terms, times });
+  constructor(access: KubeAccess, options: LeaseName & Omit<ElectionOptions<ApiFault>, 'times'>) {
+    super(new LeaderLease(access, options), { ...options, times });
   }
 }
 

@@ -5,7 +5,7 @@ import type { ApiFault } from './api-fault.ts';
 import type { KubeAccess, KubeObject } from './kube-access.ts';
 import { Reflector } from './reflector.ts';
 
-interface Terms {
+interface Options {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
   /** The API version of EndpointSlices; empty until it is known. */
@@ -32,15 +32,15 @@ const none = {};
  */
 export class PodPlaces {
   readonly #access: KubeAccess;
-  readonly #terms: Terms;
+  readonly #options: Options;
   /** By `namespace/service`, then by the key of the slice. */
   readonly #endpoints = new Map<string, Map<string, readonly Endpoint[]>>();
   readonly #serviceOfSlice = new Map<string, string>();
   #reflector: Reflector | undefined;
 
-  constructor(access: KubeAccess, terms: Terms) {
+  constructor(access: KubeAccess, options: Options) {
     this.#access = access;
-    this.#terms = terms;
+    this.#options = options;
   }
 
   /** Does no I/O of its own. undefined: the slices have not been listed yet. */
@@ -53,7 +53,7 @@ export class PodPlaces {
     if (named.length === 0) return none;
     this.#reflector ??= this.#watch();
     if (this.#reflector?.staleMs === undefined) return undefined;
-    const { clusterDomain } = this.#terms;
+    const { clusterDomain } = this.#options;
     const domain = clusterDomain === undefined ? {} : { clusterDomain };
     return Object.fromEntries(
       named.flatMap(({ node, namespace, service, name }) => {
@@ -70,7 +70,7 @@ export class PodPlaces {
   }
 
   #watch(): Reflector | undefined {
-    const { namespace, sliceVersion, onFault } = this.#terms;
+    const { namespace, sliceVersion, onFault } = this.#options;
     if (sliceVersion() === '') return undefined;
     const scope = namespace === undefined ? '' : `/namespaces/${namespace}`;
     const reflector = new Reflector(this.#access, {

@@ -3,7 +3,7 @@ import { backoffMs } from '../../../../reconcilers/backoff.ts';
 import { ApiFault } from './api-fault.ts';
 import type { KubeAccess, KubeObject, WatchEvent } from './kube-access.ts';
 
-export interface ReflectorTerms {
+export interface ReflectorOptions {
   /** Of the collection: /apis/GROUP/VERSION[/namespaces/NS]/RESOURCE */
   readonly path: string;
   /** labelSelector, fieldSelector */
@@ -36,7 +36,7 @@ function keyOf({ metadata: { namespace, name } }: KubeObject): string {
  */
 export class Reflector {
   readonly #access: KubeAccess;
-  readonly #terms: ReflectorTerms;
+  readonly #options: ReflectorOptions;
   readonly #objects = new Map<string, KubeObject>();
   readonly #stopping = new AbortController();
   #watching = new AbortController();
@@ -51,9 +51,9 @@ export class Reflector {
   /** Callers that wait for the next list to begin and finish. */
   #awaitingList: PromiseWithResolvers<void>[] = [];
 
-  constructor(access: KubeAccess, terms: ReflectorTerms) {
+  constructor(access: KubeAccess, options: ReflectorOptions) {
     this.#access = access;
-    this.#terms = terms;
+    this.#options = options;
   }
 
   /** Begins, and resolves with the first list. */
@@ -120,7 +120,7 @@ export class Reflector {
         this.#version = undefined;
         this.#mayBeRestored ||= fault.code !== 'Expired';
         this.#restarts += 1;
-        this.#terms.onFault?.(fault);
+        this.#options.onFault?.(fault);
         failures += 1;
         await this.#pause(failures);
       }
@@ -137,7 +137,7 @@ export class Reflector {
     const waiting = this.#awaitingList;
     this.#awaitingList = [];
     try {
-      const { path, query = {} } = this.#terms;
+      const { path, query = {} } = this.#options;
       const found = new Map<string, KubeObject>();
       let next: string | undefined;
       let version = '';
@@ -177,7 +177,7 @@ export class Reflector {
     if (version === undefined || this.#stopping.signal.aborted) return 'complete';
     this.#watching = new AbortController();
     const { signal } = this.#watching;
-    const { path, query = {} } = this.#terms;
+    const { path, query = {} } = this.#options;
     const onEvent = (event: WatchEvent): void => {
       // Late events of an aborted watch are older than the list that replaces it.
       if (!signal.aborted) this.#note(event);
@@ -195,7 +195,7 @@ export class Reflector {
   #take(key: string, object: KubeObject | undefined): void {
     if (object === undefined) this.#objects.delete(key);
     else this.#objects.set(key, object);
-    this.#terms.onChange(key, object);
+    this.#options.onChange(key, object);
   }
 }
 

@@ -16,12 +16,12 @@ import { groupSchemaUrl } from '../../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { ailmentLines } from '../../../serve/render/ailment-lines.ts';
 import { listDocuments } from '../../access/open-group.ts';
-import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
+import { passwordAt, type SurveyOptions, survey } from '../../operations/survey/survey.ts';
 import type { ExitCode } from '../exit-code.ts';
 import { done, type OutputOptions, printOutcome, refused } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 
-export interface AdoptOptions extends OutputOptions, Omit<SurveyTerms, 'sshOptions' | 'password'> {
+export interface AdoptOptions extends OutputOptions, Omit<SurveyOptions, 'sshOptions' | 'password'> {
   /** The file to write, or its folder. */
   readonly file: string;
   readonly name?: string | undefined;
@@ -44,8 +44,8 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
     throw new UnderstudyError('BadUsage', 'Name two machines at least: the primary needs a standby.');
   const password = await givenPassword(passwordFrom);
   const file = newFile(options.file);
-  const terms = { ...options, password };
-  const hosts = await survey(terms);
+  const inspection = { ...options, password };
+  const hosts = await survey(inspection);
   const again = (...more: string[]): string => operatorCommand({}, 'adopt', ...argumentsOf(options), ...more);
   const blocking = blockingObstacles(hosts, again);
   if (blocking.length > 0) {
@@ -61,7 +61,7 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   const draft = groupDraft(name, hosts, groupSchemaUrl(), { namespace, copiesSettings: true });
   checkNew(written);
   await writeDurably(written, draft).catch((cause) => Promise.reject(writeFailure(written, cause)));
-  const kept = namespace === undefined ? await keepPassword(hosts, terms) : undefined;
+  const kept = namespace === undefined ? await keepPassword(hosts, inspection) : undefined;
   const obstacles = obstaclesOf(hosts, again);
   const notes = configNotes(hosts);
   const text = [
@@ -105,10 +105,13 @@ function argumentsOf(options: AdoptOptions): string[] {
 const passwordPlace = '/etc/understudy/redis-password';
 
 /** Saves the Redis password for the controller without printing it. By default it comes from a host's Redis config. */
-async function keepPassword(hosts: readonly SurveyedHost[], terms: SurveyTerms): Promise<string | undefined> {
+async function keepPassword(
+  hosts: readonly SurveyedHost[],
+  inspection: SurveyOptions,
+): Promise<string | undefined> {
   const at = hosts.findIndex(({ redis }) => redis?.password !== undefined);
   if (at < 0 || existsSync(passwordPlace)) return undefined;
-  const password = terms.password ?? (await passwordAt(terms, at));
+  const password = inspection.password ?? (await passwordAt(inspection, at));
   try {
     await mkdir(dirname(passwordPlace), { recursive: true, mode: 0o700 });
     await writeDurably(passwordPlace, `${password}\n`, 0o600);

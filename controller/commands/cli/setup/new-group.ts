@@ -16,7 +16,7 @@ import {
   linksBetween,
   linksFromHere,
   passwordAt,
-  type SurveyTerms,
+  type SurveyOptions,
   survey,
 } from '../../operations/survey/survey.ts';
 import { checkFree, givenPassword, groupName, whatIsThere } from '../adopt/adopt-command.ts';
@@ -26,10 +26,10 @@ import type { SetupFlags } from './changes.ts';
 import { secretsFolder, textOf } from './local-files.ts';
 import { type ServiceGroup, serviceDatabase, serviceGroups } from './service-group.ts';
 
-export async function surveyTerms(
+export async function surveyOptions(
   logins: readonly AdminLogin[],
   { port, passwordFrom }: SetupFlags,
-): Promise<SurveyTerms> {
+): Promise<SurveyOptions> {
   return {
     places: logins.map(({ place }) => place),
     sshOptions: Object.fromEntries(logins.map(({ place, options }) => [place, options])),
@@ -52,11 +52,11 @@ export async function newGroup(
   { terminal, flags }: Session,
   logins: readonly AdminLogin[],
 ): Promise<DraftedGroup | CommandOutcome> {
-  const terms = await surveyTerms(logins, flags);
-  const hosts = await survey(terms);
+  const options = await surveyOptions(logins, flags);
+  const hosts = await survey(options);
   terminal.out(`${hosts.map(whatIsThere).join('\n')}\n`);
   const again = (...more: string[]): string =>
-    operatorCommand({}, 'setup', ...setupArguments(flags), ...terms.places, ...more);
+    operatorCommand({}, 'setup', ...setupArguments(flags), ...options.places, ...more);
   const staysPaused = flags.paused === true;
   const found = obstaclesOf(hosts, again, { staysPaused }).filter(
     ({ subject }) => traitsOf(subject).setup !== 'fixes',
@@ -76,7 +76,7 @@ export async function newGroup(
   if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
   await checkFree(serviceFolder, hosts);
   const name = groupName(flags.name ?? flags.group, hosts);
-  const links = await linksBetween(terms, hosts);
+  const links = await linksBetween(options, hosts);
   // With a database the controllers run on the nodes, so the links of this machine do not matter.
   const hasOneController = serviceDatabase(flags) === undefined;
   const timings = hasOneController
@@ -86,7 +86,7 @@ export async function newGroup(
   const hasLease = !(hasOneController && (await isOneOfPair(hosts)));
   if (!hasLease) terminal.out(`${noLeaseMessage}\n`);
   const text = groupDraft(name, hosts, groupSchemaUrl(), { hasLease, timings: timings.lines });
-  return drafted(name, text, terms, await serviceGroups(flags));
+  return drafted(name, text, options, await serviceGroups(flags));
 }
 
 const noLeaseMessage =
@@ -100,7 +100,7 @@ async function isOneOfPair(hosts: readonly SurveyedHost[]): Promise<boolean> {
 async function drafted(
   name: string,
   text: string,
-  terms: SurveyTerms,
+  options: SurveyOptions,
   others: readonly ServiceGroup[],
 ): Promise<DraftedGroup> {
   const file = `${serviceFolder}/${name}.yaml`;
@@ -112,7 +112,7 @@ async function drafted(
   // Groups do not share a password file: a rotation of one would rotate the other.
   const stored = (await textOf(`${secretsFolder}/redis-password`)).trim();
   const isTaken =
-    others.length > 0 || (stored !== '' && stored !== (terms.password ?? (await passwordAt(terms, 0))));
+    others.length > 0 || (stored !== '' && stored !== (options.password ?? (await passwordAt(options, 0))));
   const draft = text
     .replaceAll('/run/credentials/understudy.service', secretsFolder)
     .replace('/redis-password', isTaken ? `/${name}-redis-password` : '$&');

@@ -6,7 +6,7 @@ import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import { KnownHosts, knownHostsName } from '../../../adapters/hosts/ssh/transport/known-hosts.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { sshConfigOf } from '../../operations/survey/ssh-program.ts';
-import { passwordAt, type SurveyTerms } from '../../operations/survey/survey.ts';
+import { passwordAt, type SurveyOptions } from '../../operations/survey/survey.ts';
 import {
   type AdminLogin,
   fingerprintLines,
@@ -45,13 +45,14 @@ export async function keyChanges(session: Session, spec: FailoverGroupSpec): Pro
 /** An existing file is never replaced, since that would start a rotation. */
 export async function passwordChanges(
   { redis, nodes }: FailoverGroupSpec,
-  terms: SurveyTerms,
+  options: SurveyOptions,
 ): Promise<Change[]> {
   const file = await secretFile(redis.auth?.passwordFrom);
   if (file === undefined || (await textOf(file)) !== '') return [];
   const isDefaultUser = (redis.auth?.username ?? 'default') === 'default';
   const password =
-    terms.password ?? (isDefaultUser ? await passwordAt({ ...terms, port: nodes[0]?.redis.port }, 0) : '');
+    options.password ??
+    (isDefaultUser ? await passwordAt({ ...options, port: nodes[0]?.redis.port }, 0) : '');
   if (password === '')
     throw new UnderstudyError(
       'SecretUnavailable',

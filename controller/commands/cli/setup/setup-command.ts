@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { SecretSource } from '../../../../crd/failover-group.ts';
 import { implicitSettings, overrides } from '../../../../reconcilers/plan/settings/overrides.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { type SurveyTerms, settingsAt } from '../../operations/survey/survey.ts';
+import { type SurveyOptions, settingsAt } from '../../operations/survey/survey.ts';
 import type { ExitCode } from '../exit-code.ts';
 import { type CommandOutcome, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
@@ -24,7 +24,7 @@ import { droppedProgramChanges } from './dropped-programs.ts';
 import { type GitPlan, gitPlan } from './git/git-plan.ts';
 import { withoutGitFlags } from './git/requested-source.ts';
 import { secretsFolder } from './local-files.ts';
-import { type DraftedGroup, newGroup, surveyTerms } from './new-group.ts';
+import { type DraftedGroup, newGroup, surveyOptions } from './new-group.ts';
 import { inspectNodes, type NodeState, nodeChanges, programsOf } from './node-changes.ts';
 import { type NodeRemovals, nodeRemovals } from './removed-nodes.ts';
 import { hostKeyChanges, keyChanges, passwordChanges } from './secret-changes.ts';
@@ -88,7 +88,7 @@ async function setUp(
 async function install(session: Session, git: GitPlan): Promise<CommandOutcome> {
   const [{ terminal, flags }, { found, logins }] = [session, git];
   const { metadata, spec } = found.group;
-  const terms = await surveyTerms(logins, flags);
+  const options = await surveyOptions(logins, flags);
   const store = await storePlan(
     found,
     logins,
@@ -107,7 +107,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
     nodes,
     found.draft === undefined ? previous : undefined,
   );
-  const record = await nextRecord(found, nodes, terms, {
+  const record = await nextRecord(found, nodes, options, {
     previous,
     pending: [...removals.pending, ...removals.needed],
   });
@@ -116,7 +116,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
   const secrets = [
     ...(await unlessFetched(spec.ssh?.privateKeyFrom, () => keyChanges(session, spec))),
     ...(await hostKeyChanges(spec, logins, fetchedText)),
-    ...(await unlessFetched(spec.redis.auth?.passwordFrom, () => passwordChanges(spec, terms))),
+    ...(await unlessFetched(spec.redis.auth?.passwordFrom, () => passwordChanges(spec, options))),
   ];
   const save: Change = {
     on: thisMachine,
@@ -198,14 +198,14 @@ const resumption = {
 async function nextRecord(
   { group, draft }: DraftedGroup,
   nodes: readonly NodeState[],
-  terms: SurveyTerms,
+  options: SurveyOptions,
   { previous, pending }: { previous: SetupRecord | undefined; pending: NodeRemovals['pending'] },
 ): Promise<SetupRecord> {
   const { enabled, disabled, settings } = previous ?? emptyRecord;
   const found: SetupRecord['settings'] = {};
   for (const [index, { name, redis }] of group.spec.nodes.entries())
     if (group.spec.paused && nodes[index]?.isNew)
-      found[name] = await settingsAt({ ...terms, port: redis.port }, index, implicitSettings);
+      found[name] = await settingsAt({ ...options, port: redis.port }, index, implicitSettings);
   const isFirst = previous === undefined && nodes.every(({ isNew }) => isNew);
   const programs = programsOf(group);
   return {

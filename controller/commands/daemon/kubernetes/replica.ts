@@ -27,7 +27,7 @@ import type { Metrics } from '../../../serve/telemetry/metrics.ts';
 import { runTerm } from '../run-term.ts';
 import { type ShardStore, shardStore } from './shard-store.ts';
 
-export interface ReplicaTerms extends Pick<ControllerOptions, 'namesOf'> {
+export interface ReplicaOptions extends Pick<ControllerOptions, 'namesOf'> {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
   /** Absent: all groups, without claims. */
@@ -56,7 +56,7 @@ const flushMs = 1_000;
 export class Replica {
   readonly store: KubernetesStore;
   readonly faults: FaultLog;
-  readonly #terms: ReplicaTerms;
+  readonly #options: ReplicaOptions;
   readonly secrets: KubernetesSecrets;
   readonly #access: KubeAccess;
   readonly #recorder: EventRecorder;
@@ -69,25 +69,25 @@ export class Replica {
   /** The shard's store for the current or last term. */
   #shardStore: ShardStore | undefined;
 
-  constructor(access: KubeAccess, terms: ReplicaTerms) {
-    const { namespace, metrics } = terms;
-    this.#terms = terms;
+  constructor(access: KubeAccess, options: ReplicaOptions) {
+    const { namespace, metrics } = options;
+    this.#options = options;
     this.#access = access;
-    this.faults = new FaultLog(terms.log);
+    this.faults = new FaultLog(options.log);
     const note = (resource: string) => (fault: Parameters<FaultLog['note']>[1]) =>
       this.faults.note(resource, fault);
-    const selector = terms.shard?.selector;
+    const selector = options.shard?.selector;
     const onFault = (fault: ApiFault): void => {
       this.faults.note('failovergroups', fault);
       if (fault.code === 'Invalid' && selector !== undefined) this.#rejection.resolve(fault);
     };
     this.store = new KubernetesStore(access, namespace, onFault, selector);
     metrics.mirror('failovergroups', this.store);
-    this.secrets = new KubernetesSecrets(access, note('secrets'), terms.log.masker);
+    this.secrets = new KubernetesSecrets(access, note('secrets'), options.log.masker);
     this.#sweep = sweepSecrets(this.secrets, this.store);
     this.#recorder = new EventRecorder(access, {
       component: 'understudy',
-      instance: terms.identity,
+      instance: options.identity,
     });
     this.#events = new GroupEvents(this.#recorder, this.store);
     this.#publisher = new EndpointPublisher(access, {
@@ -119,7 +119,7 @@ export class Replica {
 
   /** Runs the loop for one term as leader. */
   async lead(term: Term): Promise<void> {
-    const { log, metrics, probeMs, over = withoutLocalHosts } = this.#terms;
+    const { log, metrics, probeMs, over = withoutLocalHosts } = this.#options;
     const lines = new EventLog(log);
     this.#events = new GroupEvents(this.#recorder, this.store);
     const checkTimes = new CheckTimes(this.store, term, () => metrics.wroteCheckTime());
@@ -128,7 +128,7 @@ export class Replica {
       this.#publisher.note(event);
       lines.note(event);
       metrics.note(event);
-      this.#terms.note?.(event);
+      this.#options.note?.(event);
       this.#events.note(event);
       checkTimes.note(event);
     };
@@ -139,13 +139,13 @@ export class Replica {
     this.#publisher.lead(term);
     const passwords = this.#passwordStore();
     secrets.refresh(passwords);
-    const { performTask, findingSources: others = [] } = this.#terms;
+    const { performTask, findingSources: others = [] } = this.#options;
     const findingSources: FindingSource[] = [...others, (stored) => this.#publisher.findings(stored)];
     const store = this.#shardStore ?? guardedStore(this.store, term);
     await runTerm(term, {
       ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
-      identity: this.#terms.identity,
-      namesOf: this.#terms.namesOf,
+      identity: this.#options.identity,
+      namesOf: this.#options.namesOf,
       podsOf: (stored) => this.#pods.of(stored),
       onEnd: () => passwords?.stop(),
     });
@@ -153,7 +153,7 @@ export class Replica {
   }
 
   #shardStoreFor(term: Term): ShardStore | undefined {
-    const { shard, namespace, log } = this.#terms;
+    const { shard, namespace, log } = this.#options;
     if (shard === undefined) return undefined;
     const api = new ClaimApi(this.#access, shard, namespace);
     return shardStore({
@@ -163,11 +163,11 @@ export class Replica {
   }
 
   #passwordStore(): PasswordStore | undefined {
-    const { ownNamespace: namespace, log } = this.#terms;
+    const { ownNamespace: namespace, log } = this.#options;
     if (namespace === undefined) return undefined;
     return new PasswordStore(this.#access, {
       namespace,
-      selector: this.#terms.shard?.selector,
+      selector: this.#options.shard?.selector,
       store: this.store,
       onFault: ({ message }) =>
         log.write('warn', 'passwords not saved', {

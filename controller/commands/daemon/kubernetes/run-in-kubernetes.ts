@@ -30,7 +30,7 @@ import { StandbyPage } from '../standby-page.ts';
 import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
 import { storeLoginFindings } from '../store-logins.ts';
 import { apiCertificates } from './api-certificates.ts';
-import { isMirrorFresh, Replica, type ReplicaTerms, whyNotReady } from './replica.ts';
+import { isMirrorFresh, Replica, type ReplicaOptions, whyNotReady } from './replica.ts';
 
 export interface ClusterRunOptions
   extends Partial<Omit<HttpOptions, 'httpTokenFrom'>>,
@@ -48,7 +48,7 @@ export interface ClusterRunOptions
   /** The first part of this process's name in the election; absent: the host's name. */
   readonly identity?: string;
   /** Wraps the connections of the loop, for tests. */
-  readonly over?: ReplicaTerms['over'];
+  readonly over?: ReplicaOptions['over'];
 }
 
 /** Manages the groups of a cluster while this replica leads, until SIGTERM. Throws UnderstudyError. */

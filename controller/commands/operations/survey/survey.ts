@@ -18,7 +18,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { cutOffFrom } from '../doctor/machine-exam.ts';
 import { identityOptions, runOverSsh, sshConfigOf } from './ssh-program.ts';
 
-export interface SurveyTerms {
+export interface SurveyOptions {
   /** The SSH destination of each machine: a name, an address or USER@HOST. */
   readonly places: readonly string[];
   readonly as: string;
@@ -57,7 +57,7 @@ class Told {
 type Call = Pick<ScriptCall, 'verb' | 'words' | 'input'>;
 
 async function ask(
-  { as, identity, sshOptions }: SurveyTerms,
+  { as, identity, sshOptions }: SurveyOptions,
   place: string,
   script: NodeScript,
   call: Call,
@@ -74,40 +74,43 @@ async function ask(
 const surveyScript = (): Promise<NodeScript> => NodeScript.read('understudy-survey');
 
 /** The password of Redis on one of the machines, from its own settings. */
-export async function passwordAt(terms: SurveyTerms, index: number): Promise<string> {
-  const place = terms.places[index] ?? '';
-  const told = await ask(terms, place, await surveyScript(), { verb: 'secret', words: [portWord(terms)] });
+export async function passwordAt(inspection: SurveyOptions, index: number): Promise<string> {
+  const place = inspection.places[index] ?? '';
+  const told = await ask(inspection, place, await surveyScript(), {
+    verb: 'secret',
+    words: [portWord(inspection)],
+  });
   return told.one('secret') ?? '';
 }
 
-const portWord = ({ port }: SurveyTerms): string => (port === undefined ? '-' : String(port));
+const portWord = ({ port }: SurveyOptions): string => (port === undefined ? '-' : String(port));
 
 /** The current values of Redis settings on one of the machines. Those that it does not reveal are absent. */
 export async function settingsAt(
-  terms: SurveyTerms,
+  inspection: SurveyOptions,
   index: number,
   names: readonly string[],
 ): Promise<Readonly<Record<string, string>>> {
-  const call = redisCall(terms, newSalt(), names);
-  return (await ask(terms, terms.places[index] ?? '', await surveyScript(), call)).named('config');
+  const call = redisCall(inspection, newSalt(), names);
+  return (await ask(inspection, inspection.places[index] ?? '', await surveyScript(), call)).named('config');
 }
 
-const redisCall = (terms: SurveyTerms, salt: string, settings: readonly string[] = []): Call => ({
+const redisCall = (inspection: SurveyOptions, salt: string, settings: readonly string[] = []): Call => ({
   verb: 'redis',
-  words: [portWord(terms), salt, ...settings],
-  input: `${terms.password ?? ''}\n`,
+  words: [portWord(inspection), salt, ...settings],
+  input: `${inspection.password ?? ''}\n`,
 });
 
 const newSalt = (): string => randomBytes(16).toString('hex');
 
 /** Asks machines that no group knows yet about their Redis and its programs. Changes nothing there. */
-export async function survey(terms: SurveyTerms): Promise<readonly SurveyedHost[]> {
+export async function survey(inspection: SurveyOptions): Promise<readonly SurveyedHost[]> {
   const [surveyor, node] = await Promise.all([surveyScript(), NodeScript.read()]);
   // One salt for all hosts, so that their password hashes can be compared without revealing a password.
-  const call = redisCall(terms, newSalt());
+  const call = redisCall(inspection, newSalt());
   const first = await Promise.all(
-    terms.places.map(async (place) =>
-      withSshAddress(hostOf(place, await ask(terms, place, surveyor, call)), place),
+    inspection.places.map(async (place) =>
+      withSshAddress(hostOf(place, await ask(inspection, place, surveyor, call)), place),
     ),
   );
   const names = first.map(({ name }) => name);
@@ -119,7 +122,9 @@ export async function survey(terms: SurveyTerms): Promise<readonly SurveyedHost[
     hosts: readonly SurveyedHost[],
     more: (place: string, host: SurveyedHost) => Promise<Partial<SurveyedHost>>,
   ) =>
-    Promise.all(hosts.map(async (host, at) => ({ ...host, ...(await more(terms.places[at] ?? '', host)) })));
+    Promise.all(
+      hosts.map(async (host, at) => ({ ...host, ...(await more(inspection.places[at] ?? '', host)) })),
+    );
   const second = await extended(first, async (place, host) => {
     const peers = new Map(
       first.flatMap((other) =>
@@ -130,8 +135,8 @@ export async function survey(terms: SurveyTerms): Promise<readonly SurveyedHost[
     );
     const unit = host.redis?.unit || 'redis-server.service';
     const [programs, exam] = await Promise.all([
-      ask(terms, place, node, { verb: 'clients', words: ['adopt', ...ports] }),
-      ask(terms, place, node, { verb: 'examine', words: ['adopt', unit, ...peers.keys()] }),
+      ask(inspection, place, node, { verb: 'clients', words: ['adopt', ...ports] }),
+      ask(inspection, place, node, { verb: 'examine', words: ['adopt', unit, ...peers.keys()] }),
     ]);
     return {
       cutOffFrom: cutOffFrom(exam.lines, peers),
@@ -141,18 +146,18 @@ export async function survey(terms: SurveyTerms): Promise<readonly SurveyedHost[
   const services = programsOf(second);
   if (services.length === 0) return second;
   const third = await extended(second, async (place) => ({
-    timers: (await ask(terms, place, surveyor, { verb: 'timers', words: services })).named('timer'),
+    timers: (await ask(inspection, place, surveyor, { verb: 'timers', words: services })).named('timer'),
   }));
   const units = programsOf(third);
   if (units.length === 0) return third;
   return extended(third, async (place) => ({
-    units: unitsOf(await ask(terms, place, surveyor, { verb: 'units', words: units })),
+    units: unitsOf(await ask(inspection, place, surveyor, { verb: 'units', words: units })),
   }));
 }
 
 /** The round trips from each of the surveyed machines to the Redis of every other. */
 export async function linksBetween(
-  terms: SurveyTerms,
+  inspection: SurveyOptions,
   hosts: readonly SurveyedHost[],
 ): Promise<readonly Link[]> {
   const surveyor = await surveyScript();
@@ -160,7 +165,7 @@ export async function linksBetween(
   const byHost = hosts.map(async (host, at) => {
     const others = hosts.filter((other) => other !== host);
     const call = { verb: 'round_trips', words: others.map(peerOf) };
-    const told = await ask(terms, terms.places[at] ?? '', surveyor, call);
+    const told = await ask(inspection, inspection.places[at] ?? '', surveyor, call);
     return others.map((other): Link => {
       const times = told.all(`round-trip ${peerOf(other)}`).map((micros) => Number(micros) / 1_000);
       return { from: host.name, to: other.name, ms: times.length === 0 ? undefined : Math.min(...times) };

@@ -132,7 +132,7 @@ export class BackupWatch {
   }
 
   async #run({ group, nodes, secrets, signal }: Source, status: Status, time: string): Promise<void> {
-    const terms = {
+    const options = {
       group: group.metadata.name,
       nodes: nodes.values(),
       keep: group.spec.backup?.keep,
@@ -145,7 +145,7 @@ export class BackupWatch {
     };
     try {
       const made = await inStore({ group, secrets, signal }, (store) =>
-        takeBackup({ ...terms, store, onStored, loads: this.#loads }),
+        takeBackup({ ...options, store, onStored, loads: this.#loads }),
       );
       this.#last = reportOf({ ...made, time });
     } catch (cause) {

@@ -36,7 +36,7 @@ interface Attempts {
   wasExpired?: boolean;
 }
 
-interface Terms extends Lifetime {
+interface Options extends Lifetime {
   readonly probeMs: number;
   /** From 0 to 1. It spreads the attempts of groups that were connected together. */
   readonly phase: number;
@@ -49,20 +49,20 @@ interface Terms extends Lifetime {
  * probe waits for an attempt.
  */
 export class LoginWatch {
-  readonly #terms: Terms;
+  readonly #options: Options;
   readonly #attempts = new Map<NewLogin<Fault>, Attempts>();
   /** When (ms) each connection was last lost. */
   readonly #lostAt = new Map<NewLogin<Fault>, number>();
   readonly #createdAt: number;
 
-  constructor(terms: Terms) {
-    this.#terms = terms;
-    this.#createdAt = terms.clock.now();
+  constructor(options: Options) {
+    this.#options = options;
+    this.#createdAt = options.clock.now();
   }
 
   noteLost({ newLogins }: GroupNode, part: Part): void {
     const login = newLogins?.[part];
-    if (login !== undefined) this.#lostAt.set(login, this.#terms.clock.now());
+    if (login !== undefined) this.#lostAt.set(login, this.#options.clock.now());
   }
 
   /** The logins that fail. Begins the attempts that are due, unless the primary is changing. */
@@ -78,9 +78,9 @@ export class LoginWatch {
         if (login === undefined || view.state !== 'answers') continue;
         const attempts = this.#attemptsOf(login, seen);
         const certificate = 'certificate' in view ? view.certificate : undefined;
-        const isExpired = certificate !== undefined && certificate.to <= wallNow(this.#terms.clock);
+        const isExpired = certificate !== undefined && certificate.to <= wallNow(this.#options.clock);
         if (!isChanging && this.#isDue(attempts, certificate, isExpired)) {
-          attempts.job = new Job(this.#terms);
+          attempts.job = new Job(this.#options);
           attempts.job.once(() => this.#attempt(login, attempts, isExpired));
         }
         // An expired certificate is not transient, so it needs no second failure.
@@ -101,7 +101,7 @@ export class LoginWatch {
   }
 
   #isDue(attempts: Attempts, certificate: Validity | undefined, isExpired: boolean): boolean {
-    const { clock, probeMs, phase } = this.#terms;
+    const { clock, probeMs, phase } = this.#options;
     const now = clock.now();
     if (attempts.job?.isRunning === true) return false;
     if (isExpired && attempts.wasExpired !== true) return true;
@@ -115,7 +115,7 @@ export class LoginWatch {
   #join(login: NewLogin<Fault>): Attempts {
     const { id } = login;
     const known =
-      id === undefined ? [] : [...this.#terms.all()].flatMap((watch) => [...watch.#attempts.values()]);
+      id === undefined ? [] : [...this.#options.all()].flatMap((watch) => [...watch.#attempts.values()]);
     const attempts = known.find((one) => one.id === id) ?? {
       id,
       triedAt: this.#createdAt,
@@ -126,7 +126,7 @@ export class LoginWatch {
   }
 
   async #attempt(login: NewLogin<Fault>, attempts: Attempts, wasExpired: boolean): Promise<void> {
-    const triedAt = this.#terms.clock.now();
+    const triedAt = this.#options.clock.now();
     const fault = await login.attempt();
     Object.assign(attempts, {
       triedAt,

@@ -50,7 +50,7 @@ const longMinutes = 7.5;
 export const named = (names: readonly string[]): Annoyance[] =>
   names.flatMap((name) => annoyances.filter((one) => one.name === name));
 
-interface Terms {
+interface Options {
   readonly seed: number;
   readonly store: Store;
   readonly minutes: number;
@@ -61,7 +61,7 @@ interface Terms {
  * database, its own come first. The upgrade cannot be undone, so it comes when the time is up.
  */
 export function* plannedAnnoyances(
-  { seed, store, minutes }: Terms,
+  { seed, store, minutes }: Options,
   hasTime: () => boolean,
 ): Generator<Annoyance> {
   const isLong = store === 'file' && minutes >= longMinutes;

@@ -43,8 +43,8 @@ async function scripted(
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`;
   const key = { env: 'KEY' };
   backupSpec.parse({ to: { s3: { endpoint, accessKeyIdFrom: key, secretAccessKeyFrom: key } } });
-  const terms = { endpoint, region: 'auto', accessKeyId: 'id', secretAccessKey: 'key', prefix: 'group/' };
-  return { store: new S3Store(terms, { silenceMs, firstRetryMs: 1 }), requests };
+  const options = { endpoint, region: 'auto', accessKeyId: 'id', secretAccessKey: 'key', prefix: 'group/' };
+  return { store: new S3Store(options, { silenceMs, firstRetryMs: 1 }), requests };
 }
 
 test('a missing bucket is an error, and is not retried', async (t) => {

@@ -22,11 +22,11 @@ export const fencedNodes = (fenceOf: (id: string) => FenceSpec = agentFence): No
 /** A view of a group whose controller has recorded its fences as working, apart from `records`. */
 export function fencedView(
   records: Readonly<Record<string, Partial<PowerFence>>> = {},
-  terms: ViewOptions = {},
+  options: ViewOptions = {},
 ): GroupView {
-  const spec = { nodes: fencedNodes(), ...terms.spec };
+  const spec = { nodes: fencedNodes(), ...options.spec };
   const powerFences = (groupView({ spec }).decision.status.powerFences ?? []).map(
     (fence): PowerFence => ({ ...fence, state: 'Working', ...records[fence.node] }),
   );
-  return groupView({ ...terms, spec, status: { ...settledStatus, powerFences } });
+  return groupView({ ...options, spec, status: { ...settledStatus, powerFences } });
 }

@@ -11,8 +11,8 @@ test('an empty file is no password: anybody could log in, and move the primary',
   const file = join(folder, 'password');
   await writeFile(file, '\n');
   const directory = new Directory({ store: { keys: () => [], get: () => undefined } });
-  const terms = { directory, failover: async () => undefined, warn: () => undefined };
-  const side = sentinelSide({ sentinel: '127.0.0.1:0', sentinelPasswordFrom: file }, terms);
+  const options = { directory, failover: async () => undefined, warn: () => undefined };
+  const side = sentinelSide({ sentinel: '127.0.0.1:0', sentinelPasswordFrom: file }, options);
   context.after(() => side.close());
   await assert.rejects(side.open(), /is empty\. .*openssl rand -hex 32 >/);
 });

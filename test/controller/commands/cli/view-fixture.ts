@@ -90,15 +90,15 @@ export const settledStatus: Status = {
 };
 
 /** The view of that group that the command would get. */
-export function groupView(terms: ViewOptions = {}): GroupView {
-  const { spec, status = settledStatus, nodes = healthyNodes, controllerRunning = true } = terms;
+export function groupView(options: ViewOptions = {}): GroupView {
+  const { spec, status = settledStatus, nodes = healthyNodes, controllerRunning = true } = options;
   const document = {
     location: '/etc/fg.yaml',
     commandOptions: undefined,
     controllerAdvice: fileAdvice('/etc/fg.yaml'),
     group: group(spec),
   };
-  const { controllers = controllerRunning ? ['10.92.3.9:40112'] : [] } = terms;
+  const { controllers = controllerRunning ? ['10.92.3.9:40112'] : [] } = options;
   const situation: Situation = {
     spec: document.group.spec,
     generation: 3,

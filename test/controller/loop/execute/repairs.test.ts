@@ -51,9 +51,9 @@ test('only a stalled link with a sufficient backlog is closed, and it resumes wi
   await replica.untilLinked();
   const link = async () => /^id=\d+/.exec(String(await copy.call('CLIENT', 'LIST', 'TYPE', 'master')))?.[0];
   const before = { link: await link(), fullResyncs: (await info(source, 'stats')).sync_full };
-  const terms = { epoch: 1, maxLagBytes: 100_000 };
+  const options = { epoch: 1, maxLagBytes: 100_000 };
 
-  assert.equal((await reconnectReplica(b, a, terms)).kind, 'done');
+  assert.equal((await reconnectReplica(b, a, options)).kind, 'done');
   assert.equal(await link(), before.link, 'a link that works stays');
 
   relay.stall();
@@ -61,10 +61,10 @@ test('only a stalled link with a sufficient backlog is closed, and it resumes wi
   await until('the link has stalled', async () => {
     return Number((await info(copy, 'replication')).master_last_io_seconds_ago) >= 3;
   });
-  assert.equal((await reconnectReplica(b, a, { ...terms, maxLagBytes: 1 })).kind, 'refused');
+  assert.equal((await reconnectReplica(b, a, { ...options, maxLagBytes: 1 })).kind, 'refused');
   assert.equal(await link(), before.link, 'the link of a replica that is too far behind stays');
 
-  assert.equal((await reconnectReplica(b, a, terms)).kind, 'done');
+  assert.equal((await reconnectReplica(b, a, options)).kind, 'done');
   assert.notEqual(await link(), before.link);
   await until('the replica has caught up', async () => (await copy.get('missed')) === 'yes');
   assert.equal((await info(source, 'stats')).sync_full, before.fullResyncs);
@@ -72,7 +72,7 @@ test('only a stalled link with a sufficient backlog is closed, and it resumes wi
   await primary.kill();
   await until('the port is closed', async () => !(await acceptsConnection(a.endpoint)));
   assert.equal(await acceptsConnection(b.endpoint), true);
-  assert.equal((await reconnectReplica(b, a, terms)).kind, 'refused');
+  assert.equal((await reconnectReplica(b, a, options)).kind, 'refused');
 });
 
 test('a full resync is forced only from the checked history, and not while the primary needs its replica', async (t) => {
@@ -80,12 +80,12 @@ test('a full resync is forced only from the checked history, and not while the p
   t.after(stop);
   const [a, b] = [nodeAt(t, 'a', primary, ['min-replicas-to-write']), nodeAt(t, 'b', replica)];
   await primary.call('EVAL', "redis.set_repl(redis.REPL_NONE) redis.call('SET', 'local', 1)", 0);
-  const terms = { epoch: 1, replicationId: (await primary.info('master_replid')) ?? '' };
-  assert.equal((await resyncReplica(b, a, { ...terms, replicationId: 'another' })).kind, 'refused');
+  const options = { epoch: 1, replicationId: (await primary.info('master_replid')) ?? '' };
+  assert.equal((await resyncReplica(b, a, { ...options, replicationId: 'another' })).kind, 'refused');
   await primary.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.fenced);
-  assert.equal((await resyncReplica(b, a, terms)).kind, 'refused');
+  assert.equal((await resyncReplica(b, a, options)).kind, 'refused');
   await primary.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.off);
-  assert.equal((await resyncReplica(b, a, terms)).kind, 'done');
+  assert.equal((await resyncReplica(b, a, options)).kind, 'done');
   await replica.untilLinked();
   assert.equal(await replica.call('GET', 'local'), '1');
 });

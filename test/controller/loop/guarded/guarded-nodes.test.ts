@@ -88,13 +88,13 @@ test('a call that changes something is refused as NotLeading, and not sent, when
 });
 
 test('a look is always taken, and renews the lease of a node only for a leader', async () => {
-  const terms = { seconds: 15, epoch: 4 };
+  const options = { seconds: 15, epoch: 4 };
   const leading = await nodeWith(3_000);
-  await leading.node.host?.observe(terms);
+  await leading.node.host?.observe(options);
   await leading.node.redis.observe(true);
-  assert.deepEqual(leading.called, [`host.observe [${JSON.stringify(terms)}]`, 'redis.observe [true]']);
+  assert.deepEqual(leading.called, [`host.observe [${JSON.stringify(options)}]`, 'redis.observe [true]']);
   const deposed = await nodeWith(2_999);
-  await deposed.node.host?.observe(terms);
+  await deposed.node.host?.observe(options);
   await deposed.node.redis.observe(true);
   await deposed.node.redis.position();
   assert.deepEqual(deposed.called, ['host.observe [null]', 'redis.observe [true]', 'redis.position []']);

@@ -37,10 +37,10 @@ test('a host that has missed a probe gets its renewal as soon as it answers agai
   host.observe = async () => ({ state: 'silent' });
   await loop.run(2_000);
   let [answeredAt, renewedAt] = [0, 0];
-  host.observe = (terms) => {
+  host.observe = (options) => {
     answeredAt ||= world.now;
-    if (terms !== undefined) renewedAt ||= world.now;
-    return observe(terms);
+    if (options !== undefined) renewedAt ||= world.now;
+    return observe(options);
   };
   await loop.run(3_000);
   assert.ok(renewedAt >= answeredAt && renewedAt - answeredAt <= 200, `${renewedAt - answeredAt}`);

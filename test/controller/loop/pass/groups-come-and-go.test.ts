@@ -157,8 +157,8 @@ function nodeWithUnit(name: string, unitState: { state: string }, told: string[]
   const ignored = () => undefined;
   const redis = { observe: async () => ({ state: 'silent' }), onLost: ignored, close: ignored };
   const host = {
-    observe: async (terms?: { seconds: number }) => {
-      if (terms !== undefined) told.push(`${name} ${terms.seconds}`);
+    observe: async (options?: { seconds: number }) => {
+      if (options !== undefined) told.push(`${name} ${options.seconds}`);
       const units = [{ name: 'bot-a.service', ...unitState }];
       return { state: 'answers', bootId: '1', units, epoch: 0, lease: { state: 'armed' } };
     },

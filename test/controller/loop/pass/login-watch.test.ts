@@ -23,9 +23,9 @@ class Groups {
       this.attempts.push(this.now / 1000);
       return this.fault;
     };
-    const terms = { ...endless({ now: () => this.now }), probeMs: 1_000, phase: 0 };
+    const options = { ...endless({ now: () => this.now }), probeMs: 1_000, phase: 0 };
     this.#all = keys.map((id) => ({
-      watch: new LoginWatch({ ...terms, all: () => this.#all.map(({ watch }) => watch) }),
+      watch: new LoginWatch({ ...options, all: () => this.#all.map(({ watch }) => watch) }),
       node: { name: 'a', newLogins: { host: { id, attempt } } } as GroupNode,
     }));
   }

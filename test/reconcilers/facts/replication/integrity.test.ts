@@ -133,9 +133,9 @@ const restarts: readonly (readonly [string, Parameters<typeof faultAcross>, Know
   ],
 ];
 
-for (const [what, terms, fault] of restarts)
+for (const [what, options, fault] of restarts)
   test(`a standby is ${fault === undefined ? 'trusted' : 'unverified'} when ${what}`, () => {
-    assert.equal(faultAcross(...terms), fault);
+    assert.equal(faultAcross(...options), fault);
   });
 
 test('a process counts the full resyncs that it has needed, and a new one begins again', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostCopy, ServerView } from '../../../../reconcilers/facts/observation.ts';
 import { copyHolding, preservedCopies } from '../../../../reconcilers/facts/replication/kept-copies.ts';
-import type { GroupTerms } from '../../group-of.ts';
+import type { GroupOptions } from '../../group-of.ts';
 import { ago, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../../group-of.ts';
 
 const copy: HostCopy = {
@@ -21,7 +21,7 @@ const replica = (offset: number) => replicaOf('ct109', { replicationId: 'id-9', 
 const primary = (offset: number) => primaryView({ replicationId: 'id-9', offset });
 
 /** ct101 holds data of its own. A wrong yes lets it be overwritten. */
-const cases: readonly (readonly [string, ServerView, GroupTerms['nodes'], boolean])[] = [
+const cases: readonly (readonly [string, ServerView, GroupOptions['nodes'], boolean])[] = [
   ['there is no copy', replica(5_000), {}, false],
   ['a copy reaches as far', replica(5_000), { ct101: onDisk() }, true],
   ['the copy is on another node', replica(5_000), { ct100: onDisk() }, true],
@@ -79,7 +79,7 @@ for (const [what, redis, nodes = {}, expected] of cases)
 
 test('status lists every copy while it is on a disk, and those of a silent host as they were', () => {
   const known = { node: 'ct101', path: '/copies/2', bytes: 7, epoch: 2 };
-  const paths = (nodes: GroupTerms['nodes'] = {}) =>
+  const paths = (nodes: GroupOptions['nodes'] = {}) =>
     preservedCopies(groupOf({ nodes, status: { preserved: [known] } })).map(({ path }) => path);
   assert.deepEqual(paths({ ct101: silentFor(5) }), ['/copies/2']);
   assert.deepEqual(paths({ ct101: onDisk() }), ['/copies/3']);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { heldByReplicas } from '../../../../reconcilers/facts/last-seen.ts';
 import { withProbedLedger } from '../../../../reconcilers/facts/replication/probed-ledger.ts';
-import type { GroupTerms } from '../../group-of.ts';
+import type { GroupOptions } from '../../group-of.ts';
 import { ago, crashed, groupOf, primaryView, replicaOf } from '../../group-of.ts';
 
 const down = { ct100: crashed };
@@ -12,13 +12,13 @@ const held = (replicationId: string, seconds: number) => ({
   node: 'ct100',
   lastOnReplica: { replicationId, offset: 7_000, keys: 10, time: ago(seconds) },
 });
-const heldIn = (terms: GroupTerms) => heldByReplicas(withProbedLedger(groupOf(terms)), 'ct100');
+const heldIn = (options: GroupOptions) => heldByReplicas(withProbedLedger(groupOf(options)), 'ct100');
 const recordedAgo = (seconds: number) => ({
   primaryLastSeen: { replicationId: 'id-1', offset: 1, time: ago(seconds) },
 });
 
 /** Up to which offset the replicas of ct100 hold data that it was not seen to hold itself. */
-const cases: readonly (readonly [string, GroupTerms, number | undefined])[] = [
+const cases: readonly (readonly [string, GroupOptions, number | undefined])[] = [
   ['ct100 answers with all of it', {}, undefined],
   ['ct100 is down', { nodes: down }, 5_000],
   ['ct100 is down, and ct102 holds less', { nodes: { ...down, ct102: behind } }, 5_000],
@@ -44,9 +44,9 @@ const cases: readonly (readonly [string, GroupTerms, number | undefined])[] = [
   ],
 ];
 
-for (const [what, terms, offset] of cases)
+for (const [what, options, offset] of cases)
   test(`replicas hold ${offset === undefined ? 'nothing more' : `data up to ${offset}`} when ${what}`, () => {
-    assert.equal(heldIn(terms)[0]?.offset, offset);
+    assert.equal(heldIn(options)[0]?.offset, offset);
   });
 
 test('of a node that restarted again and again out of sight, each history that its replicas held is remembered', () => {

@@ -17,7 +17,7 @@ import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts
 import { changeNotices } from '../../../../reconcilers/notices/with-notices.ts';
 import { lossTexts } from '../../../../reconcilers/report/change-lines.ts';
 import { eventsOf } from '../../../../reconcilers/report/events.ts';
-import { groupOf, machine, type NodeTerms, now, primaryView } from '../../group-of.ts';
+import { groupOf, machine, type NodeOptions, now, primaryView } from '../../group-of.ts';
 
 const time = isoTime(now);
 const snapshot: PreservedSnapshot = { node: 'ct101', path: '/new.rdb', bytes: 90, epoch: 3 };
@@ -43,16 +43,16 @@ const failover: TransitionRecord = {
   completionTime: time,
 };
 
-interface Terms {
+interface Options {
   readonly content?: Partial<SnapshotContent>;
   readonly failures?: number;
   readonly status?: Status;
   readonly copy?: Partial<HostCopy>;
-  readonly primary?: NodeTerms;
+  readonly primary?: NodeOptions;
   readonly memory?: NodeMemory;
 }
 
-function groupWith({ content, failures = 0, status, copy, primary = {}, memory = {} }: Terms): GroupFacts {
+function groupWith({ content, failures = 0, status, copy, primary = {}, memory = {} }: Options): GroupFacts {
   const { preserved = [pending] } = status ?? {};
   const listed = preserved.length === 0 ? [snapshot] : preserved;
   const copies = listed.map(({ path }) => ({
@@ -85,12 +85,12 @@ const preservingOn = (subject: string): Status => ({
 });
 
 const subset = { hasPrimaryMore: true };
-const after = (change: Partial<TransitionRecord>): Terms => ({
+const after = (change: Partial<TransitionRecord>): Options => ({
   content: subset,
   status: { history: [{ ...failover, ...change }] },
 });
 
-const backWith = (keys: number): Terms => ({
+const backWith = (keys: number): Options => ({
   content: subset,
   primary: {
     redis: primaryView({ keys }),
@@ -98,7 +98,7 @@ const backWith = (keys: number): Terms => ({
   },
 });
 
-const results: readonly (readonly [string, Terms, SnapshotComparison['result'] | undefined])[] = [
+const results: readonly (readonly [string, Options, SnapshotComparison['result'] | undefined])[] = [
   ['it equals the primary', { content: {} }, 'Redundant'],
   ['it equals the primary after a loss', { ...after({ lostBytes: 9 }), content: {} }, 'Redundant'],
   ['status has said that it stays', { content: {}, status: { preserved: [snapshot] } }, 'PrimaryHasMore'],
@@ -139,12 +139,12 @@ const results: readonly (readonly [string, Terms, SnapshotComparison['result'] |
   ],
 ];
 
-for (const [what, terms, result] of results)
+for (const [what, options, result] of results)
   test(`the result for a snapshot is ${result ?? 'open'} when ${what}`, () => {
-    assert.equal(comparedSnapshots(groupWith(terms))[0]?.comparison?.result, result);
+    assert.equal(comparedSnapshots(groupWith(options))[0]?.comparison?.result, result);
   });
 
-const findings: readonly (readonly [string, Terms, boolean])[] = [
+const findings: readonly (readonly [string, Options, boolean])[] = [
   ['it is new', { status: { preserved: [] }, memory: copying }, false],
   ['the previous controller was preserving it', { status: preservingOn('ct101') }, false],
   ['a rebuilt controller finds it', { status: { preserved: [] } }, true],
@@ -157,9 +157,9 @@ const findings: readonly (readonly [string, Terms, boolean])[] = [
   ['keys differ', { content: { missingKeys: 1 } }, true],
 ];
 
-for (const [what, terms, isReported] of findings)
+for (const [what, options, isReported] of findings)
   test(`a snapshot has ${isReported ? 'a' : 'no'} warning when ${what}`, () => {
-    const severities = preservedSnapshots(groupWith(terms)).map(({ severity }) => severity);
+    const severities = preservedSnapshots(groupWith(options)).map(({ severity }) => severity);
     assert.deepEqual(severities, isReported ? ['warning'] : []);
   });
 
@@ -250,8 +250,8 @@ test('a restore replaces the counts of an earlier comparison, and the snapshot s
   const old = { ...differing, time: isoTime(now - 9_000) };
   const preserved = [{ ...snapshot, comparison: old }];
   const restore = { ...failover, cause: 'Restored', completionTime: isoTime(now - 5_000) };
-  const comparisonIn = (terms: Terms, keysRestoredAt?: number) =>
-    comparedSnapshots({ ...groupWith(terms), overrides: { ...(keysRestoredAt && { keysRestoredAt }) } })[0]
+  const comparisonIn = (options: Options, keysRestoredAt?: number) =>
+    comparedSnapshots({ ...groupWith(options), overrides: { ...(keysRestoredAt && { keysRestoredAt }) } })[0]
       ?.comparison;
   const fresh = { time, result: 'PrimaryHasMore', missingKeys: 0, changedKeys: 0 };
   assert.deepEqual(comparisonIn({ content: {}, status: { preserved } }), old);

@@ -11,7 +11,7 @@ import {
 import { arrangeAround } from '../../../../reconcilers/plan/steady-state.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { units } from '../../../support/world/sim-group.ts';
-import type { GroupTerms } from '../../group-of.ts';
+import type { GroupOptions } from '../../group-of.ts';
 import { ago, cutOff, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../../group-of.ts';
 
 const [first = '', second = ''] = units;
@@ -29,12 +29,12 @@ const stoppingFor = (seconds: number) => ({
   },
 });
 
-/** ct101 is primary after a failover, and its programs do not run yet; ct100 is as `terms` say. */
-const afterFailover = (terms: GroupTerms) =>
+/** ct101 is primary after a failover, and its programs do not run yet; ct100 is as `options` say. */
+const afterFailover = (options: GroupOptions) =>
   groupOf({
-    ...terms,
-    status: { currentPrimary: 'ct101', ...terms.status },
-    nodes: { ct101: { redis: primaryView(), host: machine('stopped') }, ...terms.nodes },
+    ...options,
+    status: { currentPrimary: 'ct101', ...options.status },
+    nodes: { ct101: { redis: primaryView(), host: machine('stopped') }, ...options.nodes },
   });
 
 const stopped = { redis: replicaOf('ct101'), host: machine('stopped') };
@@ -46,7 +46,7 @@ const startedAgo = (seconds: number, count: number) => ({
 });
 
 /** Why the programs start on ct101 (the proof for ct100), or why they wait. */
-const starts: readonly (readonly [string, GroupTerms, string])[] = [
+const starts: readonly (readonly [string, GroupOptions, string])[] = [
   ['ct100 says that they are stopped there', { nodes: { ct100: stopped } }, 'Stopped'],
   ['they run on ct100, and this plan stops them there first', { nodes: { ct100: running } }, 'Stopped'],
   ['they are still stopping on ct100', { nodes: { ct100: stoppingFor(60) } }, 'waits: UnitsStopping'],
@@ -119,15 +119,15 @@ const words = (expected: string): string =>
     ? `not started (${expected})`
     : `started (${expected})`;
 
-function startOf(terms: GroupTerms): ReturnType<typeof startBeside> {
-  const group = afterFailover(terms);
+function startOf(options: GroupOptions): ReturnType<typeof startBeside> {
+  const group = afterFailover(options);
   const primary = nodeOf(group, 'ct101');
   return startBeside(group, primary, stopElsewhere(group, primary));
 }
 
-for (const [what, terms, expected] of starts)
+for (const [what, options, expected] of starts)
   test(`programs are ${words(expected)} on the new primary when ${what}`, () => {
-    const { actions, blocked } = startOf(terms);
+    const { actions, blocked } = startOf(options);
     const [start] = actions;
     if (start === undefined)
       return assert.equal(blocked === undefined ? 'nothing to start' : `waits: ${blocked.reason}`, expected);
@@ -173,7 +173,7 @@ test('programs are stopped beside every node but the primary, where they are the
 
 test('while it is not clear which node is primary, a program that runs twice is stopped once', () => {
   const host = machine('running');
-  const stops = (nodes: NonNullable<GroupTerms['nodes']>, keep: string) =>
+  const stops = (nodes: NonNullable<GroupOptions['nodes']>, keep: string) =>
     stopDuplicates(groupOf({ nodes }).nodes, keep).map((stop) => 'node' in stop && stop.node);
   assert.deepEqual(stops({ ct101: { host } }, 'ct100'), ['ct101']);
   assert.deepEqual(stops({ ct101: { host } }, 'ct101'), ['ct100']);
@@ -184,7 +184,7 @@ test('while it is not clear which node is primary, a program that runs twice is 
 const crashLoop = { [first]: { ends: 3, crashes: 3, upSince: now } };
 
 /** ct100 is primary. */
-const findings: readonly (readonly [string, GroupTerms['nodes'], string | undefined])[] = [
+const findings: readonly (readonly [string, GroupOptions['nodes'], string | undefined])[] = [
   ['they all run beside the primary', {}, undefined],
   ['they run beside the standby, too', { ct101: { host: machine('running') } }, 'UnitsMisplaced'],
   ['the primary’s host is silent', { ct100: { host: { state: 'silent' } } }, 'UnitsNotRunning'],

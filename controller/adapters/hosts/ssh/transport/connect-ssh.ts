@@ -11,7 +11,7 @@ import type { NewLogins } from '../../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import type { HostNames } from '../../../redis/transport/host-names.ts';
-import type { LeaseOptions, RedisAccess } from '../lease-order.ts';
+import type { RedisAccess, WatchdogOptions } from '../lease-order.ts';
 import { NodeCommands } from '../node-commands.ts';
 import { NodeScript } from '../node-script.ts';
 import { SshFence } from '../ssh-fence.ts';
@@ -132,7 +132,7 @@ async function tryLogin(login: SshLogin, script: NodeScript): Promise<Unreached 
   }
 }
 
-function leaseOf({ spec }: FailoverGroup, node: NodeSpec, login: RedisLogin): LeaseOptions | undefined {
+function leaseOf({ spec }: FailoverGroup, node: NodeSpec, login: RedisLogin): WatchdogOptions | undefined {
   const seconds = leaseSecondsOf(spec);
   if (seconds === 0) return undefined;
   const peers = spec.nodes.flatMap(({ name, redis }) => (name === node.name ? [] : redis));

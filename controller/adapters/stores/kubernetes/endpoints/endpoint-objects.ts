@@ -108,14 +108,14 @@ function slicesByPort(
   });
 }
 
-interface SliceTerms extends Behind {
+interface SliceOptions extends Behind {
   readonly apiVersion: string;
   readonly name: string;
   readonly family: Family;
 }
 
-function slice({ owner, epoch }: Published, terms: SliceTerms): OwnedObject {
-  const { apiVersion, name, service: of, family, addresses } = terms;
+function slice({ owner, epoch }: Published, options: SliceOptions): OwnedObject {
+  const { apiVersion, name, service: of, family, addresses } = options;
   const labels = { [serviceNameLabel]: of, [sliceManagedByLabel]: apiGroup };
   const meta = { ...metadata(owner, name, labels), annotations: { [epochAnnotation]: String(epoch) } };
   const endpoints = addresses

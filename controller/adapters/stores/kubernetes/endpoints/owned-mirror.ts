@@ -14,7 +14,7 @@ const discoveryAgainMs = 1_000;
 export const idOf = (kind: OwnedKind, namespace: string, name: string): string =>
   `${kind} ${namespace}/${name}`;
 
-export interface MirrorTerms {
+export interface MirrorOptions {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
   /** `service`: NAMESPACE/NAME of the Service that the object is part of, or was before. */
@@ -25,7 +25,7 @@ export interface MirrorTerms {
 /** Mirrors the Services and EndpointSlices with our label, and finds them by their Service: a restored one names no owner. */
 export class OwnedMirror {
   readonly #access: KubeAccess;
-  readonly #terms: MirrorTerms;
+  readonly #options: MirrorOptions;
   readonly #objects = new Map<string, KubeObject>();
   /** Ids by NAMESPACE/NAME of their Service. */
   readonly #parts = new Map<string, Set<string>>();
@@ -33,9 +33,9 @@ export class OwnedMirror {
   readonly #stopping = new AbortController();
   #sliceVersion = '';
 
-  constructor(access: KubeAccess, terms: MirrorTerms) {
+  constructor(access: KubeAccess, options: MirrorOptions) {
     this.#access = access;
-    this.#terms = terms;
+    this.#options = options;
   }
 
   /** Resolves when both lists are in, or when stopped. */
@@ -79,7 +79,7 @@ export class OwnedMirror {
   }
 
   #reflect(kind: OwnedKind): Promise<void> {
-    const { namespace, onFault } = this.#terms;
+    const { namespace, onFault } = this.#options;
     const scope = namespace === undefined ? '' : `/namespaces/${namespace}`;
     const [[label, value] = ['', '']] = Object.entries(managedBy);
     const reflector = new Reflector(this.#access, {
@@ -105,7 +105,7 @@ export class OwnedMirror {
     if (object === undefined) this.#objects.delete(id);
     else this.#objects.set(id, object);
     for (const service of new Set([was, is]))
-      if (service !== undefined) this.#terms.onChange(id, object, service);
+      if (service !== undefined) this.#options.onChange(id, object, service);
   }
 
   /** EndpointSlices are v1 since Kubernetes 1.21. v1beta1 has all the fields that are used here. */
@@ -119,7 +119,7 @@ export class OwnedMirror {
         return `discovery.k8s.io/${served.includes('v1') ? 'v1' : 'v1beta1'}`;
       } catch (cause) {
         if (!(cause instanceof ApiFault)) throw cause;
-        this.#terms.onFault(cause);
+        this.#options.onFault(cause);
         await delay(discoveryAgainMs, undefined, { signal }).catch(() => undefined);
       }
     }

@@ -149,8 +149,8 @@ export class PublishedGroup {
     if (known !== undefined) return known;
     const { access, queue, mirror } = this.#context;
     const tell = (event: KeptEvent): void => this.#note(id, event);
-    const terms = { access, queue, leadership: this.#leadership, path: mirror.pathOf(id), tell };
-    const keeper = new KeptObject(terms, mirror.get(id));
+    const options = { access, queue, leadership: this.#leadership, path: mirror.pathOf(id), tell };
+    const keeper = new KeptObject(options, mirror.get(id));
     this.#kept.set(id, keeper);
     return keeper;
   }

@@ -16,7 +16,7 @@ export interface ObjectRef {
   readonly uid: string;
 }
 
-export interface EventTerms {
+export interface EventOptions {
   readonly name: string;
   readonly ref: ObjectRef;
   readonly news: KubeEvent;
@@ -30,7 +30,7 @@ const longestMessage = 1_024;
 const longestName = 253;
 
 /** A core/v1 Event as client-go makes it. Timestamps have seconds: that is what metav1.Time keeps. */
-export function eventObject(event: EventTerms, by: { component: string; instance: string }): object {
+export function eventObject(event: EventOptions, by: { component: string; instance: string }): object {
   const { name, ref, news, firstAt, lastAt, count } = event;
   return {
     apiVersion: 'v1',

@@ -3,9 +3,9 @@ import PQueue from 'p-queue';
 import { Deadline } from '../../../time/deadline.ts';
 import { ApiFault } from '../api-fault.ts';
 import { type KubeAccess, PatchType } from '../kube-access.ts';
-import { type EventTerms, eventName, eventObject, type KubeEvent, type ObjectRef } from './event-object.ts';
+import { type EventOptions, eventName, eventObject, type KubeEvent, type ObjectRef } from './event-object.ts';
 
-interface RecorderTerms {
+interface RecorderOptions {
   /** The reporting component: the same in every replica. */
   readonly component: string;
   /** Which of the replicas reports. */
@@ -15,7 +15,7 @@ interface RecorderTerms {
 }
 
 /** One message about one object, repeated: a single Event with a count. */
-interface Series extends EventTerms {
+interface Series extends EventOptions {
   readonly key: string;
   lastAt: number;
   count: number;
@@ -38,7 +38,7 @@ const retryMs: readonly number[] = [200, 1_000, 3_000];
  */
 export class EventRecorder {
   readonly #access: Pick<KubeAccess, 'call'>;
-  readonly #terms: Required<RecorderTerms>;
+  readonly #options: Required<RecorderOptions>;
   readonly #series = new Map<string, Series>();
   readonly #queue = new PQueue({ concurrency: 1 });
   /** Each finding is an Event, so one failover and the return of its old primary take about 20. */
@@ -46,14 +46,14 @@ export class EventRecorder {
   #lastName = 0n;
   readonly #ending = new AbortController();
 
-  constructor(access: Pick<KubeAccess, 'call'>, terms: RecorderTerms) {
+  constructor(access: Pick<KubeAccess, 'call'>, options: RecorderOptions) {
     this.#access = access;
-    this.#terms = { now: () => Date.now(), ...terms };
+    this.#options = { now: () => Date.now(), ...options };
   }
 
   /** Returns at once. The event holds no secret: its text comes from conditions and outcomes. */
   record(ref: ObjectRef, news: KubeEvent): void {
-    const now = this.#terms.now();
+    const now = this.#options.now();
     const key = JSON.stringify([ref.uid, ref.namespace, ref.name, news.type, news.reason, news.message]);
     const known = this.#series.get(key);
     const series = known !== undefined && now - known.lastAt <= sameWithinMs ? known : undefined;
@@ -137,7 +137,7 @@ export class EventRecorder {
     const { ref, name, count, created } = series;
     const collection = `/api/v1/namespaces/${ref.namespace}/events`;
     if (!created) {
-      const body = eventObject(series, this.#terms);
+      const body = eventObject(series, this.#options);
       await this.#access.call({ method: 'POST', path: collection, body });
       series.created = true;
       return;

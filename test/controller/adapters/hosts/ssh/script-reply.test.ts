@@ -72,7 +72,7 @@ test('a look is read whole', () => {
       observation?.freeDiskBytes,
       observation?.lease,
     ],
-    [bootId, 12.34, 7, 99, { state: 'carryingOn', terms: 'abc' }],
+    [bootId, 12.34, 7, 99, { state: 'carryingOn', optionsHash: 'abc' }],
   );
   assert.deepEqual([observation?.redisUnit?.name, observation?.units.length], ['redis.service', 1]);
 });

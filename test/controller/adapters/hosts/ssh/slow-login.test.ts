@@ -9,7 +9,7 @@ import { hostAt, startServer } from './ssh-stage.ts';
 
 const probeMs = 1_000;
 const lease = { seconds: 30, redisPort: 6379, peers: [], stopDeadlineSeconds: 3 };
-const terms = { seconds: 30, epoch: 3 };
+const settings = { seconds: 30, epoch: 3 };
 
 /** A node whose every command starts after `startMs`. With `serves`, it answers probes over a held channel. */
 function slowNode(startMs: number, serves: boolean): Answer {
@@ -34,7 +34,7 @@ async function slowHost(context: TestContext, options: SshServerOptions) {
 
 const untilArmed = (host: SshHost): Promise<unknown> =>
   until('the host answers with an armed lease', async () => {
-    const view = await host.observe(terms);
+    const view = await host.observe(settings);
     return view.state === 'answers' && view.lease?.state === 'armed';
   });
 

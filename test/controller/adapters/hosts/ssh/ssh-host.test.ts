@@ -11,7 +11,7 @@ import { newKey, say } from './ssh-server.ts';
 import { hostAt, startServer } from './ssh-stage.ts';
 
 const fresh = (): NodeState => ({ uptime: 1000, epoch: 3, lease: 'absent - -' });
-const terms = { seconds: 15, epoch: 3 };
+const options = { seconds: 15, epoch: 3 };
 
 test('a host with the script installed is told the verb and its words, and nothing else', async (context) => {
   const server = await startServer(context, { answer: forcedNode(fresh()) });
@@ -318,7 +318,7 @@ test('the lease is armed by the first look, renewed by the next ones, and never 
   };
   const host = hostAt(context, server.login(), { lease });
   const leaseOf = async () => {
-    const view = await host.observe(terms);
+    const view = await host.observe(options);
     assert.ok(view.state === 'answers', inspect(view));
     return view.lease;
   };
@@ -358,7 +358,7 @@ test('a script that arms no watchdog without units is asked once, and again afte
   const lease = { redisPort: 6379, peers: [], stopDeadlineSeconds: 3, seconds: 15 };
   const host = hostAt(context, server.login(), { lease, script, units: [] });
   const probe = async () => {
-    const view = await host.observe(terms);
+    const view = await host.observe(options);
     assert.ok(view.state === 'answers', inspect(view));
     return [view.lease?.state, server.commands.filter((command) => command.includes(' arm ')).length];
   };
@@ -372,10 +372,10 @@ test('after a long pause the time of the node is asked for before the lease is r
   const server = await startServer(context, { answer: forcedNode(fresh()) });
   const lease = { redisPort: 6379, peers: [], stopDeadlineSeconds: 3, seconds: 15 };
   const host = hostAt(context, server.login(), { lease });
-  await host.observe(terms);
+  await host.observe(options);
   const now = performance.now.bind(performance);
   context.mock.method(performance, 'now', () => now() + 60_000);
-  await host.observe(terms);
+  await host.observe(options);
   const [asking = '', renewing = ''] = server.commands.slice(-2);
   assert.match(asking, / observe (?!.*--lease)/);
   assert.match(renewing, / observe .*--lease 101[0-5]\.\d\d /);
@@ -394,7 +394,7 @@ test('a host whose every reply takes most of the limit of a probe gets its lease
   const lease = { redisPort: 6379, peers: [], stopDeadlineSeconds: 2, seconds: 5 };
   const host = hostAt(context, server.login(), { lease });
   await until('the lease is armed', async () => {
-    await host.observe({ ...terms, seconds: 5 });
+    await host.observe({ ...options, seconds: 5 });
     return state.lease.startsWith('armed');
   });
 });
@@ -418,8 +418,8 @@ test('a controller that was started anew arms the watch anew: the password may b
   const lease = { redisPort: 6379, peers: [], stopDeadlineSeconds: 3, seconds: 15 };
   for (let round = 0; round < 2; round += 1) {
     const host = hostAt(context, server.login(), { lease });
-    await host.observe(terms);
-    await host.observe(terms);
+    await host.observe(options);
+    await host.observe(options);
   }
   const orders = server.commands.filter((command) => command.includes(' arm '));
   assert.equal(orders.length, 2);
@@ -444,12 +444,12 @@ test('a secret is in no command line, no view and no message, whatever the host 
     const echo = (await stdin).split('\n').slice(-3).join(' ');
     say(channel, '', 2, `syntax error near ${echo}\n`);
   };
-  said.push(await host.observe(terms), await host.startUnits(['bot.service'], 1));
+  said.push(await host.observe(options), await host.startUnits(['bot.service'], 1));
   server.answer = forcedNode(fresh(), ([verb], stdin) =>
     verb === 'arm' ? `refused Broken ${stdin.replaceAll('\n', ' ')}` : undefined,
   );
   server.cut();
-  said.push(await host.observe(terms), await host.observe(terms));
+  said.push(await host.observe(options), await host.observe(options));
   const key = server.clientKey.private.split('\n')[2] ?? '';
   for (const text of [inspect([host, said], { depth: 9 }), server.commands.join('\n')]) {
     assert.doesNotMatch(text, new RegExp(secret));
@@ -457,7 +457,7 @@ test('a secret is in no command line, no view and no message, whatever the host 
   }
 });
 
-const leaseTerms = { redisPort: 6379, peers: [], stopDeadlineSeconds: 3, seconds: 15 };
+const leaseOptions = { redisPort: 6379, peers: [], stopDeadlineSeconds: 3, seconds: 15 };
 
 for (const [which, isOlder] of [
   ['a script', false],
@@ -475,9 +475,9 @@ for (const [which, isOlder] of [
       return [...facts, 'not-set-up second.service', ...blocks, 'done'].join('\n');
     });
     const server = await startServer(context, { answer });
-    const host = hostAt(context, server.login(), { lease: leaseTerms });
+    const host = hostAt(context, server.login(), { lease: leaseOptions });
     for (let round = 0; round < 2; round += 1) {
-      const view = await host.observe(terms);
+      const view = await host.observe(options);
       assert.ok(view.state === 'answers', inspect(view));
       assert.equal(view.lease?.state, 'armed');
       assert.deepEqual(
@@ -497,8 +497,11 @@ test('a script that is too old for timers keeps its lease, and the timer counts 
   const refusal = 'refused InvalidArgument a unit is not valid';
   const answer = forcedNode(fresh(), (words) => (words.includes('report.timer') ? refusal : undefined));
   const server = await startServer(context, { answer });
-  const host = hostAt(context, server.login(), { lease: leaseTerms, units: ['bot.service', 'report.timer'] });
-  assert.partialDeepStrictEqual(await host.observe(terms), {
+  const host = hostAt(context, server.login(), {
+    lease: leaseOptions,
+    units: ['bot.service', 'report.timer'],
+  });
+  assert.partialDeepStrictEqual(await host.observe(options), {
     lease: { state: 'armed' },
     units: [{ name: 'bot.service' }, { state: 'running', notSetUp: true, needsNewerScript: true }],
   });

@@ -24,8 +24,8 @@ const path = '/apis/discovery.k8s.io/v1/namespaces/prod/endpointslices/g-primary
 function slice(ip: string, epoch: number, by = uid): OwnedObject {
   const owner = { name: 'g', namespace: 'prod', uid: by };
   const primary = [{ ip, port: 6379 }];
-  const terms = { owner, names: serviceNames('g'), epoch, primary, replicas: [], nodes: [] };
-  const found = ownedObjects(terms, 'discovery.k8s.io/v1').find(({ name }) => name === 'g-primary-ipv4');
+  const options = { owner, names: serviceNames('g'), epoch, primary, replicas: [], nodes: [] };
+  const found = ownedObjects(options, 'discovery.k8s.io/v1').find(({ name }) => name === 'g-primary-ipv4');
   assert.ok(found !== undefined);
   return found;
 }
@@ -232,9 +232,9 @@ test('an urgent wish passes all that waits', async () => {
       return live(slice('10.0.0.1', 1), '1');
     }) as KubeAccess['call'],
   };
-  const terms = { access, leadership: { leftMs: () => 15_000 }, queue, path, tell: () => undefined };
-  const keeper = new KeptObject(terms, undefined);
-  const waiting = new KeptObject(terms, undefined);
+  const options = { access, leadership: { leftMs: () => 15_000 }, queue, path, tell: () => undefined };
+  const keeper = new KeptObject(options, undefined);
+  const waiting = new KeptObject(options, undefined);
   waiting.want({ uid, object: slice('10.0.0.1', 1) });
   keeper.want({ uid, object: slice('10.0.0.1', 1) }, true);
   assert.deepEqual(sent, ['POST']);

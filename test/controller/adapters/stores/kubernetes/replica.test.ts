@@ -66,10 +66,10 @@ async function recordsWith(leftMs: number): Promise<readonly unknown[]> {
     masker: new Masker(),
     flush: () => undefined,
   };
-  const terms = { identity: 'one', probeMs: 100, log, metrics: new Metrics() };
+  const options = { identity: 'one', probeMs: 100, log, metrics: new Metrics() };
   const replica = new Replica(
     clusterOf(group, (body) => writes.push(body)),
-    terms,
+    options,
   );
   await replica.mirror();
   await replica.lead({

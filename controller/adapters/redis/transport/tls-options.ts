@@ -12,7 +12,7 @@ import type { RedisNodeOptions } from '../options.ts';
  * The authorities that a TLS connection trusts, and the name that the certificate must have. Create this once for each
  * node: reading the system's authorities takes 0.1 s or more. They are read here because Node's default is a built-in list.
  */
-export function tlsTerms({ host, tls }: RedisNodeOptions): ConnectionOptions | undefined {
+export function tlsOptions({ host, tls }: RedisNodeOptions): ConnectionOptions | undefined {
   if (tls === undefined) return undefined;
   const name = tls.serverName ?? host;
   const authorities = tls.ca ?? systemAuthorities();
