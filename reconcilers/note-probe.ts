@@ -29,10 +29,10 @@ import { closedNow, preservingAfterProbe } from './facts/replication/preserving.
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
 import { isPersistent } from './facts/replication/server-abilities.ts';
 import { blackoutNow } from './facts/time/blackout.ts';
-import { absentMs } from './facts/time/watched-time.ts';
+import { absentMs } from './facts/time/observed-time.ts';
 import { fenceNow } from './fencing/fence-answers.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
-import { lastRenewalNow, leaseToldNow, mayLackWatchNow } from './fencing/lease.ts';
+import { lastRenewalNow, leaseToldNow, mayLackWatchdogNow } from './fencing/lease.ts';
 import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
 import { hasExited } from './fencing/unreplicated-writes.ts';
 import { filledFrom } from './fields.ts';
@@ -92,8 +92,8 @@ function withoutAbsence(
   readAt: number,
   absences: GroupFacts['absences'],
 ): HeartbeatMemory {
-  const unwatchedMs = absentMs(absences, known.readAt, readAt);
-  return unwatchedMs === 0 ? known : { ...known, movedAt: known.movedAt + unwatchedMs };
+  const unobservedMs = absentMs(absences, known.readAt, readAt);
+  return unobservedMs === 0 ? known : { ...known, movedAt: known.movedAt + unobservedMs };
 }
 
 /** Every field of a node's memory that a probe changes. */
@@ -134,7 +134,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     lastRenewal: isHostHeard ? undefined : lastRenewalNow(group, node),
     hostAnswers: host.state === 'answers',
     leaseTold: leaseToldNow(group, node),
-    mayLackWatch: mayLackWatchNow(node),
+    mayLackWatchdog: mayLackWatchdogNow(node),
     hostHeardAt: says === undefined ? before.hostHeardAt : begunAt,
     redisProcess: processNow(before.redisProcess, says, begunAt),
     runBesideEndedUnit: node.runsOutsideUnit || hasUnitEnded(host) ? data?.runId : undefined,

@@ -1,4 +1,4 @@
-import type { Absence } from '../../reconcilers/facts/time/watched-time.ts';
+import type { Absence } from '../../reconcilers/facts/time/observed-time.ts';
 
 /** The loop's clock. It never steps, so a wrong wall clock changes no lease or timeout. */
 export interface Clock {

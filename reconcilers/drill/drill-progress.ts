@@ -4,15 +4,15 @@ import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
 import type { ConditionType } from '../reasons.ts';
 import { stepsOf } from '../transition/drill.ts';
 import { withDueDrill } from './due-drill.ts';
 
 /** How long (ms) the drill's own client writes before anything happens. */
-const watchMs = 1_000;
+const baselineMs = 1_000;
 /** Minimum wait (ms) after killing the programs, because the next probe may not show their exit yet. */
 const missedMs = 3_000;
 
@@ -64,7 +64,7 @@ function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }):
 
 /** Whether a step is done, judged by the status that the pass before this one recorded. */
 const isDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) => boolean>> = {
-  Watch: ({ now, wall }, { stepTime }) => now - instantOf(wall, stepTime) >= watchMs,
+  Watch: ({ now, wall }, { stepTime }) => now - instantOf(wall, stepTime) >= baselineMs,
   // Only the pass that recorded this step injects the fault, so a restarted controller never injects it twice.
   Strike: () => true,
   TakeOver: ({ status }, { from }) =>
@@ -106,7 +106,7 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
     return `The fence of ${drill.from} did not power it off. ${fence.failure}`;
   if (fence?.powerOnFailure !== undefined)
     return `The fence of ${drill.from} did not power it on again. ${fence.powerOnFailure}`;
-  if (watchedMs(group, begunAt) <= drill.maxSeconds * 1000) return undefined;
+  if (observedMs(group, begunAt) <= drill.maxSeconds * 1000) return undefined;
   const why = isTrue(status, 'Ready') ? undefined : conditionOf(status, 'Ready')?.message;
   return `It took longer than ${drill.maxSeconds} s until ${goals[drill.step](drill)}.${why === undefined ? '' : ` ${why}`}`;
 }

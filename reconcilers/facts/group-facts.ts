@@ -17,7 +17,7 @@ import type {
 } from './observation.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
 import { epochOf, type Situation } from './situation.ts';
-import type { Absence } from './time/watched-time.ts';
+import type { Absence } from './time/observed-time.ts';
 
 /** Everything that a pass knows about one node, looked up once. */
 export interface NodeFacts {
@@ -86,7 +86,7 @@ export interface GroupFacts
   readonly begunAt: number;
   /** By when (ms) the probe had been sent to every host. */
   readonly askedAt: number;
-  /** When the controller was not running: see `watchedMs`. */
+  /** When the controller was not running: see `observedMs`. */
   readonly absences?: readonly Absence[] | undefined;
   /** The group's units that an operator keeps stopped. */
   readonly held: readonly InForce[];

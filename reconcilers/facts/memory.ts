@@ -352,7 +352,7 @@ export interface OutcomeMemory {
 /** Written by the modules in `fencing`. */
 interface FencingMemory {
   /** Its Redis has restarted since its host last answered. If the whole machine has, no watchdog runs there. */
-  readonly mayLackWatch?: boolean | undefined;
+  readonly mayLackWatchdog?: boolean | undefined;
   /** The length (s) of the lease that a probe last sent to its watchdog. */
   readonly leaseTold?: number | undefined;
   readonly lastRenewal?: LastRenewal | undefined;

@@ -8,7 +8,7 @@ import type { Finding } from '../reasons.ts';
 import type { ClientView } from './clients/client-view.ts';
 import type { GuardView } from './replication/resync-guard.ts';
 import type { LastDue } from './schedule-in-force.ts';
-import type { Absence } from './time/watched-time.ts';
+import type { Absence } from './time/observed-time.ts';
 
 /**
  * The result of one probe of the nodes. Adapters have translated names and encodings of the protocols.
@@ -371,7 +371,7 @@ export type HostView =
       /** The uptime (s) at which the watchdog last closed Redis, and at which it last found it closed. */
       readonly refusal?: { readonly from: number; readonly until: number };
       /** How long ago (s) the watchdog last stopped running units. */
-      readonly stoppedByWatchSeconds?: number;
+      readonly stoppedByWatchdogSeconds?: number;
       /** The watchdog has stopped Redis, which it could not close, and no Redis has started since. */
       readonly redisStoppedByWatchdog?: boolean;
     }

@@ -18,8 +18,8 @@ export function canUseRefusal(
   node: Pick<NodeFacts, 'spec' | 'powerFence'>,
   spec: FailoverGroupSpec,
 ): boolean {
-  const isWatched = node.spec?.ssh !== undefined && leaseSecondsOf(spec) > 0;
-  return isWatched || isInUse(node) || spec.failover.fencing === 'BestEffort';
+  const hasWatchdog = node.spec?.ssh !== undefined && leaseSecondsOf(spec) > 0;
+  return hasWatchdog || isInUse(node) || spec.failover.fencing === 'BestEffort';
 }
 
 /**

@@ -77,7 +77,7 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
     !isOrBecomesPrimary(status, name) && node.primary === undefined && node.activeUnits?.length === 0;
   const redis = processEvidence(host);
   const goesDown =
-    node.isLeaving || (isWatched(node) && (redis === 'stopping' || redis === 'stoppedCleanly'));
+    node.isLeaving || (hasWatchdog(node) && (redis === 'stopping' || redis === 'stoppedCleanly'));
   if (!isIdle || !goesDown) return host.lease;
   return { state: 'expired', killAfterSeconds: killAfterSecondsOf(spec.failover) };
 }
@@ -111,7 +111,7 @@ export function leaseToldNow(group: GroupFacts, { name, host, memory }: NodeFact
 }
 
 /** Whether a watchdog ran on the node when its host last answered. */
-export function isWatched({ recorded }: NodeFacts): boolean {
+export function hasWatchdog({ recorded }: NodeFacts): boolean {
   return recorded?.lease !== undefined && recorded.lease.state !== 'absent';
 }
 
@@ -120,10 +120,10 @@ export function isWatched({ recorded }: NodeFacts): boolean {
  * may have no watchdog to make it refuse writes. The units have died with the machine. Once the host answers, it reports its
  * watchdog itself. Status has the run ID with which the watchdog was last seen.
  */
-export function mayLackWatchNow({ host, data, recorded, memory }: NodeFacts): boolean | undefined {
+export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts): boolean | undefined {
   if (host.state === 'answers' || host.state === 'none') return undefined;
   const isAnotherRun = data !== undefined && data.runId !== recorded?.lease?.runId;
-  return isAnotherRun || memory.mayLackWatch;
+  return isAnotherRun || memory.mayLackWatchdog;
 }
 
 /**
@@ -172,7 +172,7 @@ const lastHeard = (node: NodeFacts, now: number): number =>
  */
 function runsOutAt(node: NodeFacts): number | undefined {
   const { hostSilentSince, lastRenewal } = node.memory;
-  if (hostSilentSince === undefined || !isWatched(node) || node.host.state === 'answers') return undefined;
+  if (hostSilentSince === undefined || !hasWatchdog(node) || node.host.state === 'answers') return undefined;
   return (lastRenewal?.at ?? hostSilentSince) + watchdogOf(node).seconds * 1000 + leaseTimes.slackMs;
 }
 
@@ -192,7 +192,7 @@ export function cannotBeClosed(node: NodeFacts): boolean {
 
 /** Whether a watchdog runs on the unreachable node, and no replica outside the group defeats it. */
 export const isFencedInIsolation = (node: NodeFacts): boolean =>
-  runsOutAt(node) !== undefined && !isKeptWriting(node) && node.memory.mayLackWatch !== true;
+  runsOutAt(node) !== undefined && !isKeptWriting(node) && node.memory.mayLackWatchdog !== true;
 
 /**
  * When (ms) the node's watchdog certainly makes it refuse writes. The watchdog allows them for as long as a replica

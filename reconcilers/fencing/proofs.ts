@@ -3,8 +3,8 @@ import type { ProvedStopped } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { epochOf } from '../facts/situation.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
 import { unitsEndedInMs } from './lease.ts';
 
 /** The proof that nothing of the group runs on an unreachable node: neither units nor a Redis that accepts writes. */
@@ -51,7 +51,7 @@ function mayBeAssumedStopped(
   const { fencing, unreachableAfterSeconds, leaseSeconds } = group.spec.failover;
   const since = memory.hostSilentSince;
   if (fencing === 'Required' || since === undefined) return false;
-  return watchedMs(group, since) >= (unreachableAfterSeconds + leaseSeconds) * 1000;
+  return observedMs(group, since) >= (unreachableAfterSeconds + leaseSeconds) * 1000;
 }
 
 /** Fences that still count: those of nodes that have not answered since, and those that this pass has proved. */

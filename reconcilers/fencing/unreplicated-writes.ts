@@ -4,9 +4,9 @@ import { sightAheadOf, sightOnRecord } from '../facts/last-seen.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { addressOf } from '../facts/observation.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { type Clocks, instantOf, pastInstantOf, type Wall } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
-import { isWatched, refusesWritesAt } from './lease.ts';
+import { hasWatchdog, refusesWritesAt } from './lease.ts';
 import { lastReplicaContact } from './replica-contact.ts';
 import { leaseTimes } from './watchdog-times.ts';
 
@@ -50,7 +50,7 @@ export function endByLinks(group: GroupFacts, from: NodeFacts): number {
     return Math.min(until, now - (downSeconds ?? 0) * 1000 + roundingMs);
   });
   // Redis may have run again while the controller was absent.
-  const exitedAt = now - watchedMs(group, exitedSince ?? now);
+  const exitedAt = now - observedMs(group, exitedSince ?? now);
   const aloneSince = Math.max(...contacts);
   return Math.min(refusedSince(from, group, aloneSince) ?? now, Math.max(exitedAt, aloneSince));
 }
@@ -64,13 +64,13 @@ export function heardToTheEnd(node: NodeFacts, from: NodeFacts, group: Group): b
 /** Whether the replica was still linked when the old primary was last known to run. Its final save may have taken long. */
 export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, group: Group): boolean {
   const { replica } = node;
-  const watched = from.memory.lastSeen;
-  const probe = watched ?? sightOnRecord(group.status, from.name);
+  const inMemory = from.memory.lastSeen;
+  const probe = inMemory ?? sightOnRecord(group.status, from.name);
   if (replica === undefined || probe === undefined) return false;
-  if (watched !== undefined && watched.replicationId !== replica.replicationId) return false;
+  if (inMemory !== undefined && inMemory.replicationId !== replica.replicationId) return false;
   // The probe in status may be hours old, and its time includes the wait for an unreachable host.
   const ranAt =
-    (watched === undefined ? endedAt(from, group.now) : from.memory.redisHeardAt) ??
+    (inMemory === undefined ? endedAt(from, group.now) : from.memory.redisHeardAt) ??
     pastInstantOf(group, probe.time);
   return heardUntil(node, replica, from, group) >= ranAt - pingMs - roundingMs;
 }
@@ -170,7 +170,7 @@ function offSince({ off, fence }: NodeFacts, wall: Wall): number | undefined {
 function refusedSince(from: NodeFacts, clocks: Clocks, lastContact: number): number | undefined {
   if (from.lastSeen?.refusesAlone !== true) return refusesWritesAt(from, clocks.now);
   const aloneAt = lastContact + (maxLagSeconds + 1) * 1000;
-  if (!isWatched(from)) return aloneAt;
+  if (!hasWatchdog(from)) return aloneAt;
   // A dormant fence is woken only once the controller has lost Redis too.
   return Math.max(
     aloneAt,

@@ -3,7 +3,7 @@ import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
-import { freshWatchStops, withWatchStops } from '../transition/history.ts';
+import { freshWatchdogStops, withWatchdogStops } from '../transition/history.ts';
 import { recordedFindings } from './current.ts';
 import type { Found } from './reported.ts';
 
@@ -38,7 +38,7 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
 function lateStopAt(group: GroupFacts, { name }: NodeFacts): number | undefined {
   const { status, wall } = group;
   const started = status.history?.find(({ from }) => from === name)?.outage?.unitsStartTime;
-  const stop = freshWatchStops(status, withWatchStops(group)).find(({ to }) => to === name);
+  const stop = freshWatchdogStops(status, withWatchdogStops(group)).find(({ to }) => to === name);
   if (started === undefined || stop === undefined) return undefined;
   const at = instantOf(wall, stop.startTime);
   return at > instantOf(wall, started) ? at : undefined;

@@ -6,7 +6,7 @@ import { instantOf, restamp, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 import { causeText, describeChange, downtimeFigure, lossTexts, sentences } from '../report/change-lines.ts';
 import { formatTime } from '../report/quantities.ts';
-import { isWatchStop } from '../transition/history.ts';
+import { isWatchdogStop } from '../transition/history.ts';
 import { allClear, type Context, orderOf, otherProblems } from './trouble-record.ts';
 import { isAftermath, isAlarming } from './troubles.ts';
 
@@ -19,7 +19,7 @@ export function summaryOf(
   const { status, wall } = context;
   const { findings = [], history = [], preserved = [] } = status;
   const isDuring = (time: string): boolean => instantOf(wall, time) >= instantOf(wall, incident.since);
-  const changes = history.filter((one) => !isWatchStop(one) && isDuring(one.completionTime)).reverse();
+  const changes = history.filter((one) => !isWatchdogStop(one) && isDuring(one.completionTime)).reverse();
   const isLost = changes.some(({ lostBytes = 0 }) => lostBytes > 0);
   const hasNewSnapshot = (name: string): boolean =>
     preserved.some(

@@ -3,7 +3,7 @@ import { blockedBy } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isPowerOff } from '../fencing/fence-orders.ts';
-import { isWatched } from '../fencing/lease.ts';
+import { hasWatchdog } from '../fencing/lease.ts';
 import { historyOf } from '../lineage/history.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import { followsOlderData } from '../primary/stale-primary.ts';
@@ -40,7 +40,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: FailoverOpti
   const lead = address === undefined ? undefined : addressMove(address, { from, to });
   const found = start.blocked ?? lead?.blocked;
   // The expiry of the old primary's lease is known only once its replicas have left it, so the next pass reports it.
-  const blocked = found?.reason === Reason.UnitsNotProvedStopped && isWatched(from) ? undefined : found;
+  const blocked = found?.reason === Reason.UnitsNotProvedStopped && hasWatchdog(from) ? undefined : found;
   const moved = moveFollowers(group, { from, to, how: 'promote' });
   // If the old primary only refuses writes because it has no replica, it accepts them as soon as one connects. So its
   // replicas are repointed before the promotion.

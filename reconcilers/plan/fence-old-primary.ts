@@ -9,9 +9,9 @@ import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
 import {
   cannotBeClosed,
+  hasWatchdog,
   isFencedInIsolation,
   isKeptWriting,
-  isWatched,
   refusesWritesInMs,
 } from '../fencing/lease.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
@@ -52,7 +52,7 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   }
   if (isFenced(group, from, need)) return nothing;
   // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
-  const isOnlyUnits = need === 'units' && isWatched(from);
+  const isOnlyUnits = need === 'units' && hasWatchdog(from);
   // An expired lease proves that its units have stopped; its Redis may still accept writes.
   const isClosedInTime = !isKeptWriting(from) && closingOf(from) === undefined;
   const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && isClosedInTime;
@@ -84,7 +84,7 @@ function unproved(group: GroupFacts, from: NodeFacts): Finding {
 function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
   if (spec.failover.fencing === 'BestEffort')
     return `it may still take writes: ${unreachedNode(othersThan(nodes, from))} does not answer either and may still be its replica`;
-  if (!isWatched(from)) return 'nothing proves that it is off';
+  if (!hasWatchdog(from)) return 'nothing proves that it is off';
   const missing = missingNode(othersThan(nodes, from));
   if (missing !== undefined)
     return `its own watch proves nothing: ${missing} does not answer either and may still be its replica`;
@@ -106,15 +106,15 @@ function refusalByLease(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   from: NodeFacts,
 ): number | undefined {
-  const byWatch = refusesWritesInMs(from, now);
+  const byWatchdog = refusesWritesInMs(from, now);
   // Another unreachable node may still be its replica, and keep it accepting writes forever.
   if (!isFencedInIsolation(from) || missingNode(othersThan(nodes, from)) !== undefined) return undefined;
   const { redisDownSince } = from.memory;
   // safeguard: refuses-alone
-  if (from.lastSeen?.refusesAlone !== true || redisDownSince === undefined) return byWatch;
+  if (from.lastSeen?.refusesAlone !== true || redisDownSince === undefined) return byWatchdog;
   // Its replicas may have acknowledged writes until a little after they last heard it.
   const silent = now - Math.max(redisDownSince, lastReplicaContact(from, now));
-  return Math.min(byWatch ?? refusalMs, Math.max(0, refusalMs - silent));
+  return Math.min(byWatchdog ?? refusalMs, Math.max(0, refusalMs - silent));
 }
 
 function waitsForLease(group: GroupFacts, from: NodeFacts, retryInMs: number): Finding {

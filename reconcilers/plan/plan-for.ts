@@ -7,7 +7,7 @@ import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { wantedPrograms } from '../facts/programs/held-units.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { withFields } from '../fields.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
@@ -189,7 +189,7 @@ function hasNobody(group: GroupFacts, primary: NodeFacts): boolean {
   const programs = wantedPrograms(group);
   const isDown = programs.length > 0 && !programs.some(({ name }) => primary.activeUnits?.includes(name));
   return othersThan(nodes, primary).every((node) => {
-    const awayMs = watchedMs(group, node.memory.outOfSyncSince ?? now);
+    const awayMs = observedMs(group, node.memory.outOfSyncSince ?? now);
     const isUnreachable = node.data === undefined && awayMs >= spec.failover.unreachableAfterSeconds * 1000;
     const isAway = node.isLeaving || isUnreachable;
     return node.isDrained || (isAway && isDown) || awayMs >= mayComeBackMs;

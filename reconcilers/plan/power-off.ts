@@ -1,7 +1,7 @@
 import type { Effect } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isInUse, showsLife } from '../facts/power-fence.ts';
-import { isWatched } from '../fencing/lease.ts';
+import { hasWatchdog } from '../fencing/lease.ts';
 import { isSilent } from './switched-off.ts';
 
 /** How long (ms) a machine may take to restart. */
@@ -33,7 +33,7 @@ const question = ({ name, memory }: NodeFacts, now: number): Effect[] =>
 /** What the fence of a failed primary is to do. A booting machine is spared only if its lease will prove the same. */
 export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: boolean): Effect[] {
   if (!isInUse(from)) return [];
-  const isSpared = isWatched(from) && willLeaseProve && mayBeBooting(from, group.now);
+  const isSpared = hasWatchdog(from) && willLeaseProve && mayBeBooting(from, group.now);
   return isSpared ? question(from, group.now) : powerOff(from);
 }
 

@@ -3,8 +3,8 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import type { NodeMemory } from '../facts/memory.ts';
 import type { WriteBlock } from '../facts/observation.ts';
 import { isRepairOn, mayRepair, type Repair } from '../facts/repairs.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { pastInstantOf } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
 import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { successorsOf } from './choose-successor.ts';
@@ -25,7 +25,7 @@ export function lastingBlock(
   seconds: number,
 ): WriteBlock | undefined {
   const block = memory.writeBlock;
-  return block !== undefined && watchedMs(group, block.since) >= seconds * 1000 ? block.cause : undefined;
+  return block !== undefined && observedMs(group, block.since) >= seconds * 1000 ? block.cause : undefined;
 }
 
 /** A pause is stuck when it outlasts any handover, and the time for which a BUSY primary is tolerated. */

@@ -2,7 +2,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { pastInstantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isOfDrill } from '../transition/drill.ts';
-import { isWatchStop } from '../transition/history.ts';
+import { isWatchdogStop } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { analyse } from './analysis.ts';
 import { evidenceOf } from './evidence.ts';
@@ -13,7 +13,7 @@ export function cooldownEnd({ spec, status, now, wall }: GroupFacts): number | u
     (record) =>
       record !== undefined &&
       !isOwnRestart(record) &&
-      !isWatchStop(record) &&
+      !isWatchdogStop(record) &&
       !isOfDrill(status, record, wall),
   );
   if (last?.kind !== 'Failover') return undefined;

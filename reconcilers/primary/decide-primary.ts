@@ -48,9 +48,9 @@ export interface PrimaryVerdict {
 
 export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   const { status, spec } = group;
-  const watched = group.nodes.find(({ data }) => data?.otherAgent === true);
-  if (watched !== undefined) {
-    const advice = say`A Sentinel watches ${watched.name}, too, so Understudy changes nothing: the two would undo each other's work. It continues by itself once no Sentinel does. First prepare its clients, as docs/migrating-from-sentinel.md says. Then stop each Sentinel that watches no other group: ${runOn(watched.name, 'systemctl', 'disable', '--now', 'redis-sentinel')}`;
+  const monitored = group.nodes.find(({ data }) => data?.otherAgent === true);
+  if (monitored !== undefined) {
+    const advice = say`A Sentinel watches ${monitored.name}, too, so Understudy changes nothing: the two would undo each other's work. It continues by itself once no Sentinel does. First prepare its clients, as docs/migrating-from-sentinel.md says. Then stop each Sentinel that watches no other group: ${runOn(monitored.name, 'systemctl', 'disable', '--now', 'redis-sentinel')}`;
     const known = status.currentPrimary === undefined ? {} : { current: status.currentPrimary };
     return { ...known, settled: false, blocked: { reason: Reason.OtherFailoverAgent, ...advice } };
   }

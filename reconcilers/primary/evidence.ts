@@ -4,7 +4,7 @@ import { longestUnseenMs, type NodeMemory } from '../facts/memory.ts';
 import { addressOf, type RedisView, type ReplicaView, type ServerView } from '../facts/observation.ts';
 import { type ProcessEvidence, processEvidence } from '../facts/process-evidence.ts';
 import { pastBlackoutMs } from '../facts/time/blackout.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { branchedOff, isStale, whyUnverified } from './stale-primary.ts';
 
 /** The reports of the three witnesses (port, host, replicas) on a node that should be the primary. */
@@ -49,8 +49,8 @@ export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
     heldMs: isFenced
       ? forever
       : {
-          port: watchedMs(group, portSince(node, now)),
-          host: watchedMs(group, hostSince(node, now)),
+          port: observedMs(group, portSince(node, now)),
+          host: observedMs(group, hostSince(node, now)),
           links: linksDownMs(group, node),
         },
   };
@@ -59,7 +59,7 @@ export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
 function linksDownMs(group: GroupFacts, node: NodeFacts): number {
   const { lostSince: lost } = node.memory;
   if (lost === undefined && isOff(node)) return Number.POSITIVE_INFINITY;
-  const downMs = watchedMs(group, lost ?? group.now) - copyWaitMs(group.nodes, node.name);
+  const downMs = observedMs(group, lost ?? group.now) - copyWaitMs(group.nodes, node.name);
   const mayBeCutOff = node.redis.state === 'silent' && !isOff(node);
   return mayBeCutOff ? Math.min(downMs, pastBlackoutMs(group)) : downMs;
 }

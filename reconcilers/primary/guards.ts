@@ -4,8 +4,8 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { understudy } from '../facts/operator-command.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { epochOf } from '../facts/situation.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, isInFuture, stampSecond } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -189,7 +189,7 @@ function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined
   const { waitForReplicaSeconds: seconds = 0 } = spec.failover;
   const { redisDownSince, lostSince = 0 } = from.memory;
   if (seconds === 0 || redisDownSince === undefined) return undefined;
-  const retryInMs = seconds * 1000 - watchedMs(group, Math.max(redisDownSince, lostSince));
+  const retryInMs = seconds * 1000 - observedMs(group, Math.max(redisDownSince, lostSince));
   const absent = nodes.find(
     ({ name, data, recorded }) => name !== from.name && data === undefined && recorded?.inSync !== undefined,
   );
@@ -213,7 +213,7 @@ export function briefSilence(
   const toleratedMs = spec.failover.unreachableAfterSeconds * 1000;
   const silent = nodes.find(({ host, memory }) => {
     const since = memory.hostSilentSince ?? Number.NEGATIVE_INFINITY;
-    return host.state === 'silent' && watchedMs(group, since) < toleratedMs;
+    return host.state === 'silent' && observedMs(group, since) < toleratedMs;
   });
   if (silent === undefined || spec.units.length === 0) return undefined;
   const message = `The switchover waits for the host of ${silent.name}, which has just stopped answering.`;

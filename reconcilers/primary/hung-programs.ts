@@ -8,8 +8,8 @@ import { processSince } from '../facts/programs/unit-exit.ts';
 import { failingPrograms, hasFailedLately } from '../facts/programs/unit-failures.ts';
 import { endsAtOnce, type UnitFailure } from '../facts/programs/unit-run.ts';
 import { isRepairOn } from '../facts/repairs.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
 import { proofsElsewhere } from '../fencing/proofs.ts';
 import { Reason } from '../reasons.ts';
 import { mayStart } from '../requests/exclusions.ts';
@@ -31,14 +31,14 @@ export interface HungProgram {
 /** Restarts in place before the primary moves. */
 const mostRestarts = 2;
 
-interface Watched {
+interface Monitored {
   readonly name: string;
   readonly spec: HeartbeatSpec;
   readonly known: HeartbeatMemory;
 }
 
 /** The programs on the node that have started up or had the time to, and whose heartbeat sources answer. */
-function watched(group: GroupFacts, primary: NodeFacts): Watched[] {
+function monitored(group: GroupFacts, primary: NodeFacts): Monitored[] {
   const { spec, memory, now } = group;
   const { host, memory: node } = primary;
   if (host.state !== 'answers') return [];
@@ -49,7 +49,7 @@ function watched(group: GroupFacts, primary: NodeFacts): Watched[] {
     if (isUnreadable(known, heartbeat, now)) return [];
     const startedAt = processSince(node.unitRuns?.[name] ?? { upSince: now });
     const isStarting =
-      watchedMs(group, startedAt) < heartbeat.startupSeconds * 1000 &&
+      observedMs(group, startedAt) < heartbeat.startupSeconds * 1000 &&
       startedUpProcess(group, primary, name) === undefined;
     return isStarting ? [] : [{ name, spec: heartbeat, known }];
   });
@@ -59,13 +59,13 @@ function watched(group: GroupFacts, primary: NodeFacts): Watched[] {
  * Whether the heartbeat was stale at the last successful read of its source; anything later is unknown. A program that
  * writes less often than the spec says gets 1.5 times its usual interval.
  */
-const isSilent = ({ known, spec }: Watched, times = 1): boolean =>
+const isSilent = ({ known, spec }: Monitored, times = 1): boolean =>
   known.goodAt - (known.lagMs ?? 0) - known.movedAt >
   times * Math.max(spec.staleAfterSeconds * 1000, 1.5 * (known.paceMs ?? 0));
 
 /** The hung programs beside this primary, each with the next step, once the one before did not help. */
 export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram[] {
-  const all = watched(group, primary);
+  const all = monitored(group, primary);
   return all
     .filter((program) => isSilent(program))
     .map((program) => {
@@ -87,12 +87,12 @@ export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram
 interface Around {
   readonly group: GroupFacts;
   readonly primary: NodeFacts;
-  readonly all: readonly Watched[];
+  readonly all: readonly Monitored[];
 }
 
 function nextStep(
   { group, primary, all }: Around,
-  program: Watched,
+  program: Monitored,
   record: HungUnit | undefined,
 ): HungProgram['next'] {
   const { name, spec } = program;
@@ -107,7 +107,7 @@ function nextStep(
   const { restarts = 0, lastStep } = record ?? {};
   // Backoff: the second restart comes as soon as the startup time is over, and the next step later.
   const pause = (startupSeconds + restarts * staleAfterSeconds) * 1000;
-  if (lastStep !== undefined && watchedMs(group, pastInstantOf(group, lastStep)) < pause) return 'wait';
+  if (lastStep !== undefined && observedMs(group, pastInstantOf(group, lastStep)) < pause) return 'wait';
   if (restarts < mostRestarts)
     // The program could not start again until it is proved stopped on every other node.
     return proofsElsewhere(group, primary, []).unproved.length === 0 ? 'restart' : 'wait';

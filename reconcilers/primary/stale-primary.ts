@@ -10,7 +10,7 @@ import { acceptDataOf } from '../facts/operator-command.ts';
 import { isStartPending } from '../facts/replication/node-journal.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { endOfHistory, hasOnlyItsDisk } from '../lineage/history.ts';
 import {
   hasBranchedOff,
@@ -102,7 +102,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const { name, primary, replica, memory } = node;
   if (memory.run === undefined || status.currentPrimary !== name) return undefined;
   if (status.transition !== undefined || isDataAccepted(group, name)) return undefined;
-  const waitedMs = watchedMs(group, memory.run.since);
+  const waitedMs = observedMs(group, memory.run.since);
   const others = othersThan(group.nodes, node);
   // A pod starts as a replica of itself. A standby without a running Redis has only its disk, too.
   if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica)) {

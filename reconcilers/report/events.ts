@@ -4,8 +4,8 @@ import type { Condition, Status, Transition, TransitionKind } from '../../crd/st
 import type { Action, Outcome } from '../action.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
 import { mayCrashInPause, pauseCrashHint } from '../facts/replication/server-bugs.ts';
+import type { Absence } from '../facts/time/observed-time.ts';
 import type { Wall } from '../facts/time/wall-clock.ts';
-import type { Absence } from '../facts/time/watched-time.ts';
 import { findingId, wholeGroup } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
 import { works } from '../requests/exclusions.ts';

@@ -14,7 +14,7 @@ import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { pendingPowerOff } from '../fencing/fence-orders.ts';
-import { isWatched } from '../fencing/lease.ts';
+import { hasWatchdog } from '../fencing/lease.ts';
 import { withoutEchoes } from '../findings/causes.ts';
 import { isSameFinding } from '../findings/reported.ts';
 import { whyNotWritten } from '../findings/settings.ts';
@@ -112,7 +112,7 @@ const silentHost: Check<Place> = ({ group, node }) => {
   if (host.state === 'answers') return undefined;
   if (group.spec.units.length === 0) return unseenWatchdog({ group, node });
   const message =
-    isWatched(node) || isDependable(node.powerFence)
+    hasWatchdog(node) || isDependable(node.powerFence)
       ? `${hostTrouble(name, host)}, so its units can start on another node only after its ${isDependable(node.powerFence) ? 'fence has acted' : 'lease has expired'}.`
       : `${hostTrouble(name, host)}, so nothing would prove that its units have stopped there, and they could not start on another node.`;
   return { reason: Reason.OldPrimaryHostSilent, message };

@@ -8,7 +8,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { confirmOff, installNode } from '../facts/operator-command.ts';
 import { isDependable } from '../facts/power-fence.ts';
 import { canUseRefusal } from '../fencing/isolated-writes.ts';
-import { isKeptWriting, isWatched } from '../fencing/lease.ts';
+import { hasWatchdog, isKeptWriting } from '../fencing/lease.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
 import { missingNode, unreachedNode } from '../fencing/replica-contact.ts';
 import { refusalByLeaseMs } from '../fencing/watchdog-times.ts';
@@ -42,7 +42,7 @@ function keptOpen({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
 function withoutFence(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { units, failover, paused } = group.spec;
   const { name } = node;
-  if (isWatched(node)) return keptGoing(group, node);
+  if (hasWatchdog(node)) return keptGoing(group, node);
   // Nothing would take over anyway, so the lease is off on purpose.
   if (failover.leaseSeconds > 0 && (paused || hasNoHeir(group.nodes, group.drained, name))) return undefined;
   const fact =
@@ -90,7 +90,7 @@ function keptGoing(group: GroupFacts, node: NodeFacts): Finding | undefined {
 export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   const { name, host, data, recorded } = node;
   const [lease, closing] = [recorded?.lease, closingOf(node)];
-  if (lease === undefined || closing === undefined || !isWatched(node) || host.state !== 'answers')
+  if (lease === undefined || closing === undefined || !hasWatchdog(node) || host.state !== 'answers')
     return undefined;
   if (node.lastSeen?.refusesAlone === true || group.spec.failover.fencing === 'BestEffort') return undefined;
   if (isDependable(node.powerFence)) return undefined;
@@ -138,7 +138,7 @@ export const besideStandby: Check<Place> = ({ group, node }) => {
   if (standbys.length === 0 || node.hasController) return undefined;
   if (!standbys.every(({ hasController }) => hasController) || !canUseRefusal(node, group.spec))
     return undefined;
-  const stopsPrograms = isWatched(node) && group.spec.units.length > 0;
+  const stopsPrograms = hasWatchdog(node) && group.spec.units.length > 0;
   const units = stopsPrograms ? ` and its programs stop after ${group.spec.failover.leaseSeconds} s` : '';
   const names = standbys.map((standby) => standby.name).join(', ');
   const message = `The controller runs on the machine of the standby ${names}. When that machine dies, ${name} refuses writes${units}, though ${name} is healthy. Run the controller on a third machine, or one on each node with a database.`;

@@ -6,8 +6,8 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isUnreadable, sourceOf } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { calmMs, unitLog } from '../facts/programs/unit-failures.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
 import type { Found } from '../findings/reported.ts';
 import { type HungProgram, hungPrograms, startedUpProcess } from '../primary/hung-programs.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -169,7 +169,7 @@ function unreadable(group: GroupFacts): Finding[] {
   return spec.units.flatMap(({ name, heartbeat }) => {
     const known = memory.heartbeats?.[name];
     if (heartbeat === undefined || known === undefined || isHeld(group, name)) return [];
-    if (!isUnreadable(known, heartbeat, known.goodAt + watchedMs(group, known.goodAt))) return [];
+    if (!isUnreadable(known, heartbeat, known.goodAt + observedMs(group, known.goodAt))) return [];
     const why = known.problem ?? 'its source does not answer.';
     const message = `It is not known whether ${name} works, and nothing is done because of that: ${why}`;
     return { reason: Reason.HeartbeatUnreadable, subject: name, message };
@@ -189,13 +189,13 @@ export function unitExits(
     const recorded = status.unitExits?.filter((exit) => exit.name === name) ?? [];
     const result = primary?.memory.unitRuns?.[name]?.exitedWith;
     if (primary === undefined || result === undefined || isExpected) return recorded;
-    const isWatched = heartbeat !== undefined || result === 'watchdog';
+    const isMonitored = heartbeat !== undefined || result === 'watchdog';
     const isRepeat = recorded.some(
       (exit) =>
         now - pastInstantOf({ now, wall }, exit.time) < quietMs &&
         (result !== 'watchdog' || exit.result === result),
     );
-    if (!isWatched || isRepeat) return recorded;
+    if (!isMonitored || isRepeat) return recorded;
     return [
       { name, node: primary.name, time: stamp(wall, now), ...(result === 'success' ? {} : { result }) },
     ];

@@ -20,7 +20,7 @@ import type { Wall } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 import { drillNames, isOfDrill } from '../transition/drill.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { freshChanges, freshWatchStops, isSameChange, watchStopText } from '../transition/history.ts';
+import { freshChanges, freshWatchdogStops, isSameChange, watchdogStopText } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import {
@@ -59,7 +59,7 @@ export interface Occurrence {
 /** What happened between two records of status, in the order of the notifications. The timeline has its own order. */
 export const occurrencesOf = (before: Status, after: Status, wall: Wall) =>
   ({
-    watchStops: freshWatchStops(before, after).map((record) => watchStop(record, after)),
+    watchStops: freshWatchdogStops(before, after).map((record) => watchdogStop(record, after)),
     changes: freshChanges(before, after).map((record) => change(record, after, wall)),
     drill: endedDrill(before, after),
     outage: outageEnd(before, after),
@@ -73,8 +73,8 @@ export const occurrencesOf = (before: Status, after: Status, wall: Wall) =>
     rollback: rollback(before, after),
   }) satisfies Record<string, readonly Occurrence[]>;
 
-function watchStop(record: TransitionRecord, { currentPrimary, nodes }: Status): Occurrence {
-  const fact = watchStopText(record);
+function watchdogStop(record: TransitionRecord, { currentPrimary, nodes }: Status): Occurrence {
+  const fact = watchdogStopText(record);
   const { units = [] } = nodes?.find(({ name }) => name === currentPrimary) ?? {};
   const runAgain = units.some(({ state }) => state === 'running');
   const next = runAgain

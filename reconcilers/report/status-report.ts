@@ -40,7 +40,7 @@ import { withPruningMarks } from '../plan/snapshot-retention.ts';
 import { whyUnverified } from '../primary/stale-primary.ts';
 import { endedCommands, expiredOverrides } from '../requests/expired-overrides.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
-import { withWatchStops } from '../transition/history.ts';
+import { withWatchdogStops } from '../transition/history.ts';
 import { conditionsOf } from './conditions.ts';
 import { hungOnRecord, unitExits, workingHeartbeats } from './hung-units.ts';
 import { neededMembers } from './needed-nodes.ts';
@@ -63,7 +63,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
     { ...recorded, ...lineage },
     {
       ...groupIdOnRecord(group),
-      ...withWatchStops(group),
+      ...withWatchdogStops(group),
       failedAttempt: pendingAttempt(group),
       passwordRotation: passwordRotation(group),
       settings: settingsOnRecord(group),

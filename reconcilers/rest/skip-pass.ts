@@ -210,7 +210,7 @@ const progress: Tolerance = new Map([
     'unsavedChanges',
   ),
   ...numbers('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'cpuSeconds', 'endedSeconds'),
-  ...numbers('startedSeconds', 'uptimeSeconds', 'stoppedByWatchSeconds'),
+  ...numbers('startedSeconds', 'uptimeSeconds', 'stoppedByWatchdogSeconds'),
 ]);
 
 /** Only a complete probe reads these gauges. They have limits of their own, but start no timer except through memory. */

@@ -3,8 +3,8 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { jobKey, type RestoreJob } from '../facts/replication/restoring.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
 
 /** How long a server may time out, in ms: forking and flushing block it. */
 const blockedMs = 20_000;
@@ -43,14 +43,14 @@ export const hasRecentTimeout = (group: GroupFacts): boolean =>
     (node) =>
       (node.redis.state === 'silent' && !isLongGone(node, group)) ||
       (node.host.state === 'silent' &&
-        watchedMs(group, node.memory.hostSilentSince ?? group.now) <= blockedMs),
+        observedMs(group, node.memory.hostSilentSince ?? group.now) <= blockedMs),
   );
 
 export function isLongGone({ spec, data, memory }: NodeFacts, group: GroupFacts): boolean {
   if (spec === undefined) return true;
   return (
     data === undefined &&
-    watchedMs(group, memory.toldOfWorkAt ?? memory.redisDownSince ?? group.now) > blockedMs
+    observedMs(group, memory.toldOfWorkAt ?? memory.redisDownSince ?? group.now) > blockedMs
   );
 }
 

@@ -9,8 +9,8 @@ import {
   isSecondAttempt,
   transferSeconds,
 } from '../facts/replication/restoring.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, stamp } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
 import { hasReached } from '../lineage/compare.ts';
 import {
   hasRecentTimeout,
@@ -55,7 +55,7 @@ export function withRestore(group: GroupFacts): Status {
 const failed = (message: string): RestoreFailure => ({ kind: 'Failed', message });
 const isClosed = ({ data }: NodeFacts): boolean => data !== undefined && isClosedToWrites(data);
 const elapsedMs = (group: GroupFacts, { stepTime }: Restore): number =>
-  watchedMs(group, instantOf(group.wall, stepTime));
+  observedMs(group, instantOf(group.wall, stepTime));
 
 function timedOut(group: GroupFacts, restore: Restore): RestoreFailure | undefined {
   const { step, bytes } = restore;

@@ -8,8 +8,8 @@ import { isUnitDown, type UnitView } from '../facts/observation.ts';
 import { isLoaded, programsExcept, rolloutChecks } from '../facts/programs/rolling-out.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { type Clocks, instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
-import { watchedMs } from '../facts/time/watched-time.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { usualStartupSeconds } from '../plan/programs/warm-standby.ts';
 import { whyNotSwitchOver } from '../primary/guards.ts';
@@ -149,7 +149,7 @@ function judgeStep(group: GroupFacts, open: Rollout): 'done' | 'waiting' | Endin
   const result = progress(group, node, open);
   const isWaiting = result !== 'done' && 'waitsFor' in result;
   if (!isWaiting) return result;
-  if (watchedMs(group, instantOf(group.wall, open.stepTime)) <= limitMs) return 'waiting';
+  if (observedMs(group, instantOf(group.wall, open.stepTime)) <= limitMs) return 'waiting';
   const host = node.host.state === 'answers' ? '' : ` ${hostTrouble(node.name, node.host)}.`;
   return failed(`Timed out after ${limitMs / 1000} s waiting for ${result.waitsFor}${host}`);
 }

@@ -25,13 +25,13 @@ export function secondsSinceReplaced({ history }: Status, node: string, clocks: 
 const driftMs = 10_000;
 
 /** Whether the record says that a node's watchdog stopped the programs there. */
-export const isWatchStop = ({ cause }: TransitionRecord): boolean => cause === Reason.StoppedByWatch;
+export const isWatchdogStop = ({ cause }: TransitionRecord): boolean => cause === Reason.StoppedByWatch;
 
-export const watchStopText = ({ to, startTime }: TransitionRecord): string =>
+export const watchdogStopText = ({ to, startTime }: TransitionRecord): string =>
   `${to} stopped its programs at ${startTime} because it had lost contact with the controller and with every replica.`;
 
 /** Adds to the history each stop of programs by a node's watchdog while no controller was there. */
-export function withWatchStops({
+export function withWatchdogStops({
   status,
   nodes,
   now,
@@ -39,12 +39,12 @@ export function withWatchStops({
 }: Pick<GroupFacts, 'status' | 'nodes' | 'now' | 'wall'>): Pick<Status, 'history'> {
   let { history = [] } = status;
   for (const { name, host } of nodes) {
-    const ago = host.state === 'answers' ? host.stoppedByWatchSeconds : undefined;
+    const ago = host.state === 'answers' ? host.stoppedByWatchdogSeconds : undefined;
     if (ago === undefined) continue;
     const at = now - ago * 1000;
     const isKnown = history.some(
       (record) =>
-        isWatchStop(record) &&
+        isWatchdogStop(record) &&
         record.to === name &&
         Math.abs(instantOf(wall, record.startTime) - at) < driftMs + ago,
     );
@@ -75,14 +75,16 @@ export function freshChanges(
   before: Status,
   { lastTransition: last, history = [] }: Status,
 ): readonly TransitionRecord[] {
-  const records = last === undefined ? [] : [last, ...history.slice(1).filter((one) => !isWatchStop(one))];
+  const records = last === undefined ? [] : [last, ...history.slice(1).filter((one) => !isWatchdogStop(one))];
   const known = records.findIndex((record) => isSameChange(record, before.lastTransition));
   const fresh = before.lastTransition === undefined ? records : records.slice(0, known === -1 ? 1 : known);
   return fresh.toReversed();
 }
 
 /** The stops by watchdogs that are new between two records of status. */
-export function freshWatchStops(before: Status, { history = [] }: Status): readonly TransitionRecord[] {
-  const known = new Set(before.history?.filter(isWatchStop).map(({ to, startTime }) => `${to} ${startTime}`));
-  return history.filter((record) => isWatchStop(record) && !known.has(`${record.to} ${record.startTime}`));
+export function freshWatchdogStops(before: Status, { history = [] }: Status): readonly TransitionRecord[] {
+  const known = new Set(
+    before.history?.filter(isWatchdogStop).map(({ to, startTime }) => `${to} ${startTime}`),
+  );
+  return history.filter((record) => isWatchdogStop(record) && !known.has(`${record.to} ${record.startTime}`));
 }

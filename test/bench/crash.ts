@@ -4,7 +4,7 @@ import { type BenchedRun, type BenchOptions, runInTurn } from './bench-run.ts';
 import type { CrashContender } from './contender.ts';
 import type { Counted } from './contest.ts';
 import { type Percentiles, percentiles } from './percentile.ts';
-import { RoleWatch } from './role-watch.ts';
+import { RolePoller } from './role-poller.ts';
 import { measureSwitch, type SwitchMeasure } from './switch-run.ts';
 import { type SwitchSummary, summarizeSwitches } from './switch-summary.ts';
 
@@ -38,18 +38,18 @@ export async function benchCrash(options: BenchOptions<CrashContender>): Promise
 
 export async function measureCrash(run: BenchedRun<CrashContender>): Promise<CrashMeasure> {
   const { pair, contender } = run;
-  const watch = await RoleWatch.start(pair.replica);
+  const poller = await RolePoller.start(pair.replica);
   const times = { detectMs: Number.NaN, promotedMs: Number.NaN };
   try {
     const seen = await measureSwitch(run, async () => {
       const killedAt = monotonicMs();
       await pair.primary.kill('SIGKILL');
       times.detectMs = (await contender.recovered(killedAt)).detectMs;
-      times.promotedMs = (await watch.promotedAt) - killedAt;
+      times.promotedMs = (await poller.promotedAt) - killedAt;
     });
     return { ...seen, ...times };
   } finally {
-    await watch.close();
+    await poller.close();
   }
 }
 

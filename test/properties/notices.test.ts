@@ -132,7 +132,7 @@ const episodes = fc.array(
 type Episodes = typeof episodes extends fc.Arbitrary<infer All> ? All : never;
 
 /** Calls `check` after every pass, with the notifications that this pass wrote and all earlier ones. */
-async function watch(
+async function observe(
   all: Episodes,
   check: (status: Status, now: number, fresh: readonly Notice[], sent: readonly Notice[]) => void,
   sinks: SinkSpec[] = [{ afterSeconds: 5, slack: { urlFrom } }],
@@ -170,7 +170,7 @@ test('nothing is resolved while its finding stands, or a worse one about the sam
   await fc.assert(
     fc.asyncProperty(episodes, async (all) => {
       const causes = new Map<string, ReportedFinding | undefined>();
-      await watch(all, ({ findings = [], conditions = [] }, _now, fresh) => {
+      await observe(all, ({ findings = [], conditions = [] }, _now, fresh) => {
         for (const { subject, state, text, severity } of fresh) {
           if (state === 'firing')
             causes.set(
@@ -210,7 +210,7 @@ test('every warning or critical finding that lasts is notified', async () => {
       // A finding is notified once, though its message may change.
       const messages = new Map<string, Set<string>>();
       let seen = new Map<string, { since: number; isNotified: boolean }>();
-      await watch(all, ({ findings = [], notices }, now, _fresh, sent) => {
+      await observe(all, ({ findings = [], notices }, now, _fresh, sent) => {
         const latest = [...new Map(sent.map((notice) => [notice.subject, notice])).values()];
         const entries = findings.filter(isProblem).map((finding) => {
           const { reason, subject, message } = finding;
@@ -260,7 +260,7 @@ test('a webhook without a filter gets every event that a filtered one gets, and 
     }
   };
   await fc.assert(
-    fc.asyncProperty(episodes, (all) => watch(all, check, sinks)),
+    fc.asyncProperty(episodes, (all) => observe(all, check, sinks)),
     fewRuns(),
   );
   assert.ok(compared > 0, 'no filtered webhook got anything');

@@ -36,7 +36,7 @@ async function takeStep(group: SimGroup, step: Ordinary): Promise<void> {
       return;
     case 'olderScript':
     case 'newerScript':
-      world.hasOldWatches = step.kind === 'olderScript';
+      world.hasOldWatchdogs = step.kind === 'olderScript';
       return;
     case 'otherController':
       group.status = readStatus({ ...group.status, ofALaterVersion: { since: 1 } })?.status ?? {};

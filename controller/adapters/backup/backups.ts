@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
 import { codeOf } from '../../ports/error-code.ts';
 import type { BackupStore } from './backup-store.ts';
-import { oneChunk, watched } from './chunks.ts';
+import { oneChunk, tapped } from './chunks.ts';
 import { Damaged, failureAt } from './failures.ts';
 import {
   type Backup,
@@ -107,7 +107,7 @@ export async function* unpacked(
   let isEmpty = true;
   const hash = createHash('sha256');
   try {
-    const hashed = watched(await store.read(name), (chunk) => {
+    const hashed = tapped(await store.read(name), (chunk) => {
       hash.update(chunk);
       isEmpty = false;
     });

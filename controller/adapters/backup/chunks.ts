@@ -9,7 +9,7 @@ export async function* oneChunk(text: string): AsyncGenerator<Buffer> {
 }
 
 /** The same stream; `see` gets each chunk as it passes. */
-export async function* watched(
+export async function* tapped(
   content: AsyncIterable<Buffer>,
   see: (chunk: Buffer) => void,
 ): AsyncGenerator<Buffer> {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
 import { readBackup, readLaterWrites, removeParts, unpacked } from './backups.ts';
-import { gzipped, oneChunk, watched } from './chunks.ts';
+import { gzipped, oneChunk, tapped } from './chunks.ts';
 import { Damaged } from './failures.ts';
 import { type Backup, dataName, type Manifest, manifestName, manifestText } from './manifest.ts';
 import { RdbReader } from './rdb/read-rdb.ts';
@@ -49,7 +49,7 @@ async function storeWhole({ store, signal }: JoinOptions, parts: Backup): Promis
     throw new UnderstudyError('BackupFailed', `This machine has no server like ${parts.server}.`);
   const name = dataName(parts.id);
   async function* packed(folder: string): AsyncGenerator<Buffer> {
-    yield* gzipped(watched(createReadStream(join(folder, 'dump.rdb')), () => signal?.throwIfAborted()));
+    yield* gzipped(tapped(createReadStream(join(folder, 'dump.rdb')), () => signal?.throwIfAborted()));
     // S3 overwrites silently.
     if (await has(store, name)) throw new UnderstudyError('BackupFailed', `${name} already exists.`);
   }
@@ -74,7 +74,7 @@ async function manifestOfWhole({ store, signal }: JoinOptions, parts: Backup): P
   const [hash, reader] = [createHash('sha256'), new RdbReader()];
   let bytes = 0;
   const read = async (name: string): Promise<AsyncIterable<Buffer>> =>
-    watched(await store.read(name), (chunk) => {
+    tapped(await store.read(name), (chunk) => {
       signal?.throwIfAborted();
       hash.update(chunk);
       bytes += chunk.length;

@@ -10,7 +10,7 @@ import type { SerialQueue } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
 import { backupsIn, readBackup, removeOld } from './backups.ts';
-import { gzipped, oneChunk, watched } from './chunks.ts';
+import { gzipped, oneChunk, tapped } from './chunks.ts';
 import { failureAt } from './failures.ts';
 import {
   type Backup,
@@ -68,7 +68,7 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
   const { summary, bytes, sha256 } = await upload(store, files.data, stream);
   say?.('reading it back to verify it');
   const open = (): AsyncIterable<Buffer> =>
-    watched(readBackup(store, { id, format, sha256 }), () => signal?.throwIfAborted());
+    tapped(readBackup(store, { id, format, sha256 }), () => signal?.throwIfAborted());
   const manifest: Manifest = {
     format,
     group,
@@ -117,8 +117,8 @@ async function upload(
   const reader = new RdbReader();
   const hash = createHash('sha256');
   let bytes = 0;
-  const parsed = watched(content, (chunk) => reader.feed(chunk));
-  const hashed = watched(gzipped(parsed), (chunk) => {
+  const parsed = tapped(content, (chunk) => reader.feed(chunk));
+  const hashed = tapped(gzipped(parsed), (chunk) => {
     hash.update(chunk);
     bytes += chunk.length;
   });

@@ -9,7 +9,7 @@ import type { SecretsPort } from '../../ports/secrets.ts';
 import type { SerialQueue } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { noteRestored } from '../backup/backups.ts';
-import { byteCount, watched } from '../backup/chunks.ts';
+import { byteCount, tapped } from '../backup/chunks.ts';
 import { findCopy } from '../backup/find-copy.ts';
 import { inStore } from '../backup/in-store.ts';
 import { whyNotLoadable } from '../backup/loadable.ts';
@@ -59,7 +59,7 @@ function nodeOf({ nodes }: Job, wanted: string): GroupNode {
 async function check(job: Job): Promise<void> {
   const { restore, status, nodes, signal } = job;
   const copy = await findCopy(storeOf(job), status, restore.backup);
-  const summary = await inspectRdb(watched(copy.open(), () => signal.throwIfAborted()));
+  const summary = await inspectRdb(tapped(copy.open(), () => signal.throwIfAborted()));
   if (copy.laterWrites !== undefined) await byteCount(copy.laterWrites());
   // The memory of a preserved snapshot is only an estimate.
   const isPreserved = status.preserved?.some((kept) => keptId(kept) === copy.id);

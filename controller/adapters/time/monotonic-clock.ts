@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
+import type { Absence } from '../../../reconcilers/facts/time/observed-time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { onBeat } from './shared-beat.ts';
 

@@ -28,7 +28,7 @@ interface StoreAlarmOptions {
 const checkMs = 1_000;
 const refreshSecretsMs = 60_000;
 
-interface Watched {
+interface AlarmState {
   failedWrite?: string | undefined;
   outage?: Outage | undefined;
   programs?: Programs | undefined;
@@ -41,7 +41,7 @@ interface Watched {
 /** Notifies a group's sinks while status cannot be saved. It has its own timer: a leader without a store runs no passes. */
 export class StoreAlarm {
   readonly #options: StoreAlarmOptions;
-  readonly #groups = new Map<string, Watched>();
+  readonly #groups = new Map<string, AlarmState>();
   readonly stop: () => void = onBeat(checkMs, () => this.check());
 
   constructor(options: StoreAlarmOptions) {
@@ -49,26 +49,26 @@ export class StoreAlarm {
   }
 
   note(event: ControllerEvent): void {
-    const watched = this.#groups.get(event.key);
-    if (watched === undefined) return;
+    const alarm = this.#groups.get(event.key);
+    if (alarm === undefined) return;
     if (event.kind === 'decided' && !event.decision.actions.some(({ kind }) => kind === 'record'))
-      watched.failedWrite = undefined;
+      alarm.failedWrite = undefined;
     if (event.kind !== 'acted' || event.action.kind !== 'record') return;
     const { outcome } = event;
-    if (outcome.kind === 'done') watched.failedWrite = undefined;
+    if (outcome.kind === 'done') alarm.failedWrite = undefined;
     else if (outcome.kind === 'unknown' || outcome.reason === Reason.StoreUnavailable)
-      watched.failedWrite = outcome.message;
+      alarm.failedWrite = outcome.message;
   }
 
   /** A probe that this controller made without leading. */
   noteProbe(key: string, situation: Situation): void {
-    const watched = this.#groups.get(key);
-    if (watched !== undefined) watched.programs = programsAfter(watched.programs, situation);
+    const alarm = this.#groups.get(key);
+    if (alarm !== undefined) alarm.programs = programsAfter(alarm.programs, situation);
   }
 
   /** This replica no longer leads, so it will not retry its failed writes. */
   forgetWrites(): void {
-    for (const watched of this.#groups.values()) watched.failedWrite = undefined;
+    for (const alarm of this.#groups.values()) alarm.failedWrite = undefined;
   }
 
   check(): void {
@@ -79,20 +79,20 @@ export class StoreAlarm {
     for (const key of keys) {
       const stored = store.get(key);
       if (stored?.group.spec.notify === undefined) continue;
-      const watched: Watched = this.#groups.get(key) ?? { secrets: new Map() };
-      this.#groups.set(key, watched);
-      const message = unreachable ?? watched.failedWrite;
-      if (message === undefined) watched.programs = undefined;
-      const { programs, outage: { since = clock.now() } = {} } = watched;
-      watched.outage = message === undefined ? undefined : { since, message, programs };
-      if (message === undefined) this.#refreshSecrets(stored, watched);
-      else watched.sinks ??= this.#sinksOf(stored, watched);
-      for (const sink of watched.sinks ?? []) sink.update(stored, watched.outage);
-      if (watched.sinks?.every(({ isIdle }) => isIdle)) watched.sinks = undefined;
+      const alarm: AlarmState = this.#groups.get(key) ?? { secrets: new Map() };
+      this.#groups.set(key, alarm);
+      const message = unreachable ?? alarm.failedWrite;
+      if (message === undefined) alarm.programs = undefined;
+      const { programs, outage: { since = clock.now() } = {} } = alarm;
+      alarm.outage = message === undefined ? undefined : { since, message, programs };
+      if (message === undefined) this.#refreshSecrets(stored, alarm);
+      else alarm.sinks ??= this.#sinksOf(stored, alarm);
+      for (const sink of alarm.sinks ?? []) sink.update(stored, alarm.outage);
+      if (alarm.sinks?.every(({ isIdle }) => isIdle)) alarm.sinks = undefined;
     }
   }
 
-  #secretsOf({ group }: StoredGroup, { secrets }: Watched) {
+  #secretsOf({ group }: StoredGroup, { secrets }: AlarmState) {
     const read: SecretsPort['read'] = async (source, place) => {
       const key = JSON.stringify(source);
       const value = await this.#options.secrets
@@ -104,24 +104,20 @@ export class StoreAlarm {
     return sinkSecrets({ read }, { place: 'spec.notify', namespace: group.metadata.namespace });
   }
 
-  #refreshSecrets(stored: StoredGroup, watched: Watched): void {
-    const [at, { generation }, last] = [
-      this.#options.clock.now(),
-      stored.group.metadata,
-      watched.secretsRead,
-    ];
+  #refreshSecrets(stored: StoredGroup, alarm: AlarmState): void {
+    const [at, { generation }, last] = [this.#options.clock.now(), stored.group.metadata, alarm.secretsRead];
     if (last !== undefined && last.generation === generation && at - last.at < refreshSecretsMs) return;
-    watched.secretsRead = { at, generation };
-    const secrets = this.#secretsOf(stored, watched);
+    alarm.secretsRead = { at, generation };
+    const secrets = this.#secretsOf(stored, alarm);
     const sources = secretSourcesIn(stored.group.spec.notify).map(([, source]) => source);
     const inUse = sources.map((source) => JSON.stringify(source));
-    for (const key of watched.secrets.keys()) if (!inUse.includes(key)) watched.secrets.delete(key);
+    for (const key of alarm.secrets.keys()) if (!inUse.includes(key)) alarm.secrets.delete(key);
     for (const source of sources) secrets.text(source, 'secret').catch(() => undefined);
   }
 
-  #sinksOf(stored: StoredGroup, watched: Watched): StoreNotices[] {
+  #sinksOf(stored: StoredGroup, alarm: AlarmState): StoreNotices[] {
     const { notify = [] } = stored.group.spec;
-    const shared = { secrets: this.#secretsOf(stored, watched), clock: this.#options.clock };
+    const shared = { secrets: this.#secretsOf(stored, alarm), clock: this.#options.clock };
     return recipientsOf(notify).flatMap((recipient) => {
       const { name } = recipient;
       const spec = notify[sinkNames(notify).indexOf(name)];
@@ -141,7 +137,7 @@ function programsAfter(known: Programs | undefined, situation: Situation): Progr
   if (lease !== 'expired' && lease !== 'carryingOn') return undefined;
   const wanted = unitsToRun({ spec, held: heldUnits(situation) });
   const units = host.units.filter(({ name }) => wanted.includes(name));
-  if (units.length === 0 || host.stoppedByWatchSeconds === undefined) return known;
+  if (units.length === 0 || host.stoppedByWatchdogSeconds === undefined) return known;
   if (units.every(isUnitDown)) return { node, state: 'stopped' };
   const isBack = lease === 'carryingOn' && units.every(({ state }) => state === 'running');
   return known !== undefined && isBack ? { node, state: 'startedAgain' } : known;

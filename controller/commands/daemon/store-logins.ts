@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Validity } from '../../../reconcilers/facts/observation.ts';
 import { chainFindings } from '../../../reconcilers/findings/certificate.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
-import { confirmingFailures, loginPauseMs, loginPauses } from '../../loop/pass/watches/login-watch.ts';
+import { confirmingFailures, loginPauseMs, loginPauses } from '../../loop/pass/pollers/login-poller.ts';
 import { firstError, wordsOf } from '../../ports/error-code.ts';
 
 /** The certificates that a connection depends on. A chain is empty if nobody verifies it. */
@@ -32,7 +32,7 @@ export function storeLoginFindings(login: StoreLogin): () => readonly Finding[] 
     ...chainFindings(subject, name, chains.server, Date.now()),
     ...chainFindings(`${subject}/client`, `the controller for ${name}`, chains.client, Date.now()),
   ];
-  const watch = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     while (signal?.aborted !== true) {
       try {
         chains = await connect();
@@ -47,7 +47,7 @@ export function storeLoginFindings(login: StoreLogin): () => readonly Finding[] 
       });
     }
   };
-  void watch();
+  void poll();
   return () => {
     if (failures < confirmingFailures) return expiring();
     const message = `The open connection to ${name} works, but a new one would not: ${why}. Fix that before ${name} or the controller restarts.`;

@@ -35,5 +35,5 @@ export function pulledSnapshots(
       open,
     });
   const [best, ...others] = snapshotPlaces(options);
-  return best && new StoredSnapshots({ places: [best, ...others], recorded, open, isWatching: isController });
+  return best && new StoredSnapshots({ places: [best, ...others], recorded, open, isPolling: isController });
 }

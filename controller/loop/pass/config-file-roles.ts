@@ -3,7 +3,7 @@ import { type GuardView, guardUserPrefix } from '../../../reconcilers/facts/repl
 import { isOfEarlierRelease } from '../../../reconcilers/plan/settings/imposed-keepalive.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RoleAtStart } from '../../ports/host.ts';
-import { Jobs, type Lifetime } from './watches/jobs.ts';
+import { Jobs, type Lifetime } from './pollers/jobs.ts';
 
 /** How often (ms) each host is asked. */
 const askAgainMs = 60_000;

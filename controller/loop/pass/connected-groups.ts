@@ -25,19 +25,19 @@ import { ConfigFileRoles } from './config-file-roles.ts';
 import { FailingActions } from './failing-actions.ts';
 import { Observer } from './observe.ts';
 import { PathProbes } from './path-probes.ts';
+import { BackupPoller } from './pollers/backup-poller.ts';
+import { ContentPoller } from './pollers/content-poller.ts';
+import { DrillPoller } from './pollers/drill-poller.ts';
+import { FencePoller } from './pollers/fence-poller.ts';
+import type { Lifetime } from './pollers/jobs.ts';
+import { LoginPoller } from './pollers/login-poller.ts';
+import { ProgramPoller } from './pollers/program-poller.ts';
+import { RestorePoller, storedBackups } from './pollers/restore-poller.ts';
+import { type SnapshotNews, SnapshotPoller } from './pollers/snapshot-poller.ts';
 import { phaseOf } from './probe-phase.ts';
 import { releaseNode } from './release-nodes.ts';
-import { dismissWatch, nodesTakenOut } from './retire.ts';
+import { dismissWatchdog, nodesTakenOut } from './retire.ts';
 import { SlowActions } from './slow-actions.ts';
-import { BackupWatch } from './watches/backup-watch.ts';
-import { ContentWatch } from './watches/content-watch.ts';
-import { DrillWatch } from './watches/drill-watch.ts';
-import { FenceWatch } from './watches/fence-watch.ts';
-import type { Lifetime } from './watches/jobs.ts';
-import { LoginWatch } from './watches/login-watch.ts';
-import { ProgramWatch } from './watches/program-watch.ts';
-import { RestoreWatch, storedBackups } from './watches/restore-watch.ts';
-import { type SnapshotNews, SnapshotWatch } from './watches/snapshot-watch.ts';
 
 /** Creates the connections to every node of a group. May reject, for example when a secret cannot be read. */
 export type ConnectGroup = (group: FailoverGroup, status: Status) => Promise<readonly GroupNode[]>;
@@ -75,13 +75,13 @@ interface ConnectedGroupsOptions extends Connecting, GroupClocks {
 }
 
 /** The background work that goes on across a reconnect. */
-interface Watches {
-  readonly programs: ProgramWatch;
-  readonly drills: DrillWatch;
-  readonly backups: BackupWatch;
-  readonly restores: RestoreWatch;
-  readonly contents: ContentWatch;
-  readonly snapshots: SnapshotWatch;
+interface Pollers {
+  readonly programs: ProgramPoller;
+  readonly drills: DrillPoller;
+  readonly backups: BackupPoller;
+  readonly restores: RestorePoller;
+  readonly contents: ContentPoller;
+  readonly snapshots: SnapshotPoller;
 }
 
 /** A group whose nodes are connected, and its state between passes. */
@@ -94,9 +94,9 @@ export interface ConnectedGroup {
   readonly observer: Observer;
   readonly slow: SlowActions;
   readonly failing: FailingActions;
-  readonly fences: FenceWatch;
-  readonly logins: LoginWatch;
-  readonly watches: Watches;
+  readonly fences: FencePoller;
+  readonly logins: LoginPoller;
+  readonly pollers: Pollers;
   /** As of the last pass. Empty while another controller manages the servers. */
   status: Status;
   memory: Memory;
@@ -223,7 +223,7 @@ export class ConnectedGroups {
     const wake = (): void => this.#options.onNews(key);
     const lifetime: Lifetime = { clock, signal: this.signalOf(key), wake };
     const { restoreWork = storedBackups(secrets, this.loads, lifetime.signal) } = this.#options;
-    known?.watches.snapshots.forgetAttempts();
+    known?.pollers.snapshots.forgetAttempts();
     const held: ConnectedGroup = {
       group,
       wiring,
@@ -232,20 +232,20 @@ export class ConnectedGroups {
       observer: new Observer(clock, new ConfigFileRoles(lifetime), new PathProbes(lifetime)),
       slow: new SlowActions(timers, wake),
       failing: new FailingActions(probeMs),
-      fences: new FenceWatch(lifetime),
-      logins: new LoginWatch({
+      fences: new FencePoller(lifetime),
+      logins: new LoginPoller({
         ...lifetime,
         probeMs,
         phase: phaseOf(key),
         all: () => [...this.#held.values()].map(({ logins }) => logins),
       }),
-      watches: known?.watches ?? {
-        programs: new ProgramWatch(lifetime, readHeartbeat),
-        drills: new DrillWatch(lifetime),
-        backups: new BackupWatch(lifetime, secrets, this.loads),
-        restores: new RestoreWatch(lifetime, restoreWork),
-        contents: new ContentWatch(lifetime),
-        snapshots: new SnapshotWatch(lifetime, (news) => this.#options.onSnapshot?.(key, news)),
+      pollers: known?.pollers ?? {
+        programs: new ProgramPoller(lifetime, readHeartbeat),
+        drills: new DrillPoller(lifetime),
+        backups: new BackupPoller(lifetime, secrets, this.loads),
+        restores: new RestorePoller(lifetime, restoreWork),
+        contents: new ContentPoller(lifetime),
+        snapshots: new SnapshotPoller(lifetime, (news) => this.#options.onSnapshot?.(key, news)),
       },
       status: known?.status ?? {},
       memory: known?.memory ?? this.#options.firstMemory?.(clock.now()) ?? emptyMemory,
@@ -292,7 +292,7 @@ export class ConnectedGroups {
     const node = nodes.get(name);
     if (node === undefined) return;
     const released = releaseNode(node, { group, status }, this.#options.clock.now());
-    void Promise.all([dismissWatch(node, status.epoch ?? 0), released]).finally(() => closeNode(node));
+    void Promise.all([dismissWatchdog(node, status.epoch ?? 0), released]).finally(() => closeNode(node));
   }
 }
 

@@ -34,13 +34,13 @@ import { impatient } from './impatient-store.ts';
 import { leaseKeeper } from './lease-keeper.ts';
 import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
+import type { SnapshotNews } from './pollers/snapshot-poller.ts';
 import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
 import { type PassEvent, type PassResult, reconcilePass } from './reconcile-pass.ts';
 import { Retirement } from './retirement.ts';
 import { taskRunnerFor } from './task-wiring.ts';
 import { TimelineRecorder, withTimeline } from './timeline-recorder.ts';
 import { WallTracker } from './wall-tracker.ts';
-import type { SnapshotNews } from './watches/snapshot-watch.ts';
 import { WorkQueue } from './work-queue.ts';
 
 export interface ControllerOptions extends Connecting {
@@ -238,7 +238,7 @@ export class Controller {
     held.passes += 1;
     const pass = held.passes;
     const { nodes, observer, slow, failing } = held;
-    const { programs, drills, backups, restores, contents, snapshots } = held.watches;
+    const { programs, drills, backups, restores, contents, snapshots } = held.pollers;
     const tracker = this.#trackerOf(key);
     const { wall } = tracker;
     let isSkipped = false;

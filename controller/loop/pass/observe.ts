@@ -4,7 +4,7 @@ import type {
   Observation,
   RedisView,
 } from '../../../reconcilers/facts/observation.ts';
-import { absentMs } from '../../../reconcilers/facts/time/watched-time.ts';
+import { absentMs } from '../../../reconcilers/facts/time/observed-time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { LeaseOptions } from '../../ports/host.ts';

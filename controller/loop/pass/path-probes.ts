@@ -3,7 +3,7 @@ import { isStalled } from '../../../reconcilers/facts/replication/replication-li
 import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
-import { Jobs, type Lifetime } from './watches/jobs.ts';
+import { Jobs, type Lifetime } from './pollers/jobs.ts';
 
 /** How long (ms) a successful probe counts. */
 const freshMs = 1_500;

@@ -32,7 +32,7 @@ export function nodesTakenOut(earlier: FailoverGroup, present: FailoverGroup): s
  * make its Redis refuse writes, whatever it is used for then. If a unit of the group still runs there, the watchdog stays:
  * nothing else would ever stop that unit. Units behind their gate are stopped, or they would wait forever.
  */
-export async function dismissWatch({ host }: GroupNode, epoch: number): Promise<void> {
+export async function dismissWatchdog({ host }: GroupNode, epoch: number): Promise<void> {
   const view = await host?.observe();
   if (view?.state !== 'answers') return;
   const waiting = view.units.filter(isBehindGate);
@@ -50,7 +50,7 @@ export function hasSameRedis({ spec: one }: FailoverGroup, { spec: other }: Fail
 }
 
 /** Removes the watchdog from a host, whatever runs there: another group manages the host now. */
-export async function endWatch({ host }: GroupNode): Promise<void> {
+export async function removeWatchdog({ host }: GroupNode): Promise<void> {
   const view = await host?.observe();
   if (view?.state === 'answers') await host?.observe({ seconds: 0, epoch: view.epoch });
 }

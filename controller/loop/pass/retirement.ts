@@ -6,7 +6,7 @@ import type { StoredGroup } from '../../ports/store.ts';
 import type { ConnectedGroup, ConnectedGroups, Connecting } from './connected-groups.ts';
 import type { GroupOwners } from './ownership.ts';
 import { releaseNodes } from './release-nodes.ts';
-import { endWatch, hasSameRedis, withoutLeases } from './retire.ts';
+import { hasSameRedis, removeWatchdog, withoutLeases } from './retire.ts';
 
 /** How long an unreachable node may delay the deletion of its group (ms). */
 const longestRetirementMs = 60_000;
@@ -67,7 +67,7 @@ export class Retirement {
     if (held === undefined) return;
     if (!groups.some((group) => hasSameRedis(held.group, group))) return this.#release(key, held);
     this.#groups.release(key, [...held.nodes.keys()]);
-    for (const node of held.nodes.values()) void endWatch(node).finally(() => closeNode(node));
+    for (const node of held.nodes.values()) void removeWatchdog(node).finally(() => closeNode(node));
   }
 
   /**

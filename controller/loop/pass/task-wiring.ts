@@ -47,7 +47,7 @@ export function taskRunnerFor(
         return work().finally(() => {
           for (const { pulled } of groups.get(key)?.nodes.values() ?? []) void pulled?.refresh?.();
         });
-      const backups = task.kind === 'backup' ? groups.get(key)?.watches.backups : undefined;
+      const backups = task.kind === 'backup' ? groups.get(key)?.pollers.backups : undefined;
       return backups?.manual(work as () => Promise<BackupResult>) ?? work();
     },
   });

@@ -81,7 +81,7 @@ function host(groupView: GroupView, node: NodeObservation): Cell {
   if (isUp && fence?.order !== undefined) return { text: 'power-off pending', tone: 'warn' };
   if (node.host.state === 'none') return none;
   if (node.host.state === 'answers')
-    return isLocal(groupView, node.name) ? { text: 'local' } : watched(node.host);
+    return isLocal(groupView, node.name) ? { text: 'local' } : leaseCell(node.host);
   return bad(node.host.state);
 }
 
@@ -89,7 +89,7 @@ const isLocal = ({ situation }: GroupView, node: string): boolean =>
   situation.spec.nodes.some(({ name, local }) => name === node && local !== undefined);
 
 /** An answering host, and whether its lease still holds. */
-function watched(view: Extract<HostView, { state: 'answers' }>): Cell {
+function leaseCell(view: Extract<HostView, { state: 'answers' }>): Cell {
   if (view.lease?.state === 'carryingOn') return { text: 'up, leased by replica', tone: 'warn' };
   return view.lease?.state === 'expired' ? bad('up, lease expired') : { text: 'up' };
 }

@@ -26,7 +26,11 @@ import {
 } from '../../../reconcilers/report/quantities.ts';
 import { repairText } from '../../../reconcilers/report/repairs/repair-text.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
-import { freshWatchStops, isWatchStop, watchStopText } from '../../../reconcilers/transition/history.ts';
+import {
+  freshWatchdogStops,
+  isWatchdogStop,
+  watchdogStopText,
+} from '../../../reconcilers/transition/history.ts';
 import type { GroupView } from './group-view.ts';
 
 /** A titled section of the status output. The command line and the web UI show the same. */
@@ -203,7 +207,7 @@ function passwordLine(
 
 /** What the watchdogs have stopped while no controller could record it. */
 export const unrecordedStops = ({ recorded, decision, situation }: GroupView): readonly TransitionRecord[] =>
-  situation.isUnattended === true ? freshWatchStops(recorded, decision.status) : [];
+  situation.isUnattended === true ? freshWatchdogStops(recorded, decision.status) : [];
 
 /** The change of primary in progress, the last ones, and the snapshots that they preserved. */
 export function changeSections(
@@ -213,7 +217,7 @@ export function changeSections(
 ): Section[] {
   const { now } = situation;
   const { transition, failedAttempt, lastTransition, passwordRotation, history = [] } = recorded;
-  const changes = history.filter((record) => !isWatchStop(record));
+  const changes = history.filter((record) => !isWatchdogStop(record));
   return [
     titled('In progress', transition === undefined ? [] : [inProgressLine(transition, now)]),
     titled('Rolled back', failedAttempt === undefined ? [] : attemptLines(failedAttempt, situation)),
@@ -234,7 +238,7 @@ export function changeSections(
     titled('Earlier changes', changes.slice(1, 1 + shownHistory).map(historyLine)),
     titled(
       'Programs stopped by the watchdog (lease expired)',
-      [...newStops, ...history.filter(isWatchStop)].slice(0, shownHistory).map(watchStopText),
+      [...newStops, ...history.filter(isWatchdogStop)].slice(0, shownHistory).map(watchdogStopText),
     ),
     titled('Recent repairs', repairLines(recorded, now)),
     titled('Last good backup on record', backupLines(recorded, situation)),

@@ -64,7 +64,7 @@ export function lastBeatAt(known: HeartbeatMemory, view: HeartbeatView | undefin
   return Math.min(view.beatAt, view.readAt) - (view.tookMs ?? 0) - (isWholeSeconds ? jitterMs : 0);
 }
 
-interface Watching {
+interface Context {
   readonly spec: HeartbeatSpec;
   /** Where the program should run. */
   readonly primary: string | undefined;
@@ -78,7 +78,7 @@ interface Watching {
 export function heartbeatAfter(
   known: HeartbeatMemory | undefined,
   view: HeartbeatView,
-  { spec, primary, nodes }: Watching,
+  { spec, primary, nodes }: Context,
 ): HeartbeatMemory {
   const source = sourceOf(spec);
   const before = known?.source === source ? known : undefined;

@@ -10,7 +10,7 @@ const eitherVersion = 'unknown';
 /** Status names no process, or each crash would cause a write. */
 const anyProcess = 'any';
 
-export const hasWatchedCode = ({ standby, sameFiles = [] }: UnitSpec): boolean =>
+export const hasTrackedCode = ({ standby, sameFiles = [] }: UnitSpec): boolean =>
   standby === 'Warm' && sameFiles.length > 0;
 
 /** The version of a program's files on a node; undefined until all are hashed. */
@@ -31,7 +31,7 @@ export function loadedCodeAfter(
   if (node === group.status.currentPrimary) return undefined;
   const view = group.rehearsals[node];
   const probe = { now: group.now, isHashed: view !== undefined && 'files' in view };
-  const loaded = group.spec.units.filter(hasWatchedCode).flatMap((spec): [string, LoadedCode][] => {
+  const loaded = group.spec.units.filter(hasTrackedCode).flatMap((spec): [string, LoadedCode][] => {
     const { name } = spec;
     const unit = unitsOn(host).find((one) => one.name === name);
     // Past its gate it is no waiting copy, and is about to be stopped.

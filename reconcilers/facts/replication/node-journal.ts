@@ -3,7 +3,7 @@ import { hasTooFewReplicas, isClosedSinceStart } from '../closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
 import type { HostView, NodeObservation } from '../observation.ts';
-import { watchedMs } from '../time/watched-time.ts';
+import { observedMs } from '../time/observed-time.ts';
 
 export const journalOf = (host: HostView): Journal | undefined =>
   host.state === 'answers' ? host.journal : undefined;
@@ -38,7 +38,7 @@ export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
   const isNeeded = primary === undefined || hasTooFewReplicas(primary);
   const isWorthWaiting = last?.event === 'stop' && last.isClean && !isNeeded;
   const waitMs = isWorthWaiting ? notedAtLeisureMs : notedWithinMs;
-  return memory.run !== undefined && watchedMs(group, memory.run.since) < waitMs;
+  return memory.run !== undefined && observedMs(group, memory.run.since) < waitMs;
 }
 
 /** Whether the node's journal ends with a promotion. */

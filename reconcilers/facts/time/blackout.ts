@@ -2,7 +2,7 @@
 
 import type { GroupFacts } from '../group-facts.ts';
 import type { Blackout } from '../memory.ts';
-import { watchedMs } from './watched-time.ts';
+import { observedMs } from './observed-time.ts';
 
 /** The ports of a switch come back one after the other, and a connection attempt is repeated only after a second. */
 const longestGraceMs = 3_000;
@@ -20,5 +20,5 @@ export function blackoutNow({ nodes, memory: { blackout }, now }: GroupFacts): B
 export function pastBlackoutMs(group: Pick<GroupFacts, 'memory' | 'now' | 'absences'>): number {
   if (group.memory.blackout === undefined) return Number.POSITIVE_INFINITY;
   const { from, to = group.now } = group.memory.blackout;
-  return watchedMs(group, to) - Math.min(to - from, longestGraceMs);
+  return observedMs(group, to) - Math.min(to - from, longestGraceMs);
 }

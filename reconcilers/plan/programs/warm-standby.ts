@@ -12,7 +12,7 @@ import {
 import { isHeld } from '../../facts/programs/held-units.ts';
 import { rolloutAt } from '../../facts/programs/rolling-out.ts';
 import { processSince } from '../../facts/programs/unit-exit.ts';
-import { watchedMs } from '../../facts/time/watched-time.ts';
+import { observedMs } from '../../facts/time/observed-time.ts';
 import { unitOrder } from './unit-stop.ts';
 
 /** Default time (s) that a program may take to load, if its heartbeat options set none. */
@@ -80,7 +80,7 @@ function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate
   const { startupSeconds = usualStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
   const run = memory.unitRuns?.[name];
   // It has waited, and has gone on though nobody opened its gate.
-  if (run?.gate !== undefined) return watchedMs(group, run.gate.leftAt ?? group.now) > awayMs;
+  if (run?.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > awayMs;
   const since = run === undefined ? group.now : processSince(run);
-  return watchedMs(group, since) > startupSeconds * 1000;
+  return observedMs(group, since) > startupSeconds * 1000;
 }

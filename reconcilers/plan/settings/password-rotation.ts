@@ -2,8 +2,8 @@ import type { NewPassword } from '../../../crd/requests/password-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Effect } from '../../action.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import { observedMs } from '../../facts/time/observed-time.ts';
 import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
-import { watchedMs } from '../../facts/time/watched-time.ts';
 import { hasExpired } from '../../requests/accept.ts';
 import { blocker, mayStart, works } from '../../requests/exclusions.ts';
 
@@ -57,7 +57,7 @@ function advanced(group: GroupFacts, known: NewPassword): Partial<NewPassword> |
   if (step === 'Removed' || step === 'InUse') return undefined;
   if (step === 'Added' && status.passwordRotation !== undefined) return { step: 'InUse' };
   const pending = nodes.find((node) => replyOf(node, known) === undefined);
-  const isLate = watchedMs(group, instantOf(wall, stepTime)) > stepMs;
+  const isLate = observedMs(group, instantOf(wall, stepTime)) > stepMs;
   if (step === 'Removing') return pending === undefined || isLate ? { step: 'Removed' } : undefined;
   if (overrides.newPassword?.hash === hash && overrides.newPassword.isCancelled)
     return { step: 'Removing', message: 'The request was cancelled.' };

@@ -18,7 +18,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-f
 import { mayBeDormant } from '../../facts/last-seen.ts';
 import { losesReplicaToResync } from '../../facts/replication/full-resync.ts';
 import { canUseRefusal, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
-import { isWatched } from '../../fencing/lease.ts';
+import { hasWatchdog } from '../../fencing/lease.ts';
 import { unreachedNode } from '../../fencing/replica-contact.ts';
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'drained'>;
@@ -69,7 +69,7 @@ export function canLiftWait({ nodes }: Group, node: NodeFacts): boolean {
 export function isRiskyLift(group: GroupFacts, action: Action): boolean {
   if (!opensToWrites(action) || group.spec.failover.fencing !== 'BestEffort') return false;
   const node = nodeOf(group, action.node);
-  if (node.primary === undefined || isWatched(node) || !canBeReplaced(group, node)) return false;
+  if (node.primary === undefined || hasWatchdog(node) || !canBeReplaced(group, node)) return false;
   return unreachedNode(othersThan(group.nodes, node)) !== undefined;
 }
 

@@ -11,7 +11,7 @@ import { instantOf, pastInstantOf, restamp, stamp, type Wall } from '../../facts
 import { withFields } from '../../fields.ts';
 import { branchedOff } from '../../primary/stale-primary.ts';
 import { Reason } from '../../reasons.ts';
-import { freshWatchStops } from '../../transition/history.ts';
+import { freshWatchdogStops } from '../../transition/history.ts';
 import { stoppedSeconds } from '../change-lines.ts';
 import {
   type Fault,
@@ -61,7 +61,7 @@ function amendedOutage(pass: Pass): Outage | undefined {
     node.primary?.replicationId === before.primaryReplicationId &&
     !isTrue(before, 'PrimaryAvailable');
   let outage = wasOnlyCutOff ? undefined : before.outage;
-  const expired = freshWatchStops(before, status).find(({ to }) => to === node.name);
+  const expired = freshWatchdogStops(before, status).find(({ to }) => to === node.name);
   const at = (time: string | undefined): number => (time === undefined ? 0 : instantOf(wall, time));
   // An old stop looks fresh again once it has dropped out of the history.
   if (at(expired?.startTime) > at(before.lastTransition?.startTime) && wantedPrograms(pass).length > 0) {

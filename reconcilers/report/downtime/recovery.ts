@@ -60,11 +60,11 @@ export function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outa
   const isJustHeld = pass.held.length > (pass.before.heldUnits?.length ?? 0);
   if (wasStarting && beats.length === 0 && !isHostBack(pass, primary.name)) starts.push(now);
   // The first heartbeat that a new controller reads may be far from the program's first.
-  const watchedFrom = run?.since ?? 0;
+  const observedFrom = run?.since ?? 0;
   const isBeatUnseen =
-    Math.max(resumed, ...starts) < watchedFrom - slackMs &&
+    Math.max(resumed, ...starts) < observedFrom - slackMs &&
     beats.length > 0 &&
-    beats.every((beat) => beat < watchedFrom + slackMs);
+    beats.every((beat) => beat < observedFrom + slackMs);
   const seenBeats = isBeatUnseen ? [] : beats;
   const running = withFields(outage, {
     unitsStartTime: starts.length === 0 ? undefined : stamp(wall, Math.max(...starts)),

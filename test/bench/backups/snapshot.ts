@@ -6,7 +6,7 @@ import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { isReady, RedisStage } from '../../support/redis/redis-stage.ts';
 import { peakMb } from '../process-cost.ts';
-import { RoleWatch } from '../role-watch.ts';
+import { RolePoller } from '../role-poller.ts';
 
 interface Row {
   readonly megabytes: number;
@@ -66,8 +66,8 @@ async function measure(
   const failoverMs = { comparing: [] as number[], idle: [] as number[] };
   for (let run = 1; run <= runs; run += 1) {
     tell(`${megabytes} MB, run ${run} of ${runs}`);
-    const watch = await diverge(stage, run);
-    failoverMs.comparing.push(await failOver(a, watch));
+    const poller = await diverge(stage, run);
+    failoverMs.comparing.push(await failOver(a, poller));
     assert.ok(
       (await stage.status()).preserved?.some(({ comparison }) => !comparison),
       'the comparison had ended',
@@ -77,7 +77,7 @@ async function measure(
     const began = performance.now();
     await untilSettled(stage, a);
     comparisonSeconds.push(Math.round((performance.now() - began) / 100) / 10);
-    failoverMs.idle.push(await failOver(b, await RoleWatch.start(a)));
+    failoverMs.idle.push(await failOver(b, await RolePoller.start(a)));
     tell(JSON.stringify({ peakMb: peakMb(pid), comparisonSeconds, failoverMs }));
     if (run === runs) break;
     await startEmpty(stage, b);
@@ -87,7 +87,7 @@ async function measure(
 }
 
 /** Gives b a write of its own. Returns a poller of its role once its snapshot is being compared. */
-async function diverge(stage: RedisStage, run: number): Promise<RoleWatch> {
+async function diverge(stage: RedisStage, run: number): Promise<RolePoller> {
   const { a, b } = stage;
   await b.withClient((client) => client.pipeline().replicaof('NO', 'ONE').set(`own:${run}`, '1').exec());
   await stage.until(
@@ -95,9 +95,9 @@ async function diverge(stage: RedisStage, run: number): Promise<RoleWatch> {
     async () => (await b.info('role').catch(() => '')) === 'slave',
     patiently,
   );
-  const watch = await RoleWatch.start(b);
+  const poller = await RolePoller.start(b);
   await untilDumps(stage, a);
-  return watch;
+  return poller;
 }
 
 /** The file of its last resync would bring old data back. */
@@ -113,13 +113,13 @@ async function untilDumps(stage: RedisStage, primary: RedisServer): Promise<void
   await stage.until('a comparison', async () => (await stats()) !== before, patiently);
 }
 
-async function failOver(primary: RedisServer, watch: RoleWatch): Promise<number> {
+async function failOver(primary: RedisServer, poller: RolePoller): Promise<number> {
   try {
     const killedAt = monotonicMs();
     await primary.kill('SIGKILL');
-    return Math.round((await watch.promotedAt) - killedAt);
+    return Math.round((await poller.promotedAt) - killedAt);
   } finally {
-    await watch.close();
+    await poller.close();
   }
 }
 

@@ -4,7 +4,7 @@ import { keysOf } from '../../../controller/commands/demo/traffic/acked-keys.ts'
 import { Traffic } from '../../../controller/commands/demo/traffic/traffic.ts';
 import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
-import { RoleWatch } from '../role-watch.ts';
+import { RolePoller } from '../role-poller.ts';
 import { RedisFailover } from './redis-failover.ts';
 
 test('FAILOVER under writers loses nothing, and the role watch sees the promotion', async (t) => {
@@ -12,8 +12,8 @@ test('FAILOVER under writers loses nothing, and the role watch sees the promotio
   t.after(() => pair.stop());
   const contender = new RedisFailover();
   await contender.setUp(pair);
-  const watch = await RoleWatch.start(pair.replica);
-  t.after(() => watch.close());
+  const poller = await RolePoller.start(pair.replica);
+  t.after(() => poller.close());
   const traffic = await Traffic.start({
     endpoints: [pair.primary.address, pair.replica.address],
     password: pair.primary.password,
@@ -21,7 +21,7 @@ test('FAILOVER under writers loses nothing, and the role watch sees the promotio
   t.after(() => traffic.close());
   await traffic.acked(1_000);
   await contender.handOver();
-  const promotedAt = await watch.promotedAt;
+  const promotedAt = await poller.promotedAt;
   await traffic.acked((await traffic.report()).ackedWrites + 1_000);
   await traffic.stop();
   const report = await traffic.report();

@@ -7,7 +7,7 @@ import type { ClusterController } from '../../e2e/kubernetes/cluster-controller.
 import { FailoverStage, type NodeName } from '../../e2e/kubernetes/failover-stage.ts';
 import { acted, type LogLine } from '../../support/controller/controller-log.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
-import { RoleWatch } from '../role-watch.ts';
+import { RolePoller } from '../role-poller.ts';
 
 /** One patch of spec.primary, in ms from the moment just before it is sent. */
 interface Patched {
@@ -81,12 +81,12 @@ async function patchAll(set: Set, runs: number, progress: (line: string) => void
 }
 
 async function patchOnce({ stage, controller }: Set, to: NodeName): Promise<Patched> {
-  const watch = await RoleWatch.start(stage.server(to));
+  const poller = await RolePoller.start(stage.server(to));
   try {
     const mark = controller.mark;
     const [sentMs, sentWall] = [monotonicMs(), Date.now()];
     await stage.patchSpec({ primary: to });
-    const promotedMs = (await watch.promotedAt) - sentMs;
+    const promotedMs = (await poller.promotedAt) - sentMs;
     const handOver = await controller.line('handOver', acted('handOver'), { mark });
     const record = controller.since(mark).find(acted('record'));
     const recordedMs = record?.ms ?? Number.NaN;
@@ -94,7 +94,7 @@ async function patchOnce({ stage, controller }: Set, to: NodeName): Promise<Patc
     await stage.untilLed(to);
     return { promotedMs, decidedMs, recordedMs, handOverMs: handOver.ms ?? Number.NaN };
   } finally {
-    await watch.close();
+    await poller.close();
   }
 }
 

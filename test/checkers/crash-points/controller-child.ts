@@ -7,7 +7,7 @@ import { openController } from './open-controller.ts';
 import { PassGate } from './pass-gate.ts';
 import { ReplayedProbes } from './replayed-probes.ts';
 import type { Order, Report } from './reports.ts';
-import { passOf } from './rest-watch.ts';
+import { passOf } from './rest-detector.ts';
 
 /** The controller that is killed: a process of its own, which nothing of it survives. */
 function run(folder: string): void {

@@ -3,7 +3,7 @@ import { seamsThrough } from './effect-seam.ts';
 import { openController } from './open-controller.ts';
 import type { Observations } from './replayed-probes.ts';
 import { ReplayedProbes } from './replayed-probes.ts';
-import { passOf, RestWatch } from './rest-watch.ts';
+import { passOf, RestDetector } from './rest-detector.ts';
 
 /**
  * Runs a controller in this process until it has nothing left to do. Used to prepare a group, and as the successor of a killed
@@ -15,7 +15,7 @@ export async function settle(
   goal: (status: Status) => boolean,
   act: { readonly old?: Observations; readonly arrived?: () => Promise<void> } = {},
 ): Promise<void> {
-  const rest = new RestWatch();
+  const rest = new RestDetector();
   const probes = new ReplayedProbes(act.old);
   const seams = seamsThrough({
     effect: (_name, carryOut) => carryOut(),

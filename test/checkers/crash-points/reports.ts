@@ -1,5 +1,5 @@
 import type { Observations } from './replayed-probes.ts';
-import type { Pass } from './rest-watch.ts';
+import type { Pass } from './rest-detector.ts';
 
 /** An effect among those of its name: which of them, counted from 1. */
 export interface EffectId {

@@ -5,7 +5,7 @@ import { settle } from './own-controller.ts';
 import type { Order } from './reports.ts';
 import { type Scenario, steady } from './scenarios.ts';
 import { countsOf, difference, type TargetCounts } from './target-counts.ts';
-import { type Effect, WatchedController } from './watched-controller.ts';
+import { type Effect, TracedController } from './traced-controller.ts';
 
 /** What came of one run. */
 export interface Run {
@@ -28,7 +28,7 @@ const atOnce = Promise.resolve();
 export async function runScenario(scenario: Scenario, order: RunOrder = {}): Promise<Run> {
   const stage = await CrashStage.raise();
   // It loads while the stage is made ready.
-  const controller = new WatchedController(stage.folder);
+  const controller = new TracedController(stage.folder);
   try {
     await scenario.prepare(stage);
     const before = countsOf(stage);
@@ -60,7 +60,7 @@ export async function runScenario(scenario: Scenario, order: RunOrder = {}): Pro
 /** A group at rest, to which something may happen that is undone before the controller probes again. */
 export async function runSteady(happen?: (stage: CrashStage) => Promise<void>): Promise<Run> {
   const stage = await CrashStage.raise();
-  const controller = new WatchedController(stage.folder);
+  const controller = new TracedController(stage.folder);
   try {
     await steady.prepare(stage);
     controller.begin();

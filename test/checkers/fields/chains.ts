@@ -9,7 +9,7 @@ export interface Change {
   readonly name: string;
   readonly edits: readonly Edit[];
   /** The watchdog may remain on a machine that is removed afterwards. */
-  readonly leavesWatch?: boolean;
+  readonly leavesWatchdog?: boolean;
   /** A change of primary that is under way when it comes may be taken for one that was made by hand. */
   readonly isStranger?: boolean;
 }
@@ -21,10 +21,10 @@ export function changesOf(table: readonly FieldPlan[]): Change[] {
   return table
     .filter(({ elsewhere }) => elsewhere === undefined)
     .flatMap(({ field, valid }) =>
-      valid.map(({ what, edit, leavesWatch, isStranger }) => ({
+      valid.map(({ what, edit, leavesWatchdog, isStranger }) => ({
         name: `${field}: ${what}`,
         edits: [edit],
-        leavesWatch: leavesWatch !== undefined,
+        leavesWatchdog: leavesWatchdog !== undefined,
         isStranger: isStranger !== undefined,
       })),
     );
@@ -106,9 +106,9 @@ export class Chains {
     // Writes that a controller paused before it died go on by themselves (CLIENT PAUSE), and no later than this.
     if (haste.kind === 'killed' && stage.isHeldUp()) await stage.run(longestPauseMs);
     // A controller that begins after the edit does not know who was taken out.
-    const watchMayStay =
-      haste.kind === 'killed' || [from, through].some(({ leavesWatch }) => leavesWatch === true);
-    const counts = (difference: string): boolean => !(watchMayStay && difference.startsWith('/leases/'));
+    const watchdogMayStay =
+      haste.kind === 'killed' || [from, through].some(({ leavesWatchdog }) => leavesWatchdog === true);
+    const counts = (difference: string): boolean => !(watchdogMayStay && difference.startsWith('/leases/'));
     const different = differences(endState(direct), endState(stage)).filter(counts);
     const obstacle = obstacleOf(direct) ?? obstacleOf(stage);
     if (different.length === 0 || obstacle === undefined) return { chain, differences: different };

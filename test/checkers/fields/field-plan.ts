@@ -5,7 +5,7 @@ export interface ValidValue {
   readonly what: string;
   readonly edit: Edit;
   /** Why the watchdog may remain on a machine that is removed afterwards. */
-  readonly leavesWatch?: string;
+  readonly leavesWatchdog?: string;
   /** Why a primary that is moved or unreachable at the time of the edit may be mistaken for one promoted by hand. */
   readonly isStranger?: string;
 }

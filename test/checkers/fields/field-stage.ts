@@ -1,6 +1,6 @@
 import { Observer } from '../../../controller/loop/pass/observe.ts';
 import { reconcilePass } from '../../../controller/loop/pass/reconcile-pass.ts';
-import { dismissWatch, nodesTakenOut } from '../../../controller/loop/pass/retire.ts';
+import { dismissWatchdog, nodesTakenOut } from '../../../controller/loop/pass/retire.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
@@ -150,7 +150,7 @@ export class FieldStage {
     // controller.ts does the same (#hold), without waiting for it.
     for (const name of earlier === undefined ? [] : nodesTakenOut(earlier, group)) {
       const node = this.#nodes.get(name);
-      if (node !== undefined) await dismissWatch(node, this.status.epoch ?? 0);
+      if (node !== undefined) await dismissWatchdog(node, this.status.epoch ?? 0);
     }
     const { nodes, redis, ssh, units } = group.spec;
     const names = units.map(({ name }) => name);

@@ -100,7 +100,7 @@ const naming: FieldPlan[] = [
         what: 'the names of b and c swapped',
         edit: both(put('nodes[1].name', 'c'), put('nodes[2].name', 'b')),
         isStranger: 'the name that the change was recorded under means another node now',
-        leavesWatch:
+        leavesWatchdog:
           'a name that goes on at another address may be the same machine, whose watch is relied on',
       },
       {
@@ -179,7 +179,7 @@ const addresses: FieldPlan[] = [
       {
         what: 'c nowhere',
         edit: put('nodes[2].ssh.host', 'nowhere'),
-        leavesWatch: 'whoever is out of reach when it is taken out cannot be told',
+        leavesWatchdog: 'whoever is out of reach when it is taken out cannot be told',
       },
     ],
     invalid: [

@@ -459,7 +459,7 @@ class KeyWriter {
     }
     this.#put(node.restartingAt === undefined ? 0 : 1);
     this.#powerFence(node.fence ?? this.#state.status.powerFences?.find((one) => one.node === name));
-    this.#put(node.mayLackWatch === true ? 1 : 0);
+    this.#put(node.mayLackWatchdog === true ? 1 : 0);
     if (node.askedIfOffAt !== undefined) this.#put('q', Math.max(0, this.#left(node.askedIfOffAt + 10_000)));
     if (node.preserved !== undefined)
       this.#put('K', this.#id(node.preserved.replicationId), node.preserved.offset);

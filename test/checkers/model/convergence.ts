@@ -231,13 +231,13 @@ function conditionOf(status: Status, type: string): { status: string; reason: st
  */
 function isAtRest({ leaseSeconds }: ModelScope, state: ModelState, found: Status): boolean {
   const { world } = state;
-  const isWatched = leaseSeconds > 0;
+  const hasWatchdog = leaseSeconds > 0;
   const isUnsteady = Object.values(state.memory.nodes).some(({ quietAt }) => quietAt !== undefined);
   return (
     !isUnsteady &&
     state.status.configNotSaved === undefined &&
     world.hosts.every(
-      ({ leaseUntil }) => !isWatched || (leaseUntil !== undefined && leaseUntil > world.now),
+      ({ leaseUntil }) => !hasWatchdog || (leaseUntil !== undefined && leaseUntil > world.now),
     ) &&
     conditionOf(found, 'Ready')?.status === 'True' &&
     conditionOf(found, 'PrimaryAsRequested')?.reason !== 'RetryingLater' &&

@@ -195,7 +195,7 @@ export class ModelWorld {
     for (const redis of this.redis) this.#replicate(redis);
     // Twice, so that a chain of two replicas moves in one step.
     for (const redis of this.redis) this.#replicate(redis);
-    for (const host of this.hosts) this.#watch(host);
+    for (const host of this.hosts) this.#runWatchdog(host);
     for (const host of this.hosts) this.#probeRole(host);
   }
 
@@ -239,13 +239,13 @@ export class ModelWorld {
   }
 
   /** At the latest moment that is allowed to it: what holds for that holds for any earlier one. */
-  #watch(host: ModelHost): void {
+  #runWatchdog(host: ModelHost): void {
     if (!host.powered || host.leaseUntil === undefined) return;
     const redis = this.get(host.name);
     const heard = this.#goesOnUntil(host);
     if (host.wakesFence) this.#wakeFence(host, redis);
     // Figures of deploy/understudy-node, not of the planner: a planner that believes in shorter ones is wrong.
-    if (this.now < Math.max(host.leaseUntil, heard) + watchEndsWithinMs) return;
+    if (this.now < Math.max(host.leaseUntil, heard) + watchdogEndsWithinMs) return;
     for (const unit of host.units) if (isAtWork(unit)) unit.state = 'stopped';
     // A second primary that a controller has closed is left at that.
     const isClosed = Number(redis.config['min-replicas-to-write']) > Number(fenceValues.closedByWatchdog);
@@ -431,7 +431,7 @@ export class ModelWorld {
 }
 
 /** deploy/node/watchdog: the deadline of a stop (killAfterSeconds, 2 s), and the kill (1 s). */
-const watchEndsWithinMs = 3_000;
+const watchdogEndsWithinMs = 3_000;
 /** By how much a replica extends a short lease (deploy/node/watchdog/extension.sh). */
 const extensionMs = 5_000;
 /** After the last acknowledgement (deploy/node/watchdog/dormant-fence.sh). */

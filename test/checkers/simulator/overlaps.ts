@@ -107,8 +107,8 @@ export class Overlaps {
     if (operator.isUnfenced(stage.now)) return 'best-effort-fencing';
     if (sights.incarnationOf(old.name) !== old.incarnation) return startOf(old);
     // No watchdog runs there: no controller has reached its host since it booted.
-    const isUnwatched = stage.machine(old.name).leaseUntil === undefined;
-    if (isUnwatched && operator.isAccepted(server.name, store.status)) return 'accepted-unfenced';
+    const lacksWatchdog = stage.machine(old.name).leaseUntil === undefined;
+    if (lacksWatchdog && operator.isAccepted(server.name, store.status)) return 'accepted-unfenced';
     if (old.raisedBy === 'somebodyElse' && old.raisedAt > (sights.heardAt.get(old.name) ?? 0))
       return originOf(old);
     // In a rescue, the primary that came back with less accepts writes until it is demoted.

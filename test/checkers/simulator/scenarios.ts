@@ -22,7 +22,7 @@ export const two: Partial<Setting> = {
   wayMs: 1,
   messageFaults: 0,
 };
-const watched: Partial<Setting> = { ...two, leaseSeconds: 15, hooked: ['a', 'b'], watchdog: 'usual' };
+const withWatchdog: Partial<Setting> = { ...two, leaseSeconds: 15, hooked: ['a', 'b'], watchdog: 'usual' };
 const three: Partial<Setting> = { ...two, names: ['a', 'b', 'c'] };
 const fenced: Partial<Setting> = { ...two, fencedNodes: ['a', 'b'] };
 
@@ -40,7 +40,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a primary at maxclients is cut off, and then loses its waker',
-    setting: watched,
+    setting: withWatchdog,
     minutes: 3,
     foundAs: 'overlap',
     events: [
@@ -51,7 +51,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a primary with the node script of 0.4.0 turns a new controller away, and is cut off',
-    setting: { ...watched, watchdog: 'previous' },
+    setting: { ...withWatchdog, watchdog: 'previous' },
     minutes: 3,
     foundAs: 'overlap',
     events: [
@@ -62,7 +62,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a primary with the node script of 0.4.0 loses its waker while only its host answers, and is cut off',
-    setting: { ...watched, watchdog: 'previous' },
+    setting: { ...withWatchdog, watchdog: 'previous' },
     minutes: 3,
     foundAs: 'overlap',
     events: [
@@ -74,7 +74,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a replaced primary that turns the controller away rejoins, and takes its role back',
-    setting: watched,
+    setting: withWatchdog,
     minutes: 4,
     foundAs: 'leader',
     leader: 'a',
@@ -87,7 +87,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a replaced primary that its watchdog has stopped rejoins, and takes its role back',
-    setting: watched,
+    setting: withWatchdog,
     minutes: 4,
     foundAs: 'leader',
     leader: 'a',
@@ -101,7 +101,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a primary at maxclients fences itself while its standby and the controller are away',
-    setting: watched,
+    setting: withWatchdog,
     minutes: 6,
     foundAs: 'standstill',
     events: [
@@ -112,7 +112,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a watchdog stops a primary at maxclients while the controller is away',
-    setting: watched,
+    setting: withWatchdog,
     minutes: 2,
     leader: 'a',
     events: [

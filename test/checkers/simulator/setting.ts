@@ -44,7 +44,7 @@ export function settingOf(seed: number, placement: Placement = 'apart'): Setting
   const writesPerSecond = chance.pick([2, 100, 2_000, 20_000] as const);
   const replicationMs = chance.scaled(0.05, 5);
   const fullSyncMs = chance.scaled(200, 20_000);
-  const watchHaste = chance.happens(0.5) ? 0 : chance.between(0, 5_000);
+  const watchdogHaste = chance.happens(0.5) ? 0 : chance.between(0, 5_000);
   const wayMs = chance.scaled(0.05, 4);
   const messageFaults = chance.pick([0, 0.002, 0.02, 0.1] as const);
   const cooldownSeconds = chance.pick([0, 10, 60, 300] as const);
@@ -83,7 +83,7 @@ export function settingOf(seed: number, placement: Placement = 'apart'): Setting
     bytesPerWrite: 40,
     replicationMs,
     fullSyncMs,
-    watchHaste,
+    watchHaste: watchdogHaste,
     watchdog: new Chance(seed, 'watchdog').pick(['older', 'usual', 'fast'] as const),
     wayMs,
     messageFaults,

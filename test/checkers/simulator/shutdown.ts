@@ -34,7 +34,7 @@ function* stagesOf(context: FaultContext, name: string): Stages {
   context.note(`${name} begins to shut down`);
   machine.shutdown = 'handover';
   for (const unit of units) if (unit.address === undefined) beginStop(unit, stage.now);
-  if (!machine.outlastsShutdown) stopWatchdog(stage.watched(name));
+  if (!machine.outlastsShutdown) stopWatchdog(stage.watchdogNode(name));
   yield* awaitSuccessor(context, name);
 
   context.note(`${name} stops its services`);

@@ -3,7 +3,7 @@ import {
   killWatchdog,
   killWatchdogUnit,
   restartWatchdog,
-  type Watched,
+  type WatchdogNode,
 } from '../../support/node/watchdog.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
 
@@ -42,12 +42,12 @@ function endWatchdog(
   context: FaultContext,
   name: string,
   how: string,
-  end: (watched: Watched) => void,
+  end: (node: WatchdogNode) => void,
 ): void {
-  const watched = context.stage.watched(name);
-  if (!hasWatchdog(watched)) return;
+  const node = context.stage.watchdogNode(name);
+  if (!hasWatchdog(node)) return;
   context.note(`${name}'s watchdog is ${how}`);
-  end(watched);
+  end(node);
 }
 
 /** The nodes have no passwords. What remains is that the controller replaces its connections, and arms each node again. */

@@ -46,8 +46,11 @@ onShells('the forced command', (stage) => {
       say('sign-of-life', group, 'file', '/run/quantshift/equity.alive'),
     ];
     for (const order of orders) assert.equal(verdict(await stage().forced(order, { stdin })), 'done', order);
-    const watch = (await stage().called()).find((line) => line.startsWith('systemd-run'));
-    assert.match(watch ?? '', /\/bin\/sh \/usr\/local\/lib\/understudy\/understudy-node watch quantshift$/);
+    const watchdog = (await stage().called()).find((line) => line.startsWith('systemd-run'));
+    assert.match(
+      watchdog ?? '',
+      /\/bin\/sh \/usr\/local\/lib\/understudy\/understudy-node watch quantshift$/,
+    );
   });
 
   it('touches no unit, no Redis, no folder and no group that root did not name', async () => {

@@ -13,7 +13,7 @@ const replica = '# Replication\r\nrole:slave\r\nmaster_replid:ab\r\n';
 const client = (name: string): string => `id=7 addr=10.0.0.9:5 name=${name} age=9 idle=1 flags=N \n`;
 
 /** Runs the watchdog until that uptime (s). Returns its journal. */
-async function watchUntil(stage: NodeStage, end: number): Promise<string> {
+async function runWatchdogUntil(stage: NodeStage, end: number): Promise<string> {
   await stage.put(`${run}/terms`, `abc1 3 6379 ${second}:6379,${third}:6379,0.0.0.0:3 ${equity} ${held}\n`);
   await stage.put(`state/after/${end * 100}`, `rm ${run}/terms`);
   const { code, stdout, stderr } = await stage.run(['watch', group]);
@@ -31,7 +31,7 @@ async function afterStop(stage: NodeStage): Promise<void> {
   await stage.put(`${run}/lease`, '999\n');
   await stage.put('state/role', 'master\n0\n');
   await stage.put('state/replication', '');
-  await watchUntil(stage, 1001);
+  await runWatchdogUntil(stage, 1001);
   assert.equal(await stage.stateOf(equity), 'inactive');
   await stage.put('state/replication', followed);
   for (const peer of [second, third]) {
@@ -49,7 +49,7 @@ const startedAt = async (stage: NodeStage): Promise<number> =>
 onShells('the watchdog, after it has stopped the programs', (stage) => {
   it('starts only those again, once the lease of every other node must have expired', async () => {
     await afterStop(stage());
-    const journal = await watchUntil(stage(), 1025);
+    const journal = await runWatchdogUntil(stage(), 1025);
     const at = await startedAt(stage());
     assert.ok(at >= 1001 + 14, String(at));
     assert.deepEqual([await stage().hasPermit(equity), await stage().hasPermit(held)], [true, false]);
@@ -61,7 +61,7 @@ onShells('the watchdog, after it has stopped the programs', (stage) => {
     const file = `state/replication-of-${third}`;
     await stage().put('state/after/100600', `mv ${file} state/away`);
     await stage().put('state/after/100900', `mv state/away ${file}`);
-    await watchUntil(stage(), 1033);
+    await runWatchdogUntil(stage(), 1033);
     assert.ok((await startedAt(stage())) >= 1009 + 14);
   });
 
@@ -80,7 +80,7 @@ onShells('the watchdog, after it has stopped the programs', (stage) => {
     it(`starts nothing when ${what}`, async () => {
       await afterStop(stage());
       await stage().put(file, text);
-      await watchUntil(stage(), 1025);
+      await runWatchdogUntil(stage(), 1025);
       assert.equal(await stage().stateOf(equity), 'inactive');
     });
 
@@ -88,7 +88,7 @@ onShells('the watchdog, after it has stopped the programs', (stage) => {
     it(`starts nothing after the command ${verb}, which a controller takes as proof`, async () => {
       await afterStop(stage());
       assert.equal(verdict(await stage().run([verb, group, '8', equity])), 'done');
-      await watchUntil(stage(), 1025);
+      await runWatchdogUntil(stage(), 1025);
       assert.equal(await stage().stateOf(equity), 'inactive');
     });
 });

@@ -10,7 +10,7 @@ const seconds = 24;
 const wakers = 1;
 
 /** Runs the watchdog of a primary without replicas on a fast clock. Returns how many jobs its shell remembers at the end. */
-async function jobsAfterWatch(stage: NodeStage, leaseEnd: number): Promise<number> {
+async function jobsAfterWatchdog(stage: NodeStage, leaseEnd: number): Promise<number> {
   await stage.put(`${run}/terms`, `ab 1 6379 10.92.3.28:6379,0.0.0.0:3 ${unit}\n`);
   await stage.put(`${run}/lease`, `${leaseEnd}\n`);
   await stage.put(`root/var/lib/understudy/${group}/start/record`, 'understudy-replica-a - 1 6379 -\n');
@@ -36,7 +36,7 @@ onShells('the watchdog keeps no ended jobs', (stage) => {
   it('while the standby is away', async () => {
     for (let at = 1001; at < 1000 + seconds; at += 1)
       await stage().put(`state/after/${at * 100}`, `echo ${at + 5} >${run}/lease`);
-    assert.equal(await jobsAfterWatch(stage(), 1005), wakers);
+    assert.equal(await jobsAfterWatchdog(stage(), 1005), wakers);
     assert.ok((await callsOf(stage(), 'info replication')) >= seconds / 2);
   });
 
@@ -44,7 +44,7 @@ onShells('the watchdog keeps no ended jobs', (stage) => {
     await stage().unit(unit, 'active');
     for (let at = 1002; at < 1000 + seconds; at += 4)
       await stage().put(`state/after/${at * 100}`, `echo active >state/units/${unit}/ActiveState`);
-    assert.equal(await jobsAfterWatch(stage(), 999), wakers);
+    assert.equal(await jobsAfterWatchdog(stage(), 999), wakers);
     assert.ok((await callsOf(stage(), 'systemctl stop')) >= 5);
   });
 });

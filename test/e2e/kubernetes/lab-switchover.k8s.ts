@@ -14,7 +14,7 @@ import { missingKeys } from '../scenarios/held-keys.ts';
 import { LabCluster } from './lab-cluster.ts';
 
 const namespace = 'quantshift';
-const watchUnit = `understudy-lease-${groupName}.service`;
+const watchdogUnit = `understudy-lease-${groupName}.service`;
 let cluster: LabCluster;
 
 before(async () => {
@@ -217,7 +217,7 @@ test('a group that is deleted leaves Redis and bots as they are, and no watch', 
     return JSON.parse(JSON.stringify(nodes).replace(/(min-(replicas|slaves)-to-write)\\n[01]\\n/g, '$1'));
   };
   const load = async (node: string) =>
-    (await cluster.on(node, `systemctl show -P LoadState,ActiveState ${watchUnit}`)).split('\n');
+    (await cluster.on(node, `systemctl show -P LoadState,ActiveState ${watchdogUnit}`)).split('\n');
   for (const node of nodeNames) assert.deepEqual(await load(node), ['loaded', 'active']);
   // The nodes get the ordinary replication login back.
   const before = JSON.parse(JSON.stringify(await standing()).replace(/understudy-replica-\w+/g, ''));

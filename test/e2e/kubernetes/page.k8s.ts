@@ -28,7 +28,7 @@ const group = 'quantshift';
 const deployment = 'understudy-controller';
 const leftOvers = `ls -d /etc/understudy /etc/sudoers.d/understudy /etc/systemd/system/quantshift-*.d 2>/dev/null
   id -u understudy 2>/dev/null || :`;
-const watches = "systemctl list-units --all --no-legend 'understudy-lease*'";
+const watchdogs = "systemctl list-units --all --no-legend 'understudy-lease*'";
 
 let cluster: LabCluster;
 let desk: OwnDesk;
@@ -247,7 +247,7 @@ test('away with it: Redis and the programs go on, and nothing of it is left on t
   assert.ok(letGo && uninstall && remove);
   const before = await processes();
   await follow(letGo);
-  for (const node of nodeNames) assert.equal(await cluster.on(node, watches), '');
+  for (const node of nodeNames) assert.equal(await cluster.on(node, watchdogs), '');
   assert.match(await cluster.lab.redis('ct100', 'CONFIG', 'GET', 'min-replicas-to-write'), /\n0$/);
   assert.match(await follow(uninstall), /Removed from ct100[\s\S]*Removed from ct101/);
   for (const node of nodeNames) assert.equal(await cluster.on(node, leftOvers), '');

@@ -277,12 +277,12 @@ export class Stage extends Installation {
     const laterActions = await this.#untilIdle();
     if (isLast) await this.#traffic?.stop();
     const outside = await this.#traffic?.report();
-    const endedWatches: string[] = [];
+    const endedWatchdogs: string[] = [];
     for (const node of nodeNames.filter((name) => this.lab.isOn(name)))
       if (Number(await this.on(node, `systemctl show -P NRestarts understudy-lease-${groupName}`)) > 0)
-        endedWatches.push(node);
+        endedWatchdogs.push(node);
     return {
-      ...{ status: this.status, actions: this.actions, laterActions, endedWatches },
+      ...{ status: this.status, actions: this.actions, laterActions, endedWatches: endedWatchdogs },
       ackedOutside: [...keysOf(outside?.acked ?? [])],
       writeGapMs: outside?.gap.gapMs ?? 0,
       addresses: this.#whoAnswers.map(({ record }) => record),

@@ -42,12 +42,12 @@ async function untilProtected(group: RealGroup, restarted: RedisServer): Promise
   await group.untilReady();
 }
 
-for (const [persistence, isWatched] of [
+for (const [persistence, hasWatchdog] of [
   ['save 3600 1', true],
   ['save 3600 1', false],
   ['appendonly yes', true],
 ] as const)
-  test(`a rolling upgrade with ${persistence} keeps every write${isWatched ? '' : ', though no probe sees one rejected'}`, async (t) => {
+  test(`a rolling upgrade with ${persistence} keeps every write${hasWatchdog ? '' : ', though no probe sees one rejected'}`, async (t) => {
     const writer = new EveryTypeWriter();
     t.after(() => writer.stop());
     const config = { all: [persistence, 'enable-debug-command local'] };
@@ -66,7 +66,7 @@ for (const [persistence, isWatched] of [
     assert.equal((await group.status()).repairs, undefined);
 
     // A restart of the primary hands over, and stops Redis a moment later.
-    if (isWatched) await switchOver(group, b);
+    if (hasWatchdog) await switchOver(group, b);
     else
       await writer.pausedFor(async () => {
         await switchOver(group, b);
@@ -75,7 +75,7 @@ for (const [persistence, isWatched] of [
     await writesOn(b);
     await group.until('a rejected write', async () => (await a.info('unexpected_error_replies')) !== '0');
     await upgrade(group, a);
-    if (!isWatched) group.startController();
+    if (!hasWatchdog) group.startController();
     await untilProtected(group, a);
 
     await switchOver(group, a);

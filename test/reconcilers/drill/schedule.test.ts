@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DrillWatch } from '../../../controller/loop/pass/watches/drill-watch.ts';
+import { DrillPoller } from '../../../controller/loop/pass/pollers/drill-poller.ts';
 import { dueAt } from '../../../crd/spec/schedule-spec.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { endless } from '../../support/fakes/lifetime.ts';
@@ -27,8 +27,8 @@ test('a schedule over a year: half past two is local time, and a missed hour is 
   const group = new SimGroup(['a', 'b']);
   const { world } = group;
   world.now = Date.UTC(2027, 0, 1);
-  let watch = new DrillWatch(endless(simClock(world)));
-  group.programs = () => watch.take(group.spec, group.status, new Map(), agreedWall);
+  let poller = new DrillPoller(endless(simClock(world)));
+  group.programs = () => poller.take(group.spec, group.status, new Map(), agreedWall);
   assert.ok(await group.settle());
   group.edit({ drill });
   assert.ok(await group.settle());
@@ -43,7 +43,7 @@ test('a schedule over a year: half past two is local time, and a missed hour is 
     else {
       world.advance((awayMinutes + 1) * minute);
       group.restart();
-      watch = new DrillWatch(endless(simClock(world)));
+      poller = new DrillPoller(endless(simClock(world)));
       await pass(group, 4);
     }
     const { last } = group.status.drills ?? {};
@@ -65,9 +65,9 @@ test('a schedule over a year: half past two is local time, and a missed hour is 
 
 test('after two periods without a good drill somebody is told', async () => {
   const group = new SimGroup(['a', 'b']);
-  const watch = new DrillWatch(endless(simClock(group.world)));
+  const poller = new DrillPoller(endless(simClock(group.world)));
   group.world.now = Date.UTC(2027, 0, 1);
-  group.programs = () => watch.take(group.spec, group.status, new Map(), agreedWall);
+  group.programs = () => poller.take(group.spec, group.status, new Map(), agreedWall);
   group.edit({ drill });
   assert.ok(await group.settle());
   group.edit({ paused: true });

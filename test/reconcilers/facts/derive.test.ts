@@ -101,10 +101,10 @@ for (const [what, options, expected] of cases)
     assert.equal(nodeOf(groupOf({ nodes: { ct100: silentFor(60) }, ...options }), 'ct100').off, expected));
 
 /** A group of a and b under lease, and x, a replica of a that the spec does not name. */
-async function withOutsideReplica({ hasOldWatches }: { hasOldWatches: boolean }): Promise<SimGroup> {
+async function withOutsideReplica({ hasOldWatchdogs }: { hasOldWatchdogs: boolean }): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b', 'x'], 15);
   const { world, spec } = group;
-  world.hasOldWatches = hasOldWatches;
+  world.hasOldWatchdogs = hasOldWatchdogs;
   world.outside.add('x');
   group.spec = { ...spec, nodes: spec.nodes.filter(({ name }) => name !== 'x') };
   assert.ok(await group.settle());
@@ -131,7 +131,7 @@ function cut(group: SimGroup, severed: boolean): void {
 }
 
 test('a replica outside the spec keeps nobody waiting for longer than the lease, and never two nodes taking writes', async () => {
-  const group = await withOutsideReplica({ hasOldWatches: false });
+  const group = await withOutsideReplica({ hasOldWatchdogs: false });
   assert.equal(group.condition('FailoverReady')?.status, 'True', group.condition('FailoverReady')?.message);
   cut(group, true);
   await pass(group, 15);
@@ -145,7 +145,7 @@ test('a replica outside the spec keeps nobody waiting for longer than the lease,
 
 for (const restarts of [false, true])
   test(`where the script of a node is too old for it, nobody is promoted while such a replica may keep the old primary writing${restarts ? ', also by a controller that starts then' : ''}`, async () => {
-    const group = await withOutsideReplica({ hasOldWatches: true });
+    const group = await withOutsideReplica({ hasOldWatchdogs: true });
     const before = group.condition('FailoverReady');
     assert.equal(before?.reason, 'FencingMissing');
     assert.match(before.message, /node install --node a/);
@@ -168,7 +168,7 @@ for (const restarts of [false, true])
   });
 
 test('a replica outside the spec that is detached is forgotten', async () => {
-  const group = await withOutsideReplica({ hasOldWatches: true });
+  const group = await withOutsideReplica({ hasOldWatchdogs: true });
   group.world.follow(group.world.get('x'), 'b');
   await pass(group, 5);
   assert.equal(group.condition('FailoverReady')?.status, 'True', group.condition('FailoverReady')?.message);
@@ -176,7 +176,7 @@ test('a replica outside the spec that is detached is forgotten', async () => {
 
 test('a node that does not answer the controller explains a replica, and a standby in mid-sync is none too many', async () => {
   const group = new SimGroup(['a', 'b'], 15);
-  group.world.hasOldWatches = true;
+  group.world.hasOldWatchdogs = true;
   assert.ok(await group.settle());
   group.world.cut('@', 'b', true);
   await pass(group, 10);

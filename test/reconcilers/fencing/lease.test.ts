@@ -5,7 +5,7 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import {
   leaseToldNow,
-  mayLackWatchNow,
+  mayLackWatchdogNow,
   refusesWritesInMs,
   renewals,
   unitsEndedInMs,
@@ -155,13 +155,13 @@ test('of a host that answers, no lease is counted: it can be asked itself', () =
 /** Which run of ct100's Redis answered while its host did not, and whether its watchdog is relied on to end its writes. */
 const runs: readonly (readonly [
   string,
-  { beside?: string; mayLackWatch?: true },
+  { beside?: string; mayLackWatchdog?: true },
   string | undefined,
   boolean,
 ])[] = [
   ['the same Redis answers as when the host last did', { beside: 'run-1' }, 'run-1', true],
   ['its Redis started since the host last answered (seed 340063)', { beside: 'run-1' }, 'run-2', false],
-  ['it did, and is out of reach by now', { beside: 'run-1', mayLackWatch: true }, undefined, false],
+  ['it did, and is out of reach by now', { beside: 'run-1', mayLackWatchdog: true }, undefined, false],
   ['its Redis fell silent together with the host', { beside: 'run-1' }, undefined, true],
   ['no run is on record, and only its Redis answers', {}, 'run-1', false],
   ['no run is on record, and neither answers', {}, undefined, true],
@@ -174,7 +174,7 @@ for (const [what, { beside, ...known }, runId, isRelied] of runs)
     const recorded = { lease: { state: 'armed', seconds: 15, runId: beside } } as const;
     const probe = { redis, host: { state: 'silent' }, memory, recorded } as const;
     const node = nodeOf(groupOf({ nodes: { ct100: probe } }), 'ct100');
-    const after = { ...node, memory: { ...memory, mayLackWatch: mayLackWatchNow(node) } };
+    const after = { ...node, memory: { ...memory, mayLackWatchdog: mayLackWatchdogNow(node) } };
     assert.equal(refusesWritesInMs(after, now) !== undefined, isRelied);
     // Its programs have ended with the machine, if that was restarted.
     assert.equal(unitsEndedInMs(after, now), 0);
@@ -186,14 +186,14 @@ const replaced: NodeMemory = { ...heard, knownRole: 'primary' };
 const both = { ct100: { memory: heard }, ct101: { memory: standby } };
 const beside = (memory: NodeMemory) => ({ ...both, ct101: { memory } });
 const failedOver = { history: [{ from: 'ct101', to: 'ct100' } as never] };
-const unwatched = { lease: { state: 'absent', seconds: 0 } } as const;
+const noWatchdog = { lease: { state: 'absent', seconds: 0 } } as const;
 const neverArmed = {
-  ct100: { memory: heard, recorded: unwatched },
-  ct101: { memory: standby, recorded: unwatched },
+  ct100: { memory: heard, recorded: noWatchdog },
+  ct101: { memory: standby, recorded: noWatchdog },
 };
 const withSentinel = {
   memory: { ...heard, previousView: primaryView({ otherAgent: true }) },
-  recorded: unwatched,
+  recorded: noWatchdog,
 };
 
 /** How long (s) the lease is that the next probe gives each node. 0 ends the watchdog. */

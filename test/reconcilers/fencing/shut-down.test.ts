@@ -9,13 +9,13 @@ import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
 import type { GroupOptions, NodeOptions } from '../group-of.ts';
 import { cutOff, groupOf, machine, now, openSwitchover, primaryView } from '../group-of.ts';
 
-const unwatched = { lease: { state: 'absent' } } as const;
-const leaving = { ...unwatched, leaving: 'goes' } as const;
+const noWatchdog = { lease: { state: 'absent' } } as const;
+const leaving = { ...noWatchdog, leaving: 'goes' } as const;
 const idle: NodeOptions = { host: machine('stopped', leaving) };
-const neverWatched = { recorded: { lease: { state: 'absent', seconds: 15 } } } as const;
+const neverArmed = { recorded: { lease: { state: 'absent', seconds: 15 } } } as const;
 const withoutRedis: NodeOptions = {
   redis: { state: 'refused' },
-  host: machine('stopped', { ...unwatched, redisUnit: plainUnit('redis-server.service', 'stopped') }),
+  host: machine('stopped', { ...noWatchdog, redisUnit: plainUnit('redis-server.service', 'stopped') }),
 };
 
 /** The proof for ct101 a minute after this last probe, from its record alone. */
@@ -29,14 +29,14 @@ function proofAfter(ct101: NodeOptions, options: GroupOptions = {}) {
 }
 
 test('a standby whose shutdown has stopped its watchdog is proved free of programs', () => {
-  for (const node of [idle, { ...idle, ...neverWatched }, withoutRedis])
+  for (const node of [idle, { ...idle, ...neverArmed }, withoutRedis])
     assert.equal(proofAfter(node), 'LeaseExpired');
 });
 
 const unproved: readonly (readonly [string, NodeOptions, GroupOptions?])[] = [
   ['its program was still stopping', { host: machine('stopping', leaving) }],
-  ['it was not going down', { host: machine('stopped', unwatched) }],
-  ['it never had one, and only its Redis was down', { ...withoutRedis, ...neverWatched }],
+  ['it was not going down', { host: machine('stopped', noWatchdog) }],
+  ['it never had one, and only its Redis was down', { ...withoutRedis, ...neverArmed }],
   ['its Redis was a primary', { ...idle, redis: primaryView() }],
   ['it is the primary on record', withoutRedis, { status: { currentPrimary: 'ct101' } }],
   ['it was being promoted', idle, { status: openSwitchover() }],

@@ -17,7 +17,7 @@ import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
 import { ago, groupOf, machine, type NodeOptions, now, primaryView } from '../group-of.ts';
 
-async function watchedGroup({ stopsRedis = true, hasHook = true } = {}): Promise<SimGroup> {
+async function groupWithWatchdog({ stopsRedis = true, hasHook = true } = {}): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b'], 15);
   for (const machine of group.world.machines.values()) machine.stopsRedis = stopsRedis;
   if (hasHook) for (const server of group.world.servers.values()) server.hook = { journal: [] };
@@ -53,7 +53,7 @@ async function promotionSeconds(group: SimGroup): Promise<number | undefined> {
 const readiness = ({ status }: SimGroup) => status.conditions?.find(({ type }) => type === 'FailoverReady');
 
 test('a power loss right after a restart of the controller is failed over as fast as any other', async () => {
-  const [usual, restarted] = [await watchedGroup(), await watchedGroup()];
+  const [usual, restarted] = [await groupWithWatchdog(), await groupWithWatchdog()];
   restarted.restart();
   await runLoop(restarted, 1);
   for (const { world } of [usual, restarted]) world.power('a', false);
@@ -71,13 +71,13 @@ const controllers: Record<string, (group: SimGroup) => Promise<void>> = {
 };
 for (const [which, change] of Object.entries(controllers))
   test(`a controller that ${which} waits for the lease of a full primary, as FailoverReady says`, async () => {
-    const group = await watchedGroup();
+    const group = await groupWithWatchdog();
     await fill(group);
     await change(group);
     assert.equal(readiness(group)?.status, 'False');
     const announced = Number(/writes would wait about (\d+) s/.exec(readiness(group)?.message ?? '')?.[1]);
     cut(group, true);
-    killWatchdogUnit(group.world.watched('a'));
+    killWatchdogUnit(group.world.watchdogNode('a'));
     const seconds = Number(await promotionSeconds(group));
     assert.ok(
       seconds >= 15 + leaseTimes.redisStopMs / 1000 && seconds <= announced,
@@ -87,7 +87,7 @@ for (const [which, change] of Object.entries(controllers))
 
 for (const [which, change] of Object.entries(controllers))
   test(`under a controller that ${which}, a full primary accepts writes after its standby has crashed`, async () => {
-    const group = await watchedGroup();
+    const group = await groupWithWatchdog();
     const { world } = group;
     await fill(group);
     await change(group);
@@ -100,7 +100,7 @@ for (const [which, change] of Object.entries(controllers))
 
 for (const [how, seconds] of Object.entries({ 'woken its fence': 6, 'been closed by its watchdog': 30 }))
   test(`a full primary that has ${how} accepts writes again once a controller is back, twice in a row`, async () => {
-    const group = await watchedGroup();
+    const group = await groupWithWatchdog();
     const { world } = group;
     for (const _ of ['first', 'second']) {
       await fill(group);
@@ -116,7 +116,7 @@ for (const [how, seconds] of Object.entries({ 'woken its fence': 6, 'been closed
   });
 
 test('a controller that knows the full primary only from status waits for the stop of its Redis', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   await fill(group);
   cut(group, true);
   group.restart();
@@ -124,7 +124,7 @@ test('a controller that knows the full primary only from status waits for the st
 });
 
 test('a promotion relies on the write fence again once Redis has room', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   await fill(group);
   group.world.get('a').isFull = false;
   await runLoop(group, 35);
@@ -134,29 +134,29 @@ test('a promotion relies on the write fence again once Redis has room', async ()
 });
 
 test('a waker that is lost while only the host answers is no longer relied on', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   cut(group, true, ['@']);
   await runLoop(group, 2);
   group.world.get('a').isFull = true;
-  killWatchdogUnit(group.world.watched('a'));
+  killWatchdogUnit(group.world.watchdogNode('a'));
   await runLoop(group, 3);
   cut(group, true);
   assert.ok(Number(await promotionSeconds(group)) > 15);
 });
 
 test('with the script of 0.4.0, the fence of a full primary is awake, and a promotion relies on it', async () => {
-  const group = await watchedGroup({ stopsRedis: false });
+  const group = await groupWithWatchdog({ stopsRedis: false });
   const lag = () => group.world.get('a').config['min-replicas-max-lag'];
   assert.equal(lag(), '0');
   await fill(group);
   assert.equal(lag(), '3');
   cut(group, true);
-  restartWatchdog(group.world.watched('a'));
+  restartWatchdog(group.world.watchdogNode('a'));
   assert.ok(Number(await promotionSeconds(group)) < 8);
 });
 
 test('with the script of 0.4.0, no controller promotes beside a primary that has turned it away', async () => {
-  const group = await watchedGroup({ stopsRedis: false });
+  const group = await groupWithWatchdog({ stopsRedis: false });
   group.world.get('a').isFull = true;
   group.restart();
   await runLoop(group, 3);
@@ -175,7 +175,7 @@ test("a new primary is not credited with its predecessor's write fence", () => {
 /** b has replaced a, which is full, has a write of its own, and is still cut off. */
 async function afterFailover(group: SimGroup, losesWaker = false): Promise<SimGroup> {
   await fill(group);
-  if (losesWaker) restartWatchdog(group.world.watched('a'));
+  if (losesWaker) restartWatchdog(group.world.watchdogNode('a'));
   cut(group, true);
   group.world.write();
   assert.ok(await promotionSeconds(group));
@@ -184,7 +184,7 @@ async function afterFailover(group: SimGroup, losesWaker = false): Promise<SimGr
 
 for (const [who, losesWaker] of Object.entries({ 'a new controller': false, 'its watchdog': true }))
   test(`a replaced primary that ${who} stops comes back as a replica, with its writes preserved`, async () => {
-    const group = await afterFailover(await watchedGroup(), losesWaker);
+    const group = await afterFailover(await groupWithWatchdog(), losesWaker);
     assert.equal(group.world.get('a').process, losesWaker ? 'stopped' : 'running');
     group.restart();
     cut(group, false);
@@ -197,7 +197,7 @@ for (const [hasHook, end] of [
   [false, 'stopped'],
 ] as const)
   test(`${hasHook ? 'with' : 'without'} the start hook, one that turns the controller away again is left ${end}`, async () => {
-    const group = await afterFailover(await watchedGroup({ hasHook }));
+    const group = await afterFailover(await groupWithWatchdog({ hasHook }));
     const server = group.world.get('a');
     cut(group, false);
     const afterPass = (): void => {
@@ -214,14 +214,14 @@ for (const [hasHook, end] of [
   });
 
 test('a full primary and a full standby that was once replaced keep their clients under a new controller', async () => {
-  const group = await afterFailover(await watchedGroup());
+  const group = await afterFailover(await groupWithWatchdog());
   cut(group, false);
   assert.ok(await group.settle());
   for (const node of ['a', 'b']) {
     const server = group.world.get(node);
     const { incarnation } = server;
     await fill(group, node);
-    restartWatchdog(group.world.watched(node));
+    restartWatchdog(group.world.watchdogNode(node));
     group.restart();
     await runLoop(group, 60);
     assert.deepEqual([server.incarnation, server.process], [incarnation, 'running']);
@@ -231,10 +231,10 @@ test('a full primary and a full standby that was once replaced keep their client
 
 /** a has fenced itself by a stop while no controller ran, with a write that b lacks. */
 async function stoppedInIsolation(): Promise<SimGroup> {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   const { world } = group;
   await fill(group);
-  restartWatchdog(world.watched('a'));
+  restartWatchdog(world.watchdogNode('a'));
   cut(group, true);
   world.write();
   group.restart();

@@ -23,11 +23,11 @@ const cases = [
   ['an older node script', 15, true, 45],
 ] as const;
 
-for (const [what, leaseSeconds, hasOldWatches, worst] of cases)
+for (const [what, leaseSeconds, hasOldWatchdogs, worst] of cases)
   for (const isWriteFenced of [true, false])
     test(`with ${what} and write fencing ${isWriteFenced ? 'on' : 'off'}, programs move within ${worst} s`, async () => {
       const group = new SimGroup(['a', 'b'], leaseSeconds);
-      group.world.hasOldWatches = hasOldWatches;
+      group.world.hasOldWatchdogs = hasOldWatchdogs;
       assert.ok(await group.settle());
       if (!isWriteFenced) {
         group.world.cut('a', 'b', true);

@@ -29,7 +29,7 @@ const silent = (seconds: number, memory: NodeMemory = {}, recorded = {}) => ({
 const refusesAlone = {
   lastSeen: { replicationId: 'id-1', offset: 5_000, refusesAlone: true, time: ago(5) },
 };
-const unwatched = { lease: { state: 'absent', seconds: 0 } };
+const noWatchdog = { lease: { state: 'absent', seconds: 0 } };
 const keptWriting = { lease: { state: 'armed', seconds: 15 }, outsideReplica: true };
 const failed = (failedFences: number) => ({ status: openSwitchover(), progress: { failedFences } });
 
@@ -60,7 +60,7 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, string
   [
     'its process is dead, and nothing stops the programs',
     'units',
-    { nodes: { ct100: silent(5, {}, unwatched) } },
+    { nodes: { ct100: silent(5, {}, noWatchdog) } },
     'waits: FencingMissing',
   ],
   [
@@ -102,13 +102,13 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, string
   [
     'it may be alive, and no watch runs there',
     'everything',
-    { nodes: { ct100: silent(600, {}, unwatched) } },
+    { nodes: { ct100: silent(600, {}, noWatchdog) } },
     'waits: FencingMissing',
   ],
   [
     'it may be alive, and the operator chose BestEffort',
     'everything',
-    { nodes: { ct100: silent(5, {}, unwatched) }, failover: { fencing: 'BestEffort' } },
+    { nodes: { ct100: silent(5, {}, noWatchdog) }, failover: { fencing: 'BestEffort' } },
     'nothing, but no replica may return to it',
   ],
   [
@@ -126,7 +126,7 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, string
   [
     'it can be switched off, and the operator chose BestEffort',
     'everything',
-    { nodes: { ct100: silent(5, {}, unwatched) }, spec: withFences, failover: { fencing: 'BestEffort' } },
+    { nodes: { ct100: silent(5, {}, noWatchdog) }, spec: withFences, failover: { fencing: 'BestEffort' } },
     'outOfBand + nothing, but no replica may return to it',
   ],
   [

@@ -10,7 +10,7 @@ import { settledGroup } from '../../support/world/sim-steps.ts';
 const crash = ({ world }: SimGroup, node: string) => endProcess(world.get(node), 'crashed', world.now);
 
 /** The seconds at which a Redis was started, and the announcements. */
-async function watch(group: SimGroup, seconds: number, afterPass = () => {}) {
+async function observe(group: SimGroup, seconds: number, afterPass = () => {}) {
   const starts: number[] = [];
   const told: string[] = [];
   const begun = group.world.now;
@@ -32,7 +32,7 @@ for (const node of ['a', 'b'])
   test(`after a crash of ${node === 'a' ? 'the primary' : 'the standby'}, the group is protected again without a person`, async () => {
     const group = await settledGroup(['a', 'b'], 15);
     crash(group, node);
-    const { starts, told } = await watch(group, 30);
+    const { starts, told } = await observe(group, 30);
     assert.equal(starts.length, 1);
     assert.match(
       told.join(),
@@ -62,14 +62,14 @@ for (const [which, befall] of Object.entries(leftDown))
   test(`a Redis ${which} stays down`, async () => {
     const group = await settledGroup(['a', 'b'], 15);
     befall(group);
-    assert.deepEqual(await watch(group, 30), { starts: [], told: [] });
+    assert.deepEqual(await observe(group, 30), { starts: [], told: [] });
     assert.doesNotMatch(group.condition('FailoverReady')?.message ?? '', /controller starts/);
   });
 
 test('a Redis that keeps crashing is started with backoff and announced once, by any controller', async () => {
   const group = await settledGroup(['a', 'b'], 15);
   crash(group, 'b');
-  const { starts, told } = await watch(group, 200, () => {
+  const { starts, told } = await observe(group, 200, () => {
     crash(group, 'b');
     group.restart();
   });
@@ -81,10 +81,10 @@ test('a Redis that keeps crashing is started with backoff and announced once, by
 test('the backoff begins again after a Redis has stayed up', async () => {
   const group = await settledGroup(['a', 'b'], 15);
   crash(group, 'b');
-  await watch(group, 16, () => crash(group, 'b'));
-  await watch(group, 640);
+  await observe(group, 16, () => crash(group, 'b'));
+  await observe(group, 640);
   crash(group, 'b');
-  assert.deepEqual((await watch(group, 4, () => crash(group, 'b'))).starts, [0, 1, 3]);
+  assert.deepEqual((await observe(group, 4, () => crash(group, 'b'))).starts, [0, 1, 3]);
 });
 
 test('a Redis that crashes 25 s after each start backs off, and has a warning until it has stayed in sync', async () => {
@@ -94,7 +94,7 @@ test('a Redis that crashes 25 s after each start backs off, and has a warning un
   const rounds = [];
   for (let round = 0; round < 5; round += 1) {
     crash(group, 'b');
-    rounds.push([...(await watch(group, 25)).starts, isReported()]);
+    rounds.push([...(await observe(group, 25)).starts, isReported()]);
   }
   assert.deepEqual(rounds, [
     [0, false],
@@ -105,7 +105,7 @@ test('a Redis that crashes 25 s after each start backs off, and has a warning un
   ]);
   group.restart();
   const findingsAfter = async (seconds: number) => {
-    await watch(group, seconds);
+    await observe(group, seconds);
     return recordedFindings(group.status, group.world.now, agreedWall).map(({ reason }) => reason);
   };
   assert.deepEqual([await findingsAfter(500), await findingsAfter(100)], [['RedisCrashLooping'], []]);
@@ -115,11 +115,11 @@ test('a crashed standby is started while a restarted primary waits for its newer
   const group = await settledGroup(['a', 'b'], 15);
   const { world } = group;
   world.write();
-  await watch(group, 3);
+  await observe(group, 3);
   world.get('b').snapshot = world.get('b').data;
   crash(group, 'b');
   crash(group, 'a');
   startProcess(world.get('a'), world.now);
-  await watch(group, 10);
+  await observe(group, 10);
   assert.deepEqual([group.status.currentPrimary, world.writesOn('b')], ['b', [...world.acknowledged]]);
 });

@@ -180,13 +180,13 @@ test('a new primary that restarted as a replica leads again with the history tha
 const tolerated = 35;
 
 test('a replica whose age nobody can tell may not, until an operator accepts its data for this epoch', () => {
-  const unwatched = { memory: emptyMemory };
+  const unobserved = { memory: emptyMemory };
   const heard = (seconds: number): Partial<ReplicaView> => ({ link: 'up', lastIoSeconds: seconds });
-  assert.equal(reason(situation(heard(tolerated + 1), unwatched)), 'CandidateStalenessUnknown');
-  assert.equal(reason(situation(heard(tolerated), unwatched)), undefined);
-  const accepted = { ...unwatched, overrides: { acceptDataOf: { node: 'b', epoch: 3 } } };
+  assert.equal(reason(situation(heard(tolerated + 1), unobserved)), 'CandidateStalenessUnknown');
+  assert.equal(reason(situation(heard(tolerated), unobserved)), undefined);
+  const accepted = { ...unobserved, overrides: { acceptDataOf: { node: 'b', epoch: 3 } } };
   assert.equal(reason(situation(heard(tolerated + 1), accepted)), undefined);
-  const stale = { ...unwatched, overrides: { acceptDataOf: { node: 'b', epoch: 2 } } };
+  const stale = { ...unobserved, overrides: { acceptDataOf: { node: 'b', epoch: 2 } } };
   assert.equal(reason(situation(heard(tolerated + 1), stale)), 'CandidateStalenessUnknown');
 });
 
@@ -196,19 +196,19 @@ test('a link that went down while nobody looked may have been silent for repl-ti
     const nodes = bare.observation.nodes.map((node) => (node.name === 'a' ? { ...node, redis } : node));
     return reason({ ...bare, observation: { nodes } });
   };
-  const watched = (of: string, ago = 2_000): Memory => ({
+  const observed = (of: string, ago = 2_000): Memory => ({
     ...emptyMemory,
     nodes: { b: { heard: { of, at: -ago } } },
   });
   const silent: RedisView = { state: 'silent' };
   assert.equal(at(silent, emptyMemory), 'CandidateStalenessUnknown');
-  assert.equal(at(silent, watched('a:6379')), undefined);
-  assert.equal(at(silent, watched('z:1')), 'CandidateStalenessUnknown');
+  assert.equal(at(silent, observed('a:6379')), undefined);
+  assert.equal(at(silent, observed('z:1')), 'CandidateStalenessUnknown');
   assert.equal(at(silent, emptyMemory, { 'repl-timeout': '10' }), undefined);
   // A process that is gone took the link with it: also where there is no host to report when it exited.
   const refused: RedisView = { state: 'refused' };
   assert.equal(at(refused, emptyMemory), undefined);
-  assert.equal(at(refused, watched('a:6379', 60_000)), 'CandidateStalenessUnknown');
+  assert.equal(at(refused, observed('a:6379', 60_000)), 'CandidateStalenessUnknown');
 });
 
 test('a link that went down when the process ended had heard it to its end, however long ago', () => {
@@ -368,11 +368,11 @@ test('a replica that was restarted and had no link since may not, when nobody wa
     { name: 'a', redis: { state: 'refused' }, host },
     { name: 'b', redis: { ...restarted, link }, host },
   ];
-  const unwatched = (link: ReplicaView['link']) =>
+  const unobserved = (link: ReplicaView['link']) =>
     situation({}, { memory: emptyMemory, observation: { nodes: nodes(link) } });
-  assert.equal(reason(unwatched('down')), 'CandidateStalenessUnknown');
+  assert.equal(reason(unobserved('down')), 'CandidateStalenessUnknown');
   // Up though the primary is gone: it heard it a moment ago.
-  assert.equal(reason(unwatched('up')), undefined);
+  assert.equal(reason(unobserved('up')), undefined);
 });
 
 test('a replica that Redis itself bars may not', () => {

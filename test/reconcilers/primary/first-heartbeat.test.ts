@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { HeartbeatWatch } from '../../../controller/loop/pass/watches/program-watch.ts';
+import { HeartbeatPoller } from '../../../controller/loop/pass/pollers/program-poller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { HeartbeatView } from '../../../reconcilers/facts/observation.ts';
@@ -59,7 +59,7 @@ for (const state of ['finished', 'pending'])
   test(`a ${state} read of the previous source does not count for an edited heartbeat`, async () => {
     const withKey = (key: string) =>
       ({ spec: new SimBots(undefined, { redis: { key } }).group.spec }) as FailoverGroup;
-    const watch = new HeartbeatWatch(
+    const poller = new HeartbeatPoller(
       endless({ now: () => 0, sleep: () => settled() }),
       async (_, { heartbeat }) => ({
         kind: 'done',
@@ -67,9 +67,9 @@ for (const state of ['finished', 'pending'])
       }),
     );
     const primary = {} as GroupNode;
-    watch.take(withKey('alive'), primary);
+    poller.take(withKey('alive'), primary);
     if (state === 'finished') await settled();
-    assert.deepEqual(watch.take(withKey('alvie'), primary), []);
+    assert.deepEqual(poller.take(withKey('alvie'), primary), []);
     await settled();
-    assert.deepEqual(watch.take(withKey('alvie'), primary)[0], { unit, readAt: 0 });
+    assert.deepEqual(poller.take(withKey('alvie'), primary)[0], { unit, readAt: 0 });
   });

@@ -6,7 +6,7 @@ import { simSpec } from '../../support/world/sim-group.ts';
 import type { GroupOptions } from '../group-of.ts';
 import { crashed, groupOf, machine, powerFence, silentFor } from '../group-of.ts';
 
-const unwatched = { recorded: { lease: { state: 'absent', seconds: 0 } as const } };
+const noWatchdog = { recorded: { lease: { state: 'absent', seconds: 0 } as const } };
 const nodesWith = (ct100: object, ct101: object = {}) => {
   const [first, second] = simSpec(['ct100', 'ct101'], 15).nodes;
   assert.ok(first !== undefined && second !== undefined);
@@ -27,20 +27,20 @@ const oldScript = {
 /** Why a failover away from ct100 could not be proved safe when its machine becomes unreachable. */
 const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = [
   ['its watch runs', {}, undefined],
-  ['no watch runs', { nodes: { ct100: unwatched } }, 'FencingMissing'],
+  ['no watch runs', { nodes: { ct100: noWatchdog } }, 'FencingMissing'],
   [
     'no watch runs, and another machine can switch it off',
-    { nodes: { ct100: unwatched }, spec: nodesWith({ fence: powerFence }) },
+    { nodes: { ct100: noWatchdog }, spec: nodesWith({ fence: powerFence }) },
     undefined,
   ],
   [
     'no watch runs, and there are no programs',
-    { nodes: { ct100: unwatched }, spec: { units: [] } },
+    { nodes: { ct100: noWatchdog }, spec: { units: [] } },
     'FencingMissing',
   ],
   [
     'no watch runs, and the operator chose BestEffort',
-    { nodes: { ct100: unwatched }, failover: { fencing: 'BestEffort' } },
+    { nodes: { ct100: noWatchdog }, failover: { fencing: 'BestEffort' } },
     undefined,
   ],
   ['its watch runs, and ct101 is out of sight', { nodes: { ct101: silentFor(5) } }, 'FencingMissing'],
@@ -78,7 +78,7 @@ for (const [what, options, reason] of cases)
   });
 
 function adviceFor(failover: NonNullable<GroupOptions['failover']>, host = machine('running')): string {
-  const group = groupOf({ spec: { units: [] }, failover, nodes: { ct100: { ...unwatched, host } } });
+  const group = groupOf({ spec: { units: [] }, failover, nodes: { ct100: { ...noWatchdog, host } } });
   return unfenced({ group, node: nodeOf(group, 'ct100') })?.message ?? '';
 }
 

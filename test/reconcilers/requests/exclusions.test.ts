@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { serialQueue } from '../../../controller/adapters/backup/load-queue.ts';
-import { BackupWatch } from '../../../controller/loop/pass/watches/backup-watch.ts';
+import { BackupPoller } from '../../../controller/loop/pass/pollers/backup-poller.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
@@ -142,14 +142,14 @@ for (const running of cases) {
     const { group } = (await during(t, running)).stage;
     const spec = { ...group.spec, backup: { schedule: '* * * * *', timeZone: 'UTC' } };
     const status = { ...group.status, backups: { ...group.status.backups, since: isoTime(0) } };
-    const watch = new BackupWatch(
+    const poller = new BackupPoller(
       endless(simClock(group.world)),
       {
         read: () => assert.fail('no secret is needed'),
       },
       serialQueue(),
     );
-    const seen = watch.take(
+    const seen = poller.take(
       { metadata: { name: 'sim' }, spec } as FailoverGroup,
       status,
       new Map(),

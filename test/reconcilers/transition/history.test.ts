@@ -32,10 +32,10 @@ async function stoppedAgo(seconds: number): Promise<Situation> {
   return seenAfter(await group.situation(), seconds);
 }
 
-function seenAfter(situation: Situation, stoppedByWatchSeconds: number): Situation {
+function seenAfter(situation: Situation, stoppedByWatchdogSeconds: number): Situation {
   const nodes = situation.observation.nodes.map((node) =>
     node.name === 'ct100' && node.host.state === 'answers'
-      ? { ...node, host: { ...node.host, stoppedByWatchSeconds } }
+      ? { ...node, host: { ...node.host, stoppedByWatchdogSeconds } }
       : node,
   );
   return { ...situation, observation: { ...situation.observation, nodes } };

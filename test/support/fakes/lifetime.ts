@@ -1,4 +1,4 @@
-import type { Lifetime } from '../../../controller/loop/pass/watches/jobs.ts';
+import type { Lifetime } from '../../../controller/loop/pass/pollers/jobs.ts';
 import type { Clock } from '../../../controller/ports/clock.ts';
 
 /** The lifetime of a group that is never released, for a test that makes its own passes. */

@@ -53,12 +53,12 @@ export abstract class HostCalls extends HostDouble {
   protected probe(lease: LeaseOptions | undefined, askedAt: number, units?: readonly string[]): HostView {
     const { machine } = this;
     const { now } = this.#stage;
-    const watched = this.#stage.watched(machine.name);
-    const wasWatched = hasWatchdog(watched);
+    const node = this.#stage.watchdogNode(machine.name);
+    const hadWatchdog = hasWatchdog(node);
     if (lease !== undefined) renew(machine, lease, { askedAt, now });
     const mayArm = lease !== undefined && lease.seconds > 0 && lease.epoch >= machine.epoch;
-    if (mayArm && !wasWatched) this.#arm();
-    if (mayArm) notePromise(watched, lease);
+    if (mayArm && !hadWatchdog) this.#arm();
+    if (mayArm) notePromise(node, lease);
     machine.leavingSeenAt = now;
     const view = hostView(this.#stage, machine.name, units);
     // Each new adapter arms the node. An older script then restarts its watchdog, and the view has the previous promise.
@@ -69,7 +69,7 @@ export abstract class HostCalls extends HostDouble {
 
   #arm(): void {
     this.#armed.add(this.machine.name);
-    restartWatchdog(this.#stage.watched(this.machine.name));
+    restartWatchdog(this.#stage.watchdogNode(this.machine.name));
   }
 
   override startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
@@ -127,7 +127,7 @@ export abstract class HostCalls extends HostDouble {
       if (['startRedis', 'stopRedis', 'stopReplaced'].includes(order) && !machine.hasRedisUnit)
         return refused('UnknownUnit', `There is no unit ${redisUnitName}.`);
       if (order === 'assignStandby') assignStandby(this.#stage.server(machine.name), epoch);
-      if (order === 'makeRoom') makeRoom(this.#stage.watched(machine.name));
+      if (order === 'makeRoom') makeRoom(this.#stage.watchdogNode(machine.name));
       if (order === 'allowStop') machine.leaving = 'goes';
       if (order === 'expectAddress') this.#stage.expectAddress(machine.name);
       if (order === 'startRedis') startProcess(this.#stage.server(machine.name), this.#stage.now);

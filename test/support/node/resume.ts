@@ -1,7 +1,7 @@
 import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { type Machine, startsUnits } from './machine.ts';
 import type { Server } from './server.ts';
-import { controllerIdleMs, leaseView, type Watched, watchdogFence } from './watchdog.ts';
+import { controllerIdleMs, leaseView, type WatchdogNode, watchdogFence } from './watchdog.ts';
 import { restMarginMs } from './watchdog-process.ts';
 
 /** The part of the stage that it needs. */
@@ -11,7 +11,7 @@ interface Stage {
   readonly refuseStarts: ReadonlySet<string>;
   server(name: string): Server;
   machine(name: string): Machine;
-  watched(name: string): Watched;
+  watchdogNode(name: string): WatchdogNode;
   reaches(a: string, b: string): boolean;
   startUnit(name: string, unit: string): void;
 }
@@ -37,7 +37,7 @@ export function resumePrograms(stage: Stage, machine: Machine): void {
 function isUnchallenged(stage: Stage, name: string): boolean {
   const { now } = stage;
   const own = stage.server(name);
-  if (leaseView(stage.watched(name)).state !== 'carryingOn' || now - own.askedAt < controllerIdleMs)
+  if (leaseView(stage.watchdogNode(name)).state !== 'carryingOn' || now - own.askedAt < controllerIdleMs)
     return false;
   if (Number(own.config['min-replicas-to-write']) >= watchdogFence) return false;
   return stage.options.names.every((other) => {

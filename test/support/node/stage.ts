@@ -21,7 +21,7 @@ import {
 import { removeGuards } from './sim-guard.ts';
 import { openWithoutController } from './start-hook.ts';
 import { isDown, isPastGate, nextChangeAt, type SimUnit, start, supervise, terminate } from './unit.ts';
-import { runWatchdog, type Watched } from './watchdog.ts';
+import { runWatchdog, type WatchdogNode } from './watchdog.ts';
 import { WriteLog } from './write-log.ts';
 
 export interface StageOptions extends MachineOptions {
@@ -227,7 +227,7 @@ export class Stage {
     for (const machine of this.machines.values()) {
       for (const unit of machine.units.values()) supervise(unit, now);
       this.#endCopy(machine);
-      runWatchdog(this.watched(machine.name));
+      runWatchdog(this.watchdogNode(machine.name));
       resumePrograms(this, machine);
     }
     for (const machine of this.machines.values()) this.#followRole(machine, before);
@@ -266,7 +266,7 @@ export class Stage {
   }
 
   /** The watchdog counts only the group's own replicas (deploy/node/watchdog/peers.sh). */
-  watched(name: string): Watched {
+  watchdogNode(name: string): WatchdogNode {
     const server = this.server(name);
     let heardAt = 0;
     for (const [peer, at] of server.acknowledgedAt)

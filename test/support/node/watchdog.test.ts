@@ -9,7 +9,7 @@ import { isPastGate } from './unit.ts';
 import { killWatchdog, killWatchdogUnit, leaseView, restartWatchdog } from './watchdog.ts';
 
 /** Its primary is a, with a dormant write fence. */
-const watchedGroup = () => settledGroup(['a', 'b'], 15);
+const groupWithWatchdog = () => settledGroup(['a', 'b'], 15);
 
 function pass(world: World, seconds: number): void {
   for (let step = 0; step < seconds * 10; step += 1) world.advance(100);
@@ -20,12 +20,12 @@ function isolate(world: World, seconds: number): void {
   pass(world, seconds);
 }
 
-const promises = (world: World): boolean => leaseView(world.watched('a')).wakesFence === true;
+const promises = (world: World): boolean => leaseView(world.watchdogNode('a')).wakesFence === true;
 const refusesWrites = (world: World): boolean => isShut(world.get('a'), world.now);
 const runsPrograms = (world: World): boolean => [...world.host('a').units.values()].some(isPastGate);
 
 test('a waker that has its connection wakes the fence at maxclients, and Redis is closed over it', async () => {
-  const { world } = await watchedGroup();
+  const { world } = await groupWithWatchdog();
   world.get('a').isFull = true;
   isolate(world, 5);
   assert.ok(refusesWrites(world));
@@ -37,16 +37,16 @@ test('a waker that has its connection wakes the fence at maxclients, and Redis i
 
 for (const [how, end] of Object.entries({ restart: restartWatchdog, kill: killWatchdog })) {
   test(`after a ${how} of the watchdog, its new waker wakes the fence`, async () => {
-    const { world } = await watchedGroup();
-    end(world.watched('a'));
+    const { world } = await groupWithWatchdog();
+    end(world.watchdogNode('a'));
     isolate(world, 5);
     assert.ok(refusesWrites(world));
   });
 
   test(`a ${how} of the watchdog at maxclients wakes the fence, and Redis is stopped at the end of the lease`, async () => {
-    const { world } = await watchedGroup();
+    const { world } = await groupWithWatchdog();
     world.get('a').isFull = true;
-    end(world.watched('a'));
+    end(world.watchdogNode('a'));
     isolate(world, 5);
     assert.deepEqual(
       [promises(world), refusesWrites(world), world.get('a').process],
@@ -57,37 +57,37 @@ for (const [how, end] of Object.entries({ restart: restartWatchdog, kill: killWa
   });
 
   test(`with the script of 0.4.0, a ${how} of the watchdog at maxclients leaves the fence dormant`, async () => {
-    const { world } = await watchedGroup();
+    const { world } = await groupWithWatchdog();
     world.host('a').stopsRedis = false;
     world.get('a').isFull = true;
-    end(world.watched('a'));
+    end(world.watchdogNode('a'));
     isolate(world, 60);
     assert.deepEqual([promises(world), refusesWrites(world), runsPrograms(world)], [false, false, false]);
   });
 }
 
 test('after a kill of all its processes at maxclients, Redis is stopped before a promotion is due', async () => {
-  const { world } = await watchedGroup();
+  const { world } = await groupWithWatchdog();
   world.get('a').isFull = true;
-  killWatchdogUnit(world.watched('a'));
+  killWatchdogUnit(world.watchdogNode('a'));
   isolate(world, 4.8);
   assert.equal(world.get('a').process, 'stopped');
 });
 
 test('a standby at maxclients is not stopped at the end of its lease', async () => {
-  const { world } = await watchedGroup();
+  const { world } = await groupWithWatchdog();
   world.get('b').isFull = true;
-  killWatchdogUnit(world.watched('b'));
+  killWatchdogUnit(world.watchdogNode('b'));
   isolate(world, 60);
   assert.equal(world.get('b').process, 'running');
 });
 
 test('a killed watchdog is absent until systemd or a controller starts it again', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   const { world } = group;
-  const state = () => leaseView(world.watched('a')).state;
+  const state = () => leaseView(world.watchdogNode('a')).state;
   for (const start of [async () => pass(world, 1), () => group.pass()]) {
-    killWatchdog(world.watched('a'));
+    killWatchdog(world.watchdogNode('a'));
     assert.equal(state(), 'absent');
     await start();
     assert.equal(state(), 'armed');
@@ -95,7 +95,7 @@ test('a killed watchdog is absent until systemd or a controller starts it again'
 });
 
 test('a new adapter restarts the watchdog of 0.4.0 with its first renewal, and reports the old promise', async () => {
-  const { world, status } = await watchedGroup();
+  const { world, status } = await groupWithWatchdog();
   world.host('a').stopsRedis = false;
   const host = simNodes(world, calm()).get('a')?.host ?? assert.fail();
   const lease = { seconds: 15, epoch: status.epoch ?? 0 };
@@ -109,7 +109,7 @@ test('a new adapter restarts the watchdog of 0.4.0 with its first renewal, and r
 });
 
 test('a controller keeps its connection at maxclients, and its successor has only the waker', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   const { world } = group;
   const seen = async () => {
     await runLoop(group, 5);
@@ -122,15 +122,15 @@ test('a controller keeps its connection at maxclients, and its successor has onl
 });
 
 test('a controller that keeps its connection wakes the fence when the waker has lost its own', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   group.world.get('a').isFull = true;
-  killWatchdogUnit(group.world.watched('a'));
+  killWatchdogUnit(group.world.watchdogNode('a'));
   await runLoop(group, 1);
   assert.equal(group.world.get('a').config['min-replicas-max-lag'], '3');
 });
 
 test('a waker is back at once after the clients were dropped, and within a second of a start of Redis', async () => {
-  const { world } = await watchedGroup();
+  const { world } = await groupWithWatchdog();
   const server = world.get('a');
   dropClients(server);
   assert.equal(promises(world), false);
@@ -151,11 +151,11 @@ const extensions: Record<string, [runs: boolean, change: (world: World) => void]
     false,
     (world) => Object.assign(world.get('b'), { isFull: true }),
   ],
-  'remembers the replication ID after a restart': [true, (world) => restartWatchdog(world.watched('a'))],
+  'remembers the replication ID after a restart': [true, (world) => restartWatchdog(world.watchdogNode('a'))],
 };
 for (const [what, [runs, change]] of Object.entries(extensions))
   test(`without a controller or a waker, a watchdog at maxclients ${what}`, async () => {
-    const { world } = await watchedGroup();
+    const { world } = await groupWithWatchdog();
     world.get('a').isFull = true;
     world.get('a').keptByWatchdog.clear();
     change(world);

@@ -8,7 +8,7 @@ import { isPastGate, terminate } from './unit.ts';
 import { connectWaker, freshWatchdog, rest, sample, watchdogRestartMs } from './watchdog-process.ts';
 
 /** What the watchdog of a node (deploy/node/watchdog) goes by. */
-export interface Watched {
+export interface WatchdogNode {
   readonly machine: Machine;
   readonly server: Server;
   /** When (ms) a replica of the group last acknowledged. */
@@ -28,14 +28,14 @@ export const watchdogFence = Number(fenceValues.closedByWatchdog);
 
 const isPrimary = ({ process, role }: Server): boolean => process === 'running' && role === 'primary';
 
-export const hasWatchdog = ({ machine, now }: Watched): boolean =>
+export const hasWatchdog = ({ machine, now }: WatchdogNode): boolean =>
   machine.leaseUntil !== undefined && now >= machine.watchdog.startsAt;
 
 /** The process ends with its waker and their connections. A waker that still has its connection wakes the write fence first. */
-function replaceWatchdog(watched: Watched, startsAt: number): void {
-  const { machine, server } = watched;
+function replaceWatchdog(node: WatchdogNode, startsAt: number): void {
+  const { machine, server } = node;
   const { sampledAt, sampledId } = machine.watchdog;
-  if (machine.stopsRedis && hasWaker(watched) && server.role === 'primary') {
+  if (machine.stopsRedis && hasWaker(node) && server.role === 'primary') {
     Object.assign(server.config, awakeFence);
     machine.hasPromised = false;
   }
@@ -45,65 +45,64 @@ function replaceWatchdog(watched: Watched, startsAt: number): void {
 }
 
 /** `systemctl restart`, by the node script's `arm` or by anybody else. */
-export function restartWatchdog(watched: Watched): void {
-  replaceWatchdog(watched, watched.now);
-  if (watched.machine.leaseUntil !== undefined) connect(watched, watched.machine.leaseUntil);
+export function restartWatchdog(node: WatchdogNode): void {
+  replaceWatchdog(node, node.now);
+  if (node.machine.leaseUntil !== undefined) connect(node, node.machine.leaseUntil);
 }
 
 /** `systemctl stop`. Probes then show no lease. */
-export function stopWatchdog(watched: Watched): void {
-  replaceWatchdog(watched, watched.now);
-  watched.machine.leaseUntil = undefined;
-  watched.machine.renewed = undefined;
+export function stopWatchdog(node: WatchdogNode): void {
+  replaceWatchdog(node, node.now);
+  node.machine.leaseUntil = undefined;
+  node.machine.renewed = undefined;
 }
 
 /** SIGKILL of its main process. */
-export function killWatchdog(watched: Watched): void {
-  replaceWatchdog(watched, watched.now + watchdogRestartMs);
+export function killWatchdog(node: WatchdogNode): void {
+  replaceWatchdog(node, node.now + watchdogRestartMs);
 }
 
 /** SIGKILL of all its processes at once, so that none can wake the write fence. */
-export function killWatchdogUnit(watched: Watched): void {
-  watched.server.keptByWatchdog.clear();
-  killWatchdog(watched);
+export function killWatchdogUnit(node: WatchdogNode): void {
+  node.server.keptByWatchdog.clear();
+  killWatchdog(node);
 }
 
-function connect(watched: Watched, leaseUntil: number): void {
-  const { machine, server, now } = watched;
+function connect(node: WatchdogNode, leaseUntil: number): void {
+  const { machine, server, now } = node;
   if (machine.wakesFence) {
     connectWaker(machine.watchdog, server, now);
     rest(server, leaseUntil - now);
   }
-  sample(machine.watchdog, watched, reachesRedis(watched));
+  sample(machine.watchdog, node, reachesRedis(node));
 }
 
-const hasWaker = ({ machine, server }: Watched): boolean =>
+const hasWaker = ({ machine, server }: WatchdogNode): boolean =>
   machine.wakesFence && server.keptByWatchdog.has('waker');
 
 /** Over a new connection, or over the waker's. */
-const reachesRedis = (watched: Watched): boolean =>
-  admits(watched.server) ||
-  (watched.machine.stopsRedis && hasWaker(watched) && watched.server.process === 'running');
+const reachesRedis = (node: WatchdogNode): boolean =>
+  admits(node.server) || (node.machine.stopsRedis && hasWaker(node) && node.server.process === 'running');
 
 /** Its waker sees a primary at maxclients that refuses writes, and has no replica. */
-function isStranded(watched: Watched): boolean {
-  const { machine, server, now } = watched;
+function isStranded(node: WatchdogNode): boolean {
+  const { machine, server, now } = node;
   const isHeard = [...server.acknowledgedAt.values()].some((at) => now < at + aloneAfterMs);
-  const isSeen = machine.stopsRedis && hasWaker(watched) && isPrimary(server);
+  const isSeen = machine.stopsRedis && hasWaker(node) && isPrimary(server);
   return isSeen && server.isFull && !isHeard && isShut(server, now);
 }
 
 /** Over the waker's connection, which is the only one that stays. */
-export function makeRoom(watched: Watched): void {
-  if (!isStranded(watched)) return;
-  dropClients(watched.server);
-  watched.server.keptByWatchdog.add('waker');
+export function makeRoom(node: WatchdogNode): void {
+  if (!isStranded(node)) return;
+  dropClients(node.server);
+  node.server.keptByWatchdog.add('waker');
 }
 
 /** A hold on the write fence begins the promise, and a renewal that finds no waker ends it. */
-export function notePromise(watched: Watched, { holdsFence }: LeaseOptions): void {
-  if (!hasWaker(watched)) watched.machine.hasPromised = false;
-  else if (holdsFence) watched.machine.hasPromised = true;
+export function notePromise(node: WatchdogNode, { holdsFence }: LeaseOptions): void {
+  if (!hasWaker(node)) node.machine.hasPromised = false;
+  else if (holdsFence) node.machine.hasPromised = true;
 }
 
 export const hasStoppedRedis = (machine: Machine, server: Server): boolean =>
@@ -129,54 +128,53 @@ export function renew(machine: Machine, lease: LeaseOptions, at: { askedAt: numb
 }
 
 /** Until when a replica extends the lease. */
-function extendedUntil(watched: Watched): number {
-  const { machine } = watched;
-  const heardAt = Math.min(watched.heardAt, machine.watchdog.sampledAt);
+function extendedUntil(node: WatchdogNode): number {
+  const { machine } = node;
+  const heardAt = Math.min(node.heardAt, machine.watchdog.sampledAt);
   const { leaseSeconds: seconds, leaseUntil: endsAt = 0, killAfterSeconds } = machine;
   return heardAt + replicaPatienceMs({ seconds, endsAt, killAfterSeconds }, heardAt);
 }
 
-const isExtended = (watched: Watched): boolean =>
-  isPrimary(watched.server) && watched.now < extendedUntil(watched);
+const isExtended = (node: WatchdogNode): boolean => isPrimary(node.server) && node.now < extendedUntil(node);
 
 /** Without programs, only the start record tells the watchdog that its node is the primary. */
-const knowsItsRole = ({ machine, server }: Watched): boolean =>
+const knowsItsRole = ({ machine, server }: WatchdogNode): boolean =>
   machine.units.size > 0 || server.savedRole.role === 'primary';
 
-export function leaseView(watched: Watched): LeaseView {
-  const { leaseUntil, killAfterSeconds, refusesAll } = watched.machine;
-  if (leaseUntil === undefined || !hasWatchdog(watched)) return { state: 'absent' };
+export function leaseView(node: WatchdogNode): LeaseView {
+  const { leaseUntil, killAfterSeconds, refusesAll } = node.machine;
+  if (leaseUntil === undefined || !hasWatchdog(node)) return { state: 'absent' };
   const script = {
     ...(refusesAll && { refusesAll }),
-    ...(hasWaker(watched) && watched.server.process === 'running' && { wakesFence: true }),
-    ...(isStranded(watched) && { isStranded: true }),
-    ...(watched.machine.stopsRedis && knowsItsRole(watched) && { stopsRedis: true }),
+    ...(hasWaker(node) && node.server.process === 'running' && { wakesFence: true }),
+    ...(isStranded(node) && { isStranded: true }),
+    ...(node.machine.stopsRedis && knowsItsRole(node) && { stopsRedis: true }),
     ...(killAfterSeconds !== undefined && { killAfterSeconds }),
   };
-  if (watched.now < leaseUntil) return { state: 'armed', ...script };
-  return { state: isExtended(watched) ? 'carryingOn' : 'expired', ...script };
+  if (node.now < leaseUntil) return { state: 'armed', ...script };
+  return { state: isExtended(node) ? 'carryingOn' : 'expired', ...script };
 }
 
 /** Without haste, the watchdog acts at the last moment that it may: what holds then holds for any earlier one. */
-export function runWatchdog(watched: Watched): void {
-  const { machine, server, now } = watched;
+export function runWatchdog(node: WatchdogNode): void {
+  const { machine, server, now } = node;
   const { leaseUntil, leaseSeconds: seconds, killAfterSeconds, watchHaste } = machine;
-  if (leaseUntil === undefined || !hasWatchdog(watched) || now < machine.watchdogResumesAt) return;
-  connect(watched, leaseUntil);
-  if (hasWaker(watched)) wakeFence(watched);
-  else keepPromise(watched);
+  if (leaseUntil === undefined || !hasWatchdog(node) || now < machine.watchdogResumesAt) return;
+  connect(node, leaseUntil);
+  if (hasWaker(node)) wakeFence(node);
+  else keepPromise(node);
   const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchHaste);
   const isClosed = Number(server.config['min-replicas-to-write']) === watchdogFence;
-  machine.watchdog.hasExpired = now >= Math.max(leaseUntil, extendedUntil(watched)) + graceMs;
-  if (machine.watchdog.hasExpired) fenceSelf(watched);
-  else if (isClosed && isExtended(watched) && reachesRedis(watched))
+  machine.watchdog.hasExpired = now >= Math.max(leaseUntil, extendedUntil(node)) + graceMs;
+  if (machine.watchdog.hasExpired) fenceSelf(node);
+  else if (isClosed && isExtended(node) && reachesRedis(node))
     server.config['min-replicas-to-write'] = fenceValues.fenced;
 }
 
 /** A lag above 2 s, and half a second until the next check (deploy/node/watchdog/dormant-fence.sh). */
 const aloneAfterMs = 3_500;
 
-function wakeFence({ machine, server, now }: Watched): void {
+function wakeFence({ machine, server, now }: WatchdogNode): void {
   const earlyMs = Math.min(machine.watchHaste, leaseTimes.slackMs);
   const isHeld = now < machine.fenceHeldUntil + leaseTimes.slackMs - earlyMs;
   const isHeard = [...server.acknowledgedAt.values()].some((at) => now < at + aloneAfterMs - earlyMs);
@@ -184,7 +182,7 @@ function wakeFence({ machine, server, now }: Watched): void {
 }
 
 /** Nobody is promoted while a replica hears this node, or every other node is a replica that is linked or has no controller. */
-function mayBeReplaced({ server, peers, peerCount, now }: Watched): boolean {
+function mayBeReplaced({ server, peers, peerCount, now }: WatchdogNode): boolean {
   const replicas = peers().filter((peer) => admits(peer) && peer.role === 'replica');
   const linked = replicas.filter(({ link, heardAt }) => link === 'up' && now - heardAt <= linkedMs);
   if (linked.some(({ of }) => of === server.name)) return false;
@@ -198,45 +196,45 @@ const unheardMs = 3_000;
 const askingMs = 1_200;
 
 /** A promotion may rely on the waker, which cannot connect. So Redis is stopped before the end of the lease. */
-function keepPromise(watched: Watched): void {
-  const { machine, server, now } = watched;
+function keepPromise(node: WatchdogNode): void {
+  const { machine, server, now } = node;
   if (machine.hasPromised !== true || admits(server)) return;
   const { sampledAt, startsAt } = machine.watchdog;
-  const heardAt = Math.min(watched.heardAt, sampledAt);
-  if (now >= Math.max(machine.fenceHeldUntil, heardAt + unheardMs, startsAt) + askingMs) stopRedis(watched);
+  const heardAt = Math.min(node.heardAt, sampledAt);
+  if (now >= Math.max(machine.fenceHeldUntil, heardAt + unheardMs, startsAt) + askingMs) stopRedis(node);
 }
 
-function stopRedis(watched: Watched): void {
-  const { machine, server, now } = watched;
+function stopRedis(node: WatchdogNode): void {
+  const { machine, server, now } = node;
   if (!machine.stopsRedis || !machine.hasRedisUnit || server.isOutsideUnit || server.process !== 'running')
     return;
   // The node goes by its start record, since Redis cannot be asked.
-  if (server.savedRole.role !== 'primary' || !mayBeReplaced(watched)) return;
+  if (server.savedRole.role !== 'primary' || !mayBeReplaced(node)) return;
   machine.stoppedRedis = server.incarnation;
   endProcess(server, 'stopped', now);
 }
 
-function noteRefusal({ machine: { boot }, server, now }: Watched): void {
+function noteRefusal({ machine: { boot }, server, now }: WatchdogNode): void {
   const until = (now - boot.at) / 1000;
   const goesOn = Number(server.config['min-replicas-to-write']) === watchdogFence;
   boot.refusal = { from: (goesOn ? boot.refusal?.from : undefined) ?? until, until };
 }
 
-function fenceSelf(watched: Watched): void {
-  const { machine, server, now } = watched;
+function fenceSelf(node: WatchdogNode): void {
+  const { machine, server, now } = node;
   const permitted = [...machine.units].filter(([, unit]) => isPastGate(unit) && unit.state !== 'stopping');
   if (permitted.length > 0) machine.boot.stoppedAt = now;
   if (permitted.length > 0)
     machine.suspended = { units: permitted.map(([name]) => name), leaseUntil: machine.leaseUntil };
   for (const unit of machine.units.values()) if (isPastGate(unit)) terminate(unit);
-  if (!reachesRedis(watched)) {
-    stopRedis(watched);
+  if (!reachesRedis(node)) {
+    stopRedis(node);
     return;
   }
   // A controller that reaches Redis decides for itself.
   if (!isPrimary(server) || now - server.askedAt < leaseTimes.heardMs) return;
   const isClosed = Number(server.config['min-replicas-to-write']) > watchdogFence;
-  if (machine.stopsRedis && !isClosed) noteRefusal(watched);
+  if (machine.stopsRedis && !isClosed) noteRefusal(node);
   if (!machine.refusesAll) server.config['min-replicas-to-write'] = fenceValues.fenced;
   else if (!isClosed)
     Object.assign(

@@ -110,7 +110,7 @@ const slow: readonly string[] = [
   'controller/adapters/stores/{file/state-dir,kubernetes/replica,postgres/{database-pair,slow-database}}',
   'controller/adapters/restore/{crash-matrix,follow-restore,killed,private-store,restore-command,tls}',
   'controller/adapters/stores/{kubernetes/rotated-authority,postgres/{beats,preserved-data,released-peer,two-controllers}}',
-  'deploy/{image,node-script/{address,broken-commands,config-file,copy,gates,install,resume,start-hook,unchanged,watch}}',
+  'deploy/{image,node-script/{address,broken-commands,config-file,copy,gates,install,resume,start-hook,unchanged,watchdog}}',
   'deploy/node-script/{clock-set-back,dormant-fence,last-resort,redis-alone,redis-config,rest,script-text,survey-sentinels}',
   'controller/{adapters/backup/preserved/stored-snapshots,commands/{cli/{answers,controller-view,slow-probe},git/repository}}',
   'controller/adapters/{hosts/ssh/{held-probes,ssh-host},secrets/password-rotation,stores/file/request-files}',

@@ -1,4 +1,4 @@
-import { pairOf } from '../../../controller/loop/pass/watches/content-watch.ts';
+import { pairOf } from '../../../controller/loop/pass/pollers/content-poller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { ContentComparison } from '../../../reconcilers/lineage/content.ts';

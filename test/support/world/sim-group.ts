@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { Observer } from '../../../controller/loop/pass/observe.ts';
+import { FencePoller } from '../../../controller/loop/pass/pollers/fence-poller.ts';
 import type { PassEvent, PassResult } from '../../../controller/loop/pass/reconcile-pass.ts';
 import { reconcilePass } from '../../../controller/loop/pass/reconcile-pass.ts';
 import { WallTracker } from '../../../controller/loop/pass/wall-tracker.ts';
-import { FenceWatch } from '../../../controller/loop/pass/watches/fence-watch.ts';
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
@@ -15,8 +15,8 @@ import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import type { Absence } from '../../../reconcilers/facts/time/observed-time.ts';
 import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
-import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
 import { traitsOf } from '../../../reconcilers/reasons.ts';
 import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
 import { endless } from '../fakes/lifetime.ts';
@@ -84,7 +84,7 @@ export class SimGroup {
   #memory: Memory = emptyMemory;
   #sessions = noSessions();
   #observer: Observer;
-  #fences: FenceWatch;
+  #fences: FencePoller;
   #absences: readonly Absence[] = [];
 
   /** With a lease the nodes are machines of their own, reached by SSH; without, they are on the controller's. */
@@ -92,7 +92,7 @@ export class SimGroup {
     this.world = new World(names, units);
     this.spec = simSpec(names, leaseSeconds);
     this.#observer = this.#newObserver();
-    this.#fences = new FenceWatch(endless(simClock(this.world)));
+    this.#fences = new FencePoller(endless(simClock(this.world)));
   }
 
   get preserved(): World['preserved'] {
@@ -149,7 +149,7 @@ export class SimGroup {
     this.#sessions = noSessions();
     this.#tracker = this.#newTracker();
     this.#observer = this.#newObserver();
-    this.#fences = new FenceWatch(endless(simClock(this.world)));
+    this.#fences = new FencePoller(endless(simClock(this.world)));
     this.meddling.killAfter = undefined;
   }
 

@@ -132,7 +132,7 @@ export class World extends Stage {
   }
 
   /** Whether the hosts have the node script of c05b4ec. */
-  set hasOldWatches(isOld: boolean) {
+  set hasOldWatchdogs(isOld: boolean) {
     for (const machine of this.machines.values()) {
       machine.killAfterSeconds = isOld ? undefined : 3;
       machine.refusesAll = !isOld;

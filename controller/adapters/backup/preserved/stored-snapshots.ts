@@ -8,7 +8,7 @@ import type { FileStore } from '../../../ports/files/file-store.ts';
 import type { PulledSnapshotsPort, PullOrder } from '../../../ports/host.ts';
 import type { RdbStream } from '../../../ports/rdb-stream.ts';
 import { whileOpen } from '../../../ports/while-open.ts';
-import { oneChunk, watched } from '../chunks.ts';
+import { oneChunk, tapped } from '../chunks.ts';
 
 /** A store that every controller of the group can reach. */
 export interface SnapshotPlace {
@@ -26,7 +26,7 @@ interface StoredOptions {
   readonly recorded: readonly Pick<HostCopy, 'path' | 'bytes' | 'epoch'>[];
   readonly open: (order: PullOrder, signal: AbortSignal) => Promise<RdbStream>;
   /** Whether to poll the stores. False for a CLI command, which exits before a listing would be of use. */
-  readonly isWatching: boolean;
+  readonly isPolling: boolean;
 }
 
 /** How often (ms) a store with snapshots is listed, in case somebody has deleted one there. */
@@ -94,7 +94,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   view(runId = this.#runId): SnapshotDisk {
     if (runId !== this.#runId) [this.#runId, this.#listingDueAt] = [runId, 0];
     const hasCopies = this.#copies.length > 0;
-    if (this.#options.isWatching && performance.now() >= this.#listingDueAt) void this.refresh();
+    if (this.#options.isPolling && performance.now() >= this.#listingDueAt) void this.refresh();
     return {
       ...listedCopies(this.#copies),
       ...(this.#copying && { copying: this.#copying }),
@@ -197,7 +197,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     async function* content(): AsyncGenerator<Buffer> {
       const { content: chunks, ...position } = await open(order, signal);
       Object.assign(made, position);
-      yield* watched(chunks, ({ length }) => {
+      yield* tapped(chunks, ({ length }) => {
         signal.throwIfAborted();
         made.bytes += length;
       });

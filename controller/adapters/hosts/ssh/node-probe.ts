@@ -76,7 +76,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     ...(facts.has('keeps-mark') && { keepsMark: true }),
     ...(assignment && { assignment }),
     ...(journal && { journal }),
-    ...(endedAt === undefined ? {} : { stoppedByWatchSeconds: Math.max(0, uptime - endedAt) }),
+    ...(endedAt === undefined ? {} : { stoppedByWatchdogSeconds: Math.max(0, uptime - endedAt) }),
     ...(from !== undefined && { refusal: { from: Number(from), until: Number(until) } }),
     ...(facts.has('stopped-redis') && { redisStoppedByWatchdog: true }),
     lease,

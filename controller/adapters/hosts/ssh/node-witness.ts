@@ -88,11 +88,11 @@ export class NodeWitness {
       );
     if (renewal === undefined) return this.#view(first.probe, first.probe.lease);
     const { lease } = first.probe;
-    const watched = this.setUp(this.#options.units);
-    const isTooOld = watched.length === 0 && this.#needsUnits && first.probe.isOutdated === true;
+    const leasedUnits = this.setUp(this.#options.units);
+    const isTooOld = leasedUnits.length === 0 && this.#needsUnits && first.probe.isOutdated === true;
     // An older script cannot start a watchdog on a machine that shuts down.
     if (isTooOld || first.probe.leaving !== undefined) return this.#view(first.probe, lease);
-    const order = leaseOrder(renewal.lease, watched, this.#options.script.version);
+    const order = leaseOrder(renewal.lease, leasedUnits, this.#options.script.version);
     if (lease.state === 'absent' || lease.optionsHash !== order.optionsHash || !this.#isToldByUs) {
       const isArmed = await this.#armBy(deadline, renewal, order);
       // Until a probe reports the new watchdog, assume it is like the last, or the slowest kind if the options changed.

@@ -34,11 +34,13 @@ export async function acceptMarkCommand(
     await access.request(acceptMarkAnnotation, (value) => (value === id ? '' : value));
     return refusal;
   }
-  const watch = operatorCommand(access, 'status');
+  const showStatus = operatorCommand(access, 'status');
   return status.groupId === id
-    ? done(`The servers with the mark ${id} belong to this group now. To check it, run: ${watch}`, { id })
+    ? done(`The servers with the mark ${id} belong to this group now. To check it, run: ${showStatus}`, {
+        id,
+      })
     : timedOut(
-        `The group takes the mark ${id} only when all nodes show it. To see what they show, run: ${watch}`,
+        `The group takes the mark ${id} only when all nodes show it. To see what they show, run: ${showStatus}`,
         { id },
       );
 }

@@ -5,7 +5,7 @@ import type { CheckView } from '../../../../reconcilers/facts/observation.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { unitLog } from '../../../../reconcilers/facts/programs/unit-failures.ts';
 import { type Advice, Reason } from '../../../../reconcilers/reasons.ts';
-import { questionOf } from '../../../loop/pass/watches/program-watch.ts';
+import { questionOf } from '../../../loop/pass/pollers/program-poller.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { HostPort, RehearsalQuestion, Rehearsed } from '../../../ports/host.ts';

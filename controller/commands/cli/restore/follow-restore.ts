@@ -13,7 +13,7 @@ import { restoreStepText } from '../../../../reconcilers/restore/restore-plan.ts
 import { serialQueue } from '../../../adapters/backup/load-queue.ts';
 import { restoreEnded } from '../../../adapters/restore/restore-work.ts';
 import { monotonicClock } from '../../../adapters/time/monotonic-clock.ts';
-import { RestoreWatch, storedBackups } from '../../../loop/pass/watches/restore-watch.ts';
+import { RestorePoller, storedBackups } from '../../../loop/pass/pollers/restore-poller.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
@@ -136,7 +136,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   const byName = new Map(nodes.map((node) => [node.name, node]));
   let latest: Status = {};
   const take = () => {
-    const job = watch.take(access.group, latest, byName).restoreJob;
+    const job = poller.take(access.group, latest, byName).restoreJob;
     return job === undefined || latest.restores?.open?.wantsAhead === true
       ? job
       : { ...job, ahead: undefined };
@@ -146,7 +146,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   const report = (): void => update({ supplier: { time: isoTime(clock.now()), job: take() } });
   const ending = new AbortController();
   const lifetime = { clock, signal: ending.signal, wake: report };
-  const watch: RestoreWatch = new RestoreWatch(lifetime, storedBackups(access.secrets, serialQueue()));
+  const poller: RestorePoller = new RestorePoller(lifetime, storedBackups(access.secrets, serialQueue()));
   const timer = setInterval(report, heartbeatMs);
   return {
     follow(status: Status): void {

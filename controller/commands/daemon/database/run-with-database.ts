@@ -28,7 +28,7 @@ import { settingFindings } from '../setting-findings.ts';
 import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
 import { storeLoginFindings } from '../store-logins.ts';
 import { tryDatabaseLogin } from './database-login.ts';
-import { DatabaseWatch } from './database-watch.ts';
+import { DatabaseMonitor } from './database-monitor.ts';
 import { type ContenderOptions, GroupContender } from './group-contender.ts';
 import { withoutLocalHosts } from './leader-nodes.ts';
 
@@ -96,7 +96,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   );
   const secrets = new FileSecrets({ folder: '/', env: process.env, masker: log.masker });
   const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => outage.problem });
-  const watch = new DatabaseWatch(database, log);
+  const monitor = new DatabaseMonitor(database, log);
   const note = (event: ControllerEvent): void => {
     directory.note(event);
     ports.note(event);
@@ -123,7 +123,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     portFindings: ports.findings,
     specSource: follower,
     namesOf: (stored) => directory.names.report(stored, 'warning'),
-    hasDatabase: () => watch.isHere,
+    hasDatabase: () => monitor.isHere,
     flapping: () => outage.flapping,
     onView: (key, view) => {
       ports.show(key, view);
@@ -131,7 +131,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     },
     onElection: (event) => {
       outage.note(event);
-      watch.noteElection(event);
+      monitor.noteElection(event);
     },
   };
   const stopFollowing = mirror.onChange(({ group, kind }) => {
@@ -140,7 +140,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   });
   await mirror.start((fault) => {
     firstRead.resolve();
-    if (!ending.signal.aborted) watch.note(fault);
+    if (!ending.signal.aborted) monitor.note(fault);
   });
   // The database may be slow to fail. The copy on disk will do then, but it lacks a failover during the restart.
   if (store.keys().length > 0) setTimeout(firstRead.resolve, firstPollMs).unref();

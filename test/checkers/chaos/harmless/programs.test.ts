@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ProgramWatch } from './programs.ts';
+import { ProgramPoller } from './programs.ts';
 
 function causesIn(logs: readonly (readonly [at: number, log: string])[], isStandby = false): string[] {
-  const watch = new ProgramWatch('managed', { isStandby });
+  const poller = new ProgramPoller('managed', { isStandby });
   return logs
-    .flatMap(([at, log]) => watch.harmsIn(log, { from: at, to: at }))
+    .flatMap(([at, log]) => poller.harmsIn(log, { from: at, to: at }))
     .map(({ victim, cause }) => `${victim} ${cause}`);
 }
 

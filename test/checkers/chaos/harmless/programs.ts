@@ -25,7 +25,7 @@ export const programs = [
 const idleMs = 10_000;
 
 /** Follows the log of the programs on one host. */
-export class ProgramWatch {
+export class ProgramPoller {
   /** Runs that have ended by themselves, by program. */
   readonly batches = new Map<string, number>();
   readonly #side: SideName;

@@ -134,8 +134,8 @@ const untilConfigured = ({ controller }: Scene): Promise<unknown> =>
   );
 
 /** Without the watchdog, Redis would have to fence itself, and would refuse writes when it loses its standby. */
-const untilWatched = ({ stage }: Scene): Promise<unknown> =>
-  eventually('the watchdog to hold the lease', () => stage.isWatched(managed.primary));
+const untilWatchdog = ({ stage }: Scene): Promise<unknown> =>
+  eventually('the watchdog to hold the lease', () => stage.hasWatchdog(managed.primary));
 
 /** The managed primary is ready for a partition, as it is on an ordinary day. */
 const untilFenced = (scene: Scene): Promise<unknown> =>
@@ -150,7 +150,7 @@ async function playEpisode(scene: Scene, annoyance: Annoyance): Promise<Played> 
   const attempt = (what: string, work: Promise<unknown>): Promise<unknown> =>
     work.catch((error: Error) => failures.push(`${what}: ${error.message}`));
   await attempt('it could not begin', untilManaged(scene));
-  await attempt('it could not begin', untilWatched(scene));
+  await attempt('it could not begin', untilWatchdog(scene));
   if (annoyance.losesStandby) await attempt('it could not begin', untilFenced(scene));
   const before = await rolesOf(scene);
   const from = monotonicMs();

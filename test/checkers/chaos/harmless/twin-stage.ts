@@ -96,7 +96,7 @@ export class TwinStage extends LabStage {
   }
 
   /** Whether the installed node script's watchdog runs there, and holds a lease that the controller renews. */
-  async isWatched(node: string): Promise<boolean> {
+  async hasWatchdog(node: string): Promise<boolean> {
     const state = await readFile(this.root(node, `/run/understudy/${groupName}/state`), 'utf8').catch(
       () => '',
     );

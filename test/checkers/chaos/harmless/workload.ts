@@ -4,12 +4,12 @@ import { until } from '../../../support/redis/until.ts';
 import { Client } from './client.ts';
 import { type ClientKind, clientKinds, isSubscriber } from './client-kinds.ts';
 import type { Harm, SideName } from './oracle.ts';
-import { ProgramWatch, programs } from './programs.ts';
+import { ProgramPoller, programs } from './programs.ts';
 import { Receipts } from './receipts.ts';
 import { type Route, routesOf } from './routes.ts';
 import { managed, type TwinStage } from './twin-stage.ts';
 
-const watchMs = 250;
+const pollMs = 250;
 /** After a round that failed (ms). */
 const retryMs = 100;
 
@@ -21,8 +21,8 @@ export class Workload {
   readonly receipts: Readonly<Record<SideName, Receipts>>;
   readonly #stage: TwinStage;
   readonly #routes: readonly Route[];
-  readonly #watches = new Map<string, ProgramWatch>();
-  #watchedAt = monotonicMs();
+  readonly #pollers = new Map<string, ProgramPoller>();
+  #polledAt = monotonicMs();
   #auditedAt = monotonicMs();
   /** The managed primary, and the node that it is moving to by request. */
   #primary = managed.primary;
@@ -39,11 +39,11 @@ export class Workload {
     this.clients = clientKinds.flatMap((kind) => this.#clientsOf(kind));
     for (const { name, primary, standby } of stage.sides)
       for (const machine of [primary, standby])
-        this.#watches.set(machine, new ProgramWatch(name, { isStandby: machine === standby }));
+        this.#pollers.set(machine, new ProgramPoller(name, { isStandby: machine === standby }));
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.#watchPrograms(), watchMs);
+    this.#timer = setInterval(() => this.#pollPrograms(), pollMs);
     for (const client of this.clients) void this.#keepBusy(client, () => this.#isOver);
   }
 
@@ -60,18 +60,18 @@ export class Workload {
   }
 
   programsRun(): boolean {
-    this.#watchPrograms();
-    return this.#primaries().every(([, primary]) => this.#watches.get(primary)?.haveAllStarted);
+    this.#pollPrograms();
+    return this.#primaries().every(([, primary]) => this.#pollers.get(primary)?.haveAllStarted);
   }
 
   /** Resolves when the group's programs and clients work on this node. */
   async follow(node: string): Promise<void> {
-    const [left, target] = [this.#watches.get(this.#primary), this.#watches.get(node)];
+    const [left, target] = [this.#pollers.get(this.#primary), this.#pollers.get(node)];
     this.#target = node;
     target?.promote();
     const patience = { timeoutMs: 60_000, everyMs: 200 };
     await until(`the programs to run on ${node}`, async () => target?.haveAllStarted, patience);
-    this.#watchPrograms();
+    this.#pollPrograms();
     left?.demote();
     this.#primary = node;
     await until(`the clients to work on ${node}`, () => this.check(), patience);
@@ -124,7 +124,7 @@ export class Workload {
     ]);
     const recycling = programs.filter(({ seconds }) => seconds !== 'infinity');
     const ofPrograms = this.#stage.sides.flatMap(({ name: side, primary }) =>
-      recycling.map(({ name }) => [`${side} ${name}`, this.#watches.get(primary)?.batches.get(name) ?? 0]),
+      recycling.map(({ name }) => [`${side} ${name}`, this.#pollers.get(primary)?.batches.get(name) ?? 0]),
     );
     return Object.fromEntries([...ofClients, ...ofPrograms]);
   }
@@ -148,10 +148,10 @@ export class Workload {
     client.close();
   }
 
-  #watchPrograms(): void {
-    const from = this.#watchedAt;
-    this.#watchedAt = monotonicMs();
-    for (const [machine, watch] of this.#watches)
-      this.harms.push(...watch.harmsIn(this.#stage.programLog(machine), { from, to: monotonicMs() }));
+  #pollPrograms(): void {
+    const from = this.#polledAt;
+    this.#polledAt = monotonicMs();
+    for (const [machine, poller] of this.#pollers)
+      this.harms.push(...poller.harmsIn(this.#stage.programLog(machine), { from, to: monotonicMs() }));
   }
 }

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { serialQueue } from '../../../../controller/adapters/backup/load-queue.ts';
 import { dataName } from '../../../../controller/adapters/backup/manifest.ts';
 import { Calendar } from '../../../../controller/loop/pass/calendar.ts';
-import { BackupWatch } from '../../../../controller/loop/pass/watches/backup-watch.ts';
+import { BackupPoller } from '../../../../controller/loop/pass/pollers/backup-poller.ts';
 import type { Clock } from '../../../../controller/ports/clock.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { overdueSince } from '../../../../reconcilers/facts/schedule-in-force.ts';
@@ -40,15 +40,15 @@ test('a good manual backup replaces a failed scheduled one, also if no controlle
   const status: Status = {
     backups: { last: { time: new Date(Date.now() - 5_000).toISOString(), problem: 'The disk is full.' } },
   };
-  const start = (): BackupWatch => new BackupWatch(endless(), stage.secrets, serialQueue());
+  const start = (): BackupPoller => new BackupPoller(endless(), stage.secrets, serialQueue());
   const running = start();
   assert.equal(running.take(stage.group, status, new Map(), agreedWall).backup, undefined);
   const [first, second] = await Promise.all([1, 2].map(() => running.manual(() => stage.backUp())));
   assert.notEqual(first?.backup.id, second?.backup.id);
-  for (const watch of [running, start()]) {
+  for (const poller of [running, start()]) {
     const report = await until(
       'a report',
-      async () => watch.take(stage.group, status, new Map(), agreedWall).backup,
+      async () => poller.take(stage.group, status, new Map(), agreedWall).backup,
     );
     assert.deepEqual([report.id, report.problem], [second?.backup.id, undefined]);
   }
@@ -64,10 +64,10 @@ test('the retry of a failed backup is made once status records it', async (t) =>
     repairs: [{ kind: 'failedBackups', node: 'a', since: ago(1), time: ago(1), attempts: 1 }],
   };
   const nodes = new Map(stage.nodes.map((node) => [node.name, node]));
-  const watch = new BackupWatch(endless(), stage.secrets, serialQueue());
+  const poller = new BackupPoller(endless(), stage.secrets, serialQueue());
   const report = await until(
     'a report',
-    async () => watch.take(stage.group, status, nodes, agreedWall).backup,
+    async () => poller.take(stage.group, status, nodes, agreedWall).backup,
   );
   assert.equal(report.problem, undefined);
   assert.equal(isBackupRetryOpen(status, report.time, { now: Date.now(), wall: agreedWall }), false);
@@ -85,8 +85,8 @@ test('a scheduled backup that was stored is reported with its ID, even if old on
   const group = { ...stage.group, spec: { ...stage.group.spec, backup: { ...backup, keep: 1 } } };
   const status: Status = { currentPrimary: 'a', backups: { since: '2000-01-01T00:00:00Z' } };
   const nodes = new Map(stage.nodes.map((node) => [node.name, node]));
-  const watch = new BackupWatch(endless(), stage.secrets, serialQueue());
-  const report = await until('a report', async () => watch.take(group, status, nodes, agreedWall).backup);
+  const poller = new BackupPoller(endless(), stage.secrets, serialQueue());
+  const report = await until('a report', async () => poller.take(group, status, nodes, agreedWall).backup);
   assert.match(report.problem ?? '', new RegExp(`^${report.id} was stored`));
 });
 
@@ -96,9 +96,9 @@ test('no scheduled backup copies the stale data of a group that a restore keeps 
   const open: Status = { currentPrimary: 'a', backups: { last: { time } } };
   const closed = { type: 'PrimaryAvailable', status: 'False', reason: 'RestoreInProgress' } as const;
   const conditions = [{ ...closed, message: '', observedGeneration: 1, lastTransitionTime: time }];
-  const watch = new BackupWatch(endless(), stage.secrets, serialQueue());
+  const poller = new BackupPoller(endless(), stage.secrets, serialQueue());
   const begins = (status: Status) =>
-    watch.take(stage.group, status, new Map(), agreedWall).backupSince !== undefined;
+    poller.take(stage.group, status, new Map(), agreedWall).backupSince !== undefined;
   assert.deepEqual([begins({ ...open, conditions }), begins(open)], [false, true]);
-  await until('a report', async () => watch.take(stage.group, open, new Map(), agreedWall).backup);
+  await until('a report', async () => poller.take(stage.group, open, new Map(), agreedWall).backup);
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import { touched } from '../../../../controller/adapters/hosts/local/local-sign.ts';
-import { HeartbeatWatch } from '../../../../controller/loop/pass/watches/program-watch.ts';
+import { HeartbeatPoller } from '../../../../controller/loop/pass/pollers/program-poller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { type HeartbeatMemory, heartbeatAfter } from '../../../../reconcilers/facts/programs/heartbeat.ts';
@@ -19,16 +19,16 @@ for (const [way, stepMs] of Object.entries({ forwards: yearMs, backwards: -yearM
     const group = { spec: { units: [{ name: 'bot', heartbeat: spec }] } } as FailoverGroup;
     let [now, errorMs] = [0, 0];
     let known: HeartbeatMemory | undefined;
-    const watch = new HeartbeatWatch(
+    const poller = new HeartbeatPoller(
       endless({ now: () => now, sleep: () => assert.fail('nothing waits') }),
       async () => touched(path),
     );
     const readLater = async () => {
       now += 10_000;
       setError(now + errorMs);
-      watch.take(group, {} as GroupNode);
+      poller.take(group, {} as GroupNode);
       await settled();
-      const [view = assert.fail('nothing was read')] = watch.take(group, undefined);
+      const [view = assert.fail('nothing was read')] = poller.take(group, undefined);
       known = heartbeatAfter(known, view, { spec, primary: 'a', nodes: ['a'] });
       return [known.movedAt, known.isProven === true];
     };

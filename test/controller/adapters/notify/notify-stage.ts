@@ -20,7 +20,7 @@ export class NotifyStage {
   readonly #mail: MailServer;
   readonly #database: PostgresServer;
   readonly #expected = new Expected();
-  readonly #watch: NodeJS.Timeout;
+  readonly #pollTimer: NodeJS.Timeout;
 
   private constructor(
     stage: GroupStage,
@@ -30,7 +30,7 @@ export class NotifyStage {
     this.services = others.services;
     this.#mail = others.mail;
     this.#database = others.database;
-    this.#watch = setInterval(() => void this.#poll().catch(() => undefined), 15);
+    this.#pollTimer = setInterval(() => void this.#poll().catch(() => undefined), 15);
   }
 
   static async start(): Promise<NotifyStage> {
@@ -110,7 +110,7 @@ export class NotifyStage {
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#watch);
+    clearInterval(this.#pollTimer);
     await this.group.stop();
     await Promise.all([
       ...this.services.map((service) => service.stop()),

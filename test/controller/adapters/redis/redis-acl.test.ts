@@ -15,7 +15,7 @@ import { until } from '../../../support/redis/until.ts';
 
 const password = 'the-password-of-understudy';
 /** The commands that the watchdog sends on the node (deploy/understudy-node). */
-const watchAsks = [
+const watchdogCommands = [
   ['PING'],
   ['INFO', 'replication'],
   ['ROLE'],
@@ -118,7 +118,7 @@ class Trial {
     if (script.kind !== 'refused' || !script.message.startsWith('NOTBUSY')) said.push(script);
     node.close();
     const admin = await this.pair.primary.admin();
-    for (const words of watchAsks) {
+    for (const words of watchdogCommands) {
       const verdict = await admin.call('ACL', 'DRYRUN', 'understudy', ...words);
       if (verdict !== 'OK') said.push(verdict);
     }

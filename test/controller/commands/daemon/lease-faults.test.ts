@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Log } from '../../../../controller/adapters/log/log.ts';
 import { type Database, DatabaseFault } from '../../../../controller/adapters/stores/postgres/database.ts';
-import { DatabaseWatch } from '../../../../controller/commands/daemon/database/database-watch.ts';
+import { DatabaseMonitor } from '../../../../controller/commands/daemon/database/database-monitor.ts';
 import { LeaseProbe } from '../../../../controller/commands/daemon/store-alarm.ts';
 
 test('a lease that is lost again and again is one outage, until a term lasts', (t) => {
@@ -25,10 +25,10 @@ test('a lease that is lost again and again is one outage, until a term lasts', (
 test('the log says once why the lease cannot be written in a database that can be read', () => {
   const lines: unknown[] = [];
   const log = { write: (...line: unknown[]) => void lines.push(line) } as unknown as Log;
-  const watch = new DatabaseWatch({ host: '/', run: async () => [] } as unknown as Database, log);
-  watch.note(undefined);
+  const poller = new DatabaseMonitor({ host: '/', run: async () => [] } as unknown as Database, log);
+  poller.note(undefined);
   const fault = new DatabaseFault('permission denied for table understudy_state');
-  watch.noteElection({ kind: 'fault', fault });
-  watch.noteElection({ kind: 'fault', fault });
+  poller.noteElection({ kind: 'fault', fault });
+  poller.noteElection({ kind: 'fault', fault });
   assert.deepEqual(lines.slice(1), [['warn', 'leader lease not written', { detail: fault.message }]]);
 });

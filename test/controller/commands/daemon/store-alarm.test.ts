@@ -9,7 +9,7 @@ import { webhook } from './webhook.ts';
 
 /** The primary's host, whose watchdog has stopped the programs at some time. */
 const host = (units: UnitState, state: LeaseView['state']): HostView =>
-  ({ ...machine(units), lease: { state }, stoppedByWatchSeconds: 5 }) as HostView;
+  ({ ...machine(units), lease: { state }, stoppedByWatchdogSeconds: 5 }) as HostView;
 
 test('without a store, the sinks hear that the programs have stopped, and that they run again', async (context) => {
   const sink = await webhook(context);

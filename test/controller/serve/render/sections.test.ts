@@ -104,7 +104,7 @@ test('the web UI has the newest event first, the last backup, and the steps of a
 
 test('without a controller, a stop by the watchdog that is not on record comes before an earlier one', () => {
   const earlier = { ...change('StoppedByWatch', 3_600), to: 'ct100' };
-  const host = { ...machine('stopped'), stoppedByWatchSeconds: 20 };
+  const host = { ...machine('stopped'), stoppedByWatchdogSeconds: 20 };
   const view = groupView({
     status: { ...settledStatus, history: [earlier] },
     nodes: [{ name: 'ct100', redis: primary, host }],

@@ -20,7 +20,7 @@ const running: UnitView = {
 const waiting: UnitView = { ...running, state: 'starting', result: 'exit-code' };
 
 /** Probes, once a second, a program that exits after `lifeMs` and is restarted 10 s later. */
-function watch(lifeMs: number, forMs: number): UnitRun {
+function observe(lifeMs: number, forMs: number): UnitRun {
   let run = runBegun(undefined, 0);
   const cycleMs = lifeMs + 10_000;
   for (let now = 0; now <= forMs; now += 1000) {
@@ -33,16 +33,16 @@ function watch(lifeMs: number, forMs: number): UnitRun {
 
 for (const seconds of [1, 15, 40, 120, 600])
   test(`a program that ends ${seconds} s after each start is in a crash loop`, () => {
-    assert.equal(isLoop(watch(seconds * 1000, 4 * (seconds + 10) * 1000)), true);
+    assert.equal(isLoop(observe(seconds * 1000, 4 * (seconds + 10) * 1000)), true);
   });
 
 test('one that crashes once in some hours is not', () => {
   const hours = 3 * 3_600_000;
-  assert.equal(isLoop(watch(hours, 5 * hours)), false);
+  assert.equal(isLoop(observe(hours, 5 * hours)), false);
 });
 
 test('a crash loop is over when the program has outlived its last crash', () => {
-  const looping = watch(15_000, 100_000);
+  const looping = observe(15_000, 100_000);
   const { restarts } = { restarts: looping.ends };
   let run = looping;
   for (let now = 101_000; now <= 130_000; now += 1000) run = runAfter(run, { ...running, restarts }, now);

@@ -4,7 +4,7 @@ import { endProcess, isShut } from '../../../support/node/server.ts';
 import { SimGroup } from '../../../support/world/sim-group.ts';
 import { runLoop } from '../../../support/world/sim-steps.ts';
 
-async function watchedGroup({ wakesFence = true } = {}) {
+async function groupWithWatchdog({ wakesFence = true } = {}) {
   const group = new SimGroup(['a', 'b'], 15);
   for (const machine of group.world.machines.values()) machine.wakesFence = wakesFence;
   group.leaveCrashedRedisDown();
@@ -47,7 +47,7 @@ const standbyLosses = {
 };
 for (const [how, lose] of Object.entries(standbyLosses))
   test(`a primary with a watchdog refuses no write when its standby ${how}`, async () => {
-    const [dormant, awake] = [await watchedGroup(), await watchedGroup({ wakesFence: false })];
+    const [dormant, awake] = [await groupWithWatchdog(), await groupWithWatchdog({ wakesFence: false })];
     for (const group of [dormant, awake]) lose(group);
     // A probe that waits for the standby delays the next one.
     assert.notEqual((await timeline(awake, 20, 2_000)).refused, undefined);
@@ -55,12 +55,12 @@ for (const [how, lose] of Object.entries(standbyLosses))
   });
 
 test('a primary whose watchdog cannot wake the write fence keeps it awake', async () => {
-  const group = await watchedGroup({ wakesFence: false });
+  const group = await groupWithWatchdog({ wakesFence: false });
   assert.equal(fenceOf(group.world.get('a').config), '1/3');
 });
 
 test('the write fence is woken when the watchdog loses its connection, and sleeps again when that is back', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   const fences = [];
   for (const wakesFence of [true, false, true]) {
     group.world.host('a').wakesFence = wakesFence;
@@ -73,12 +73,12 @@ test('the write fence is woken when the watchdog loses its connection, and sleep
 });
 
 test('Redis would restart with its write fence awake', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   assert.equal(fenceOf(group.world.get('a').savedConfig), '1/3');
 });
 
 test('a pause leaves no dormant setting behind', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   group.edit({ paused: true });
   await runLoop(group, 2);
   assert.equal(fenceOf(group.world.get('a').config), '0/3');
@@ -90,7 +90,7 @@ const isolations = {
 };
 for (const [from, others] of Object.entries(isolations))
   test(`a primary that is cut off ${from} refuses writes and is replaced as soon as with an awake fence`, async () => {
-    const [dormant, awake] = [await watchedGroup(), await watchedGroup({ wakesFence: false })];
+    const [dormant, awake] = [await groupWithWatchdog(), await groupWithWatchdog({ wakesFence: false })];
     for (const group of [dormant, awake]) cut(group, ...others);
     const expected = await timeline(awake, 40);
     assert.ok(Number(expected.refused) < Number(expected.promoted), JSON.stringify(expected));
@@ -98,7 +98,7 @@ for (const [from, others] of Object.entries(isolations))
   });
 
 test('a primary that loses its standby while no controller runs refuses writes within 4 s', async () => {
-  const { world } = await watchedGroup();
+  const { world } = await groupWithWatchdog();
   world.advance(10_000);
   assert.equal(fenceOf(world.get('a').config), '1/0');
   world.cut('a', 'b', true);
@@ -107,7 +107,7 @@ test('a primary that loses its standby while no controller runs refuses writes w
 });
 
 test('a primary that was already alone goes on accepting writes while the controller restarts', async () => {
-  const group = await watchedGroup();
+  const group = await groupWithWatchdog();
   standbyLosses.crashes(group);
   await runLoop(group, 5);
   group.restart();

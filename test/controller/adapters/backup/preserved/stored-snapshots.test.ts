@@ -102,7 +102,7 @@ function snapshotsAt(
     offset: 7,
     content: content(runId),
   });
-  return new StoredSnapshots({ places: [place], recorded, open, isWatching: false });
+  return new StoredSnapshots({ places: [place], recorded, open, isPolling: false });
 }
 
 async function pulled(snapshots: StoredSnapshots, runId: string, keep = 10) {
@@ -172,7 +172,7 @@ test('files that a pod has set aside are listed after the start of its Redis, an
     places: [{ ...place, open }],
     recorded: [],
     open: () => assert.fail('nothing is pulled'),
-    isWatching: true,
+    isPolling: true,
   });
   // The first view starts a listing of its own, which may end after ours.
   await until('a refresh that leaves the sidecar alone', async () => {

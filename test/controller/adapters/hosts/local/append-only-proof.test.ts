@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { haveSameAppends } from '../../../../../controller/adapters/hosts/local/redis/append-only-proof.ts';
 import { directClient } from '../../../../../controller/adapters/redis/direct-client.ts';
 import { RedisNode } from '../../../../../controller/adapters/redis/redis-node.ts';
-import { InSyncProbes } from '../../../../../controller/loop/pass/watches/in-sync-probes.ts';
+import { InSyncProbes } from '../../../../../controller/loop/pass/pollers/in-sync-probes.ts';
 import { RedisServer } from '../../../../support/redis/redis-server.ts';
 import { until } from '../../../../support/redis/until.ts';
 import { wrongWallClock, yearMs } from '../../../../support/wall-clock.ts';

@@ -541,7 +541,7 @@ test('how long ago the watch stopped programs is told until the machine restarts
       : undefined;
   });
   const view = await hostAt(context, (await startServer(context, { answer })).login()).observe();
-  assert.ok(view.state === 'answers' && view.stoppedByWatchSeconds === 59.5, inspect(view));
+  assert.ok(view.state === 'answers' && view.stoppedByWatchdogSeconds === 59.5, inspect(view));
   assert.deepEqual([view.uptimeSeconds, view.refusal], [1000, { from: 940.25, until: 970 }]);
 });
 

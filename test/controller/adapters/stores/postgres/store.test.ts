@@ -5,7 +5,7 @@ import { PostgresStore } from '../../../../../controller/adapters/stores/postgre
 import { RowLease } from '../../../../../controller/adapters/stores/postgres/row-lease.ts';
 import { deleteGroup } from '../../../../../controller/adapters/stores/postgres/stored-groups.ts';
 import { withTable } from '../../../../../controller/commands/access/database/database-view.ts';
-import { isDatabaseHere } from '../../../../../controller/commands/daemon/database/database-watch.ts';
+import { isDatabaseHere } from '../../../../../controller/commands/daemon/database/database-monitor.ts';
 import { group } from '../../../conformance/store.suite.ts';
 import { DatabaseStage, postgresForFile } from './database-stage.ts';
 

@@ -41,14 +41,14 @@ interface Options extends Lifetime {
   /** From 0 to 1. It spreads the attempts of groups that were connected together. */
   readonly phase: number;
   /** The login pollers of all groups. */
-  readonly all: () => Iterable<LoginWatch>;
+  readonly all: () => Iterable<LoginPoller>;
 }
 
 /**
  * Logs in afresh to each Redis and host whose connection works, so that a broken login is known before it is needed. No
  * probe waits for an attempt.
  */
-export class LoginWatch {
+export class LoginPoller {
   readonly #options: Options;
   readonly #attempts = new Map<NewLogin<Fault>, Attempts>();
   /** When (ms) each connection was last lost. */
@@ -115,7 +115,7 @@ export class LoginWatch {
   #join(login: NewLogin<Fault>): Attempts {
     const { id } = login;
     const known =
-      id === undefined ? [] : [...this.#options.all()].flatMap((watch) => [...watch.#attempts.values()]);
+      id === undefined ? [] : [...this.#options.all()].flatMap((poller) => [...poller.#attempts.values()]);
     const attempts = known.find((one) => one.id === id) ?? {
       id,
       triedAt: this.#createdAt,

@@ -20,7 +20,7 @@ export async function isDatabaseHere(database: Database): Promise<boolean> {
 }
 
 /** Logs outages, and finds out where the database runs whenever it has come back. */
-export class DatabaseWatch {
+export class DatabaseMonitor {
   isHere = false;
   readonly #database: Database;
   readonly #log: Log;

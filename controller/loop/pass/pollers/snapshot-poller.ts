@@ -36,7 +36,7 @@ export interface SnapshotNews {
   readonly problem?: string;
 }
 
-export interface WatchedGroup {
+export interface PolledGroup {
   readonly spec: Pick<FailoverGroupSpec, 'paused'>;
   readonly status: Status;
   readonly nodes: ReadonlyMap<string, GroupNode>;
@@ -48,7 +48,7 @@ export interface WatchedGroup {
  * Compares preserved snapshots with the primary in the background, one at a time, and deletes those that status then records
  * as redundant. No pass waits for it.
  */
-export class SnapshotWatch {
+export class SnapshotPoller {
   readonly #lifetime: Lifetime;
   readonly #onNews: (news: SnapshotNews) => void;
   #attempts: Attempts[] = [];
@@ -59,7 +59,7 @@ export class SnapshotWatch {
     this.#onNews = onNews;
   }
 
-  take(group: WatchedGroup, seen: Observation): Pick<Observation, 'snapshotReports'> {
+  take(group: PolledGroup, seen: Observation): Pick<Observation, 'snapshotReports'> {
     const { preserved = [], currentPrimary = '' } = group.status;
     this.#attempts = this.#attempts.filter((known) => preserved.some((one) => isSameSnapshot(one, known)));
     if (this.#running !== undefined) this.#abortIfOutdated(group, seen);
@@ -80,20 +80,20 @@ export class SnapshotWatch {
     this.#attempts = this.#attempts.filter((known) => known === this.#running?.of);
   }
 
-  #mayCompare({ spec, status, wall }: WatchedGroup): boolean {
+  #mayCompare({ spec, status, wall }: PolledGroup): boolean {
     return !spec.paused && mayStart({ status, now: this.#lifetime.clock.now(), wall }, 'compareSnapshots');
   }
 
-  #restoredAt(group: WatchedGroup): number {
+  #restoredAt(group: PolledGroup): number {
     return lastRestoreAt({ ...group, now: this.#lifetime.clock.now() });
   }
 
-  #basisOf(group: WatchedGroup, { runId, replicationId }: PrimaryView): string {
+  #basisOf(group: PolledGroup, { runId, replicationId }: PrimaryView): string {
     return `${group.status.epoch} ${runId} ${replicationId} ${this.#restoredAt(group)}`;
   }
 
   /** A probe that the primary has missed does not end a long comparison. */
-  #abortIfOutdated(group: WatchedGroup, seen: Observation): void {
+  #abortIfOutdated(group: PolledGroup, seen: Observation): void {
     const primary = primaryIn(group.status, seen);
     const isSamePrimary =
       primary === undefined || this.#basisOf(group, primary) === this.#running?.job.subject;
@@ -101,7 +101,7 @@ export class SnapshotWatch {
     if (!this.#mayCompare(group) || !isSamePrimary || !isListed) this.#running?.job.cancel();
   }
 
-  #startNext(group: WatchedGroup, seen: Observation): void {
+  #startNext(group: PolledGroup, seen: Observation): void {
     const { status } = group;
     const view = primaryIn(status, seen);
     const compareSnapshot = group.nodes.get(status.currentPrimary ?? '')?.compareSnapshot;

@@ -24,7 +24,7 @@ export const storedBackups =
   };
 
 /** Runs the background work of the recorded step, and stops it when the step changes. A new process starts it again. */
-export class RestoreWatch {
+export class RestorePoller {
   readonly #work: RestoreWork;
   readonly #lifetime: Lifetime;
   #step: Job<RestoreJob> | undefined;

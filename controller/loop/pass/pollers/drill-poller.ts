@@ -10,7 +10,7 @@ import { Calendar } from '../calendar.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
 /** Reports when a drill is due, and runs a test client that writes during the drill. */
-export class DrillWatch {
+export class DrillPoller {
   readonly #lifetime: Lifetime;
   readonly #calendar: Calendar;
   /** The start time of the open drill. */

@@ -15,7 +15,7 @@ const replica = (fields: string) =>
   `role:master\r\nconnected_slaves:1\r\nslave0:${fields}\r\nmaster_replid:ab\r\nmaster_repl_offset:@now\r\n`;
 const acked = 'ip=10.92.3.28,port=6379,state=online,offset=@now,lag=1';
 
-interface Watched {
+interface WatchdogRun {
   readonly until?: string;
   readonly peers?: string;
   /** How long (s) after the end of the lease the units are killed. */
@@ -29,7 +29,10 @@ interface Watched {
 }
 
 /** Runs the watchdog from uptime 1000 and returns the states that it went through: `SECONDS STATE`. */
-async function watch(stage: NodeStage, { until = '1002', after = {}, end = 1006, ...rest }: Watched = {}) {
+async function runWatchdog(
+  stage: NodeStage,
+  { until = '1002', after = {}, end = 1006, ...rest }: WatchdogRun = {},
+) {
   await stage.put(
     `${run}/terms`,
     `abc1 ${rest.deadline ?? 3} 6379 ${rest.peers ?? peers} ${equity} ${crypto}\n`,
@@ -68,7 +71,7 @@ onShells('the watch', (stage) => {
 
   it('does nothing while the lease lasts, but say which process it is', async () => {
     await set(replica(acked));
-    assert.deepEqual(await watch(stage(), { until: '1100' }), ['1001 armed']);
+    assert.deepEqual(await runWatchdog(stage(), { until: '1100' }), ['1001 armed']);
     assert.match((await stage().get(`${run}/refuses-all`)) ?? '', /^\d+\n$/);
     await ran();
     assert.ok(await stage().hasPermit(equity));
@@ -80,7 +83,7 @@ onShells('the watch', (stage) => {
 
   it('carries on without a lease while a replica acknowledges', async () => {
     await set(replica(acked));
-    assert.deepEqual(await watch(stage()), ['1000.5 armed', '1002.5 carrying-on']);
+    assert.deepEqual(await runWatchdog(stage()), ['1000.5 armed', '1002.5 carrying-on']);
     await ran();
     assert.ok(await stage().hasPermit(equity));
     assert.deepEqual(await configSets(), []);
@@ -92,7 +95,7 @@ onShells('the watch', (stage) => {
       'state/clients',
       'id=7 addr=10.0.0.9:5 name=understudy:quantshift:4 age=9 idle=1 flags=N \n',
     );
-    await watch(stage());
+    await runWatchdog(stage());
     await ended();
     assert.deepEqual(await configSets(), []);
   });
@@ -113,7 +116,7 @@ onShells('the watch', (stage) => {
   for (const [why, replication] of Object.entries(noReplicas))
     it(`ends the units and refuses writes when no replica counts: ${why}`, async () => {
       await set(replication);
-      assert.deepEqual(await watch(stage(), { end: 1004 }), ['1000.5 armed', '1003 expired']);
+      assert.deepEqual(await runWatchdog(stage(), { end: 1004 }), ['1000.5 armed', '1003 expired']);
       await ended();
       assert.ok(!(await stage().hasPermit(equity)));
       assert.ok(!(await stage().hasPermit(crypto)));
@@ -133,7 +136,7 @@ onShells('the watch', (stage) => {
     it(`counts a replica ${how}`, async () => {
       await set(replication);
       await stage().put('state/hosts', '10.92.3.77   STREAM ct102\n10.92.3.77   DGRAM\n');
-      assert.deepEqual(await watch(stage(), { until: '1005', end: 1008 }), [
+      assert.deepEqual(await runWatchdog(stage(), { until: '1005', end: 1008 }), [
         '1001 armed',
         '1005.5 carrying-on',
       ]);
@@ -144,7 +147,7 @@ onShells('the watch', (stage) => {
     await set(replica(acked.replace('10.92.3.28,port=6379', '10.92.3.77,port=6380')));
     await stage().put('state/hosts', '10.92.3.77   STREAM ct102\n');
     const after = { 100300: 'rm state/hosts; : >state/log' };
-    assert.deepEqual(await watch(stage(), { until: '1005', end: 1008, after }), [
+    assert.deepEqual(await runWatchdog(stage(), { until: '1005', end: 1008, after }), [
       '1001 armed',
       '1005.5 carrying-on',
     ]);
@@ -157,7 +160,7 @@ onShells('the watch', (stage) => {
   it('looks no name up when all peers are addresses', async () => {
     await set(replica(acked));
     const alone = { until: '1005', end: 1008, peers: '10.92.3.28:6379' };
-    assert.deepEqual(await watch(stage(), alone), ['1001 armed', '1005.5 carrying-on']);
+    assert.deepEqual(await runWatchdog(stage(), alone), ['1001 armed', '1005.5 carrying-on']);
     assert.deepEqual(
       (await stage().called()).filter((line) => line.startsWith('getent')),
       [],
@@ -166,7 +169,7 @@ onShells('the watch', (stage) => {
 
   it('looks nothing up shortly before the end of the lease: its check is on time', async () => {
     await set(replica(acked));
-    await watch(stage(), { until: '1002.5', end: 1002 });
+    await runWatchdog(stage(), { until: '1002.5', end: 1002 });
     assert.deepEqual(
       (await stage().called()).filter((line) => !line.endsWith('info replication')),
       [],
@@ -185,7 +188,7 @@ onShells('the watch', (stage) => {
   it('ends nothing because Redis was held up for two seconds', async () => {
     await set(replica(acked));
     const after = { 100200: 'touch state/silent', 100400: release };
-    assert.deepEqual(await watch(stage(), { after, peers: short, end: 1012 }), [
+    assert.deepEqual(await runWatchdog(stage(), { after, peers: short, end: 1012 }), [
       '1000.5 armed',
       '1002.5 carrying-on',
     ]);
@@ -207,7 +210,7 @@ onShells('the watch', (stage) => {
       await stubborn();
       await stage().put('state/later', replica(acked.replace('@now', String(last))));
       const after = { [last * 100]: 'cp state/later state/replication' };
-      await watch(stage(), { after, peers: marked, deadline, end: Math.ceil(expected) + 1 });
+      await runWatchdog(stage(), { after, peers: marked, deadline, end: Math.ceil(expected) + 1 });
       assert.equal(await killedAt(), expected);
     });
 
@@ -216,7 +219,7 @@ onShells('the watch', (stage) => {
     await stubborn();
     await stage().put('state/later', replica(acked.replace('@now', '1001')));
     const after = { 100400: 'cp state/later state/replication' };
-    await watch(stage(), { after, peers: short, until: '1004.5', end: 1010 });
+    await runWatchdog(stage(), { after, peers: short, until: '1004.5', end: 1010 });
     assert.equal(await killedAt(), 1000 + 5 + 3);
   });
 
@@ -234,14 +237,14 @@ onShells('the watch', (stage) => {
       await stage().put('state/replication-of-10.92.3.28', first);
       await stage().put('state/replication-of-ct102', second);
       const after = { 100200: 'echo ERR max number of clients reached >state/replication' };
-      const states = await watch(stage(), { peers: short, after, end: 1009 });
+      const states = await runWatchdog(stage(), { peers: short, after, end: 1009 });
       assert.match(states.at(-1) ?? '', new RegExp(` ${state}$`));
     });
 
   it('gives a replica as long as the lease lasts to come back', async () => {
     await set(replica(acked));
     const restart = { 100600: 'touch state/silent', 101400: release };
-    assert.deepEqual(await watch(stage(), { peers: long, after: restart, end: 1022 }), [
+    assert.deepEqual(await runWatchdog(stage(), { peers: long, after: restart, end: 1022 }), [
       '1000.5 armed',
       '1002.5 carrying-on',
     ]);
@@ -255,7 +258,7 @@ onShells('the watch', (stage) => {
     it(`is ${state} after its own restart, with an extension under the terms ${options}`, async () => {
       await set('');
       await stage().put(`${run}/extended`, `${options} 100400\n`);
-      const [first] = await watch(stage(), { until: '990', end: 1002 });
+      const [first] = await runWatchdog(stage(), { until: '990', end: 1002 });
       assert.match(first ?? '', new RegExp(` ${state}$`));
     });
 
@@ -265,7 +268,7 @@ onShells('the watch', (stage) => {
       'state/replicates-from-10.92.3.28',
       'id=3 addr=10.92.3.27:6379 laddr=10.8.0.2:41234 fd=8 name= flags=M\n',
     );
-    assert.deepEqual(await watch(stage(), { until: '1005', end: 1008 }), [
+    assert.deepEqual(await runWatchdog(stage(), { until: '1005', end: 1008 }), [
       '1001 armed',
       '1005.5 carrying-on',
     ]);
@@ -276,7 +279,7 @@ onShells('the watch', (stage) => {
     await set('');
     await stage().unit(crypto, 'inactive');
     const journal: string[] = [];
-    await watch(stage(), { journal });
+    await runWatchdog(stage(), { journal });
     assert.deepEqual(journal, [
       `Stopped ${equity}: this node's lease has expired and no replica is connected to its Redis, so another node may have taken over.`,
       `They start again when the controller is back, or when every other node replicates from this one. If the controller is lost and no other node runs them, run: sh ${stage().script} take-over ${group}`,
@@ -290,7 +293,7 @@ onShells('the watch', (stage) => {
       'on-stop': 'echo deactivating >ActiveState',
       'on-kill': 'cat ../../../root/proc/uptime >killed-at; echo failed >ActiveState',
     });
-    await watch(stage(), { end: 1010 });
+    await runWatchdog(stage(), { end: 1010 });
     assert.equal(await stage().stateOf(equity), 'failed');
     // Seen at 1002; 3 s later.
     const at = Number.parseFloat((await stage().get(`state/units/${equity}/killed-at`)) ?? '');
@@ -299,7 +302,7 @@ onShells('the watch', (stage) => {
 
   it('closes Redis before it calls systemctl', async () => {
     await set('');
-    await watch(stage(), { end: 1003 });
+    await runWatchdog(stage(), { end: 1003 });
     const [before = ''] = ((await stage().get('state/log')) ?? '').split('systemctl');
     assert.match(before, /config set min-replicas-to-write 1000/);
   });
@@ -307,7 +310,7 @@ onShells('the watch', (stage) => {
   it('turns off restarts when systemd refuses the stop, until the controller starts the unit again', async () => {
     await set('');
     await stage().unit(equity, 'active', { 'on-stop': 'exit 1' });
-    await watch(stage(), { end: 1003 });
+    await runWatchdog(stage(), { end: 1003 });
     const dropIn = `root/run/systemd/system/${equity}.d/zz-understudy-lease-expired.conf`;
     assert.match((await stage().get(dropIn)) ?? '', /^Restart=no$/m);
     await stage().run(['start', group, '1', equity]);
@@ -317,7 +320,7 @@ onShells('the watch', (stage) => {
 
   it('sets nothing on a replica', async () => {
     await set('role:slave\r\n', 'slave');
-    assert.deepEqual(await watch(stage(), { end: 1004 }), ['1000.5 armed', '1003 expired']);
+    assert.deepEqual(await runWatchdog(stage(), { end: 1004 }), ['1000.5 armed', '1003 expired']);
     await ended();
     assert.deepEqual(await configSets(), []);
   });
@@ -325,13 +328,13 @@ onShells('the watch', (stage) => {
   it('ends the units too when Redis hangs', async () => {
     await set(replica(acked));
     await stage().put('state/silent', '');
-    assert.deepEqual(await watch(stage(), { end: 1004 }), ['1000.5 armed', '1003 expired']);
+    assert.deepEqual(await runWatchdog(stage(), { end: 1004 }), ['1000.5 armed', '1003 expired']);
     await ended();
   });
 
   it('refuses writes again every second, in case Redis restarts', async () => {
     await set('');
-    await watch(stage(), { end: 1006 });
+    await runWatchdog(stage(), { end: 1006 });
     assert.ok((await configSets()).length >= 4);
   });
 
@@ -344,13 +347,16 @@ onShells('the watch', (stage) => {
       await stage().put('state/min-replicas', `${fence}\n`);
       await stage().put(`${run}/refusing`, '');
       await stage().put('state/later', replica(acked));
-      await watch(stage(), { after: { 100600: 'cp state/later state/replication' }, end: 1009 });
+      await runWatchdog(stage(), { after: { 100600: 'cp state/later state/replication' }, end: 1009 });
       assert.deepEqual(await configSets(), []);
     });
 
   it('ends what somebody starts while there is no lease', async () => {
     await set('');
-    await watch(stage(), { end: 1008, after: { 100500: `echo active >state/units/${equity}/ActiveState` } });
+    await runWatchdog(stage(), {
+      end: 1008,
+      after: { 100500: `echo active >state/units/${equity}/ActiveState` },
+    });
     await ended();
   });
 
@@ -358,14 +364,14 @@ onShells('the watch', (stage) => {
     await set('');
     await stage().unit(equity, 'inactive');
     await stage().unit(crypto, 'inactive');
-    await watch(stage());
+    await runWatchdog(stage());
     assert.equal((await stage().called()).filter((line) => line.startsWith('systemctl stop')).length, 1);
   });
 
   it('is armed again by a renewal, and starts nothing', async () => {
     await set('');
     const after = { 100500: `echo 1100 >${run}/lease` };
-    assert.deepEqual(await watch(stage(), { after, end: 1008 }), [
+    assert.deepEqual(await runWatchdog(stage(), { after, end: 1008 }), [
       '1000.5 armed',
       '1003 expired',
       '1006 armed',
@@ -381,7 +387,7 @@ onShells('the watch', (stage) => {
     await set('');
     await stage().put('state/later', replica(acked));
     const after = { 100500: 'cp state/later state/replication' };
-    assert.deepEqual(await watch(stage(), { after, end: 1008 }), [
+    assert.deepEqual(await runWatchdog(stage(), { after, end: 1008 }), [
       '1000.5 armed',
       '1003 expired',
       '1006.5 carrying-on',
@@ -397,7 +403,7 @@ onShells('the watch', (stage) => {
       await set('');
       await stage().put('state/later', replica(acked));
       const attach = { 100600: 'cp state/later state/replication' };
-      await watch(stage(), { after: { ...after, ...attach }, end: 1009 });
+      await runWatchdog(stage(), { after: { ...after, ...attach }, end: 1009 });
       const [last] = (await configSets()).slice(-1);
       assert.match(last ?? '', /config set min-replicas-to-write 1$/);
       assert.equal((await configSets()).filter((line) => line.endsWith(' 1')).length, 1);
@@ -407,7 +413,7 @@ onShells('the watch', (stage) => {
     await set('');
     await stage().put('state/later', replica(acked));
     const after = { 100500: 'cp state/later state/replication', 100600: 'echo 0 >state/min-replicas' };
-    await watch(stage(), { after, end: 1008 });
+    await runWatchdog(stage(), { after, end: 1008 });
     assert.deepEqual(
       (await configSets()).filter((line) => line.endsWith(' 1')),
       [],
@@ -416,7 +422,7 @@ onShells('the watch', (stage) => {
 
   it('shows the password to Redis alone', async () => {
     await set(replica(acked));
-    await watch(stage());
+    await runWatchdog(stage());
     assert.match((await stage().get('state/passwords')) ?? '', /^(secret\n)+$/);
     assert.doesNotMatch((await stage().called()).join('\n'), /secret/);
     assert.match(
@@ -428,10 +434,10 @@ onShells('the watch', (stage) => {
   it('speaks TLS when it was told to', async () => {
     await set(replica(acked));
     await stage().put(`${run}/ca`, '');
-    await watch(stage(), { end: 1003 });
+    await runWatchdog(stage(), { end: 1003 });
     assert.match((await stage().called()).at(-1) ?? '', /--tls -h 127\.0\.0\.1/);
     await stage().put(`${run}/ca`, 'PEM\n');
-    await watch(stage(), { end: 1006, until: '1000' });
+    await runWatchdog(stage(), { end: 1006, until: '1000' });
     assert.match((await stage().called()).at(-1) ?? '', /--tls --cacert \S+\/ca -h 127\.0\.0\.1/);
   });
 
@@ -439,7 +445,7 @@ onShells('the watch', (stage) => {
     await set(replica(acked));
     await stage().put('state/listens', '10.92.3.27');
     await stage().put('state/own-addresses', '192.168.1.5 10.92.3.27\n');
-    assert.deepEqual(await watch(stage(), { until: '1005', end: 1008 }), [
+    assert.deepEqual(await runWatchdog(stage(), { until: '1005', end: 1008 }), [
       '1001 armed',
       '1005.5 carrying-on',
     ]);

@@ -40,7 +40,7 @@ interface Source {
 }
 
 /** Runs the scheduled backups in the background. */
-export class BackupWatch {
+export class BackupPoller {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'> | undefined;
   readonly #calendar: Calendar;

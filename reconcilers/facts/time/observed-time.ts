@@ -4,13 +4,13 @@ export interface Absence {
   readonly to: number;
 }
 
-interface Watcher {
+interface Observer {
   readonly now: number;
   readonly absences?: readonly Absence[] | undefined;
 }
 
 /** How much (ms) of the time between `from` and `to` the controller was absent. */
-export function absentMs(absences: Watcher['absences'], from: number, to: number): number {
+export function absentMs(absences: Observer['absences'], from: number, to: number): number {
   return (absences ?? []).reduce(
     (sum, absence) => sum + Math.max(0, Math.min(to, absence.to) - Math.max(from, absence.from)),
     0,
@@ -21,6 +21,6 @@ export function absentMs(absences: Watcher['absences'], from: number, to: number
  * How long (ms) the controller has been running since then. Every wait that ends by blaming a node or a program counts this,
  * because they may have been paused along with the controller. A lease does not: it expires in real time.
  */
-export function watchedMs({ now, absences }: Watcher, since: number): number {
+export function observedMs({ now, absences }: Observer, since: number): number {
   return now - since - absentMs(absences, since, now);
 }

@@ -21,7 +21,7 @@ export function passOf(event: ControllerEvent): Pass | undefined {
 const idleProbes = 6;
 
 /** Notices when a controller has reached its goal and has nothing left to do. */
-export class RestWatch {
+export class RestDetector {
   #idle = 0;
   #status: Status = {};
   #last = 'no look yet';

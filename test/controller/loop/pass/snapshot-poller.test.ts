@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { SnapshotWatch } from '../../../../controller/loop/pass/watches/snapshot-watch.ts';
+import { SnapshotPoller } from '../../../../controller/loop/pass/pollers/snapshot-poller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { PreservedSnapshot, SnapshotComparison, Status } from '../../../../crd/status.ts';
 import type { Outcome } from '../../../../reconcilers/action.ts';
@@ -24,7 +24,7 @@ interface Probe {
   readonly paused?: boolean;
 }
 
-function watched(removal: Outcome = { kind: 'done' }) {
+function polled(removal: Outcome = { kind: 'done' }) {
   const jobs: (PromiseWithResolvers<object> & { signal: AbortSignal })[] = [];
   const removed: string[] = [];
   const clock = { at: 0, now: () => clock.at };
@@ -39,12 +39,12 @@ function watched(removal: Outcome = { kind: 'done' }) {
   };
   const nodeOf = (name: string) => ({ name, compareSnapshot, host: { removeCopy } }) as unknown as GroupNode;
   const nodes = new Map(['a', 'b'].map((name) => [name, nodeOf(name)]));
-  const watch = new SnapshotWatch(endless(clock), () => undefined);
+  const poller = new SnapshotPoller(endless(clock), () => undefined);
   const probe = async ({ status, a = primaryView(), b = replicaOf('a'), paused = false }: Probe = {}) => {
     await setImmediate();
     const seen = Object.entries({ a, b }).map(([name, redis]) => ({ name, redis, host: machine('stopped') }));
     const whole = { epoch: 3, currentPrimary: 'a', preserved: [snapshot], ...status };
-    return watch.take(
+    return poller.take(
       { spec: { paused }, status: whole, nodes, overrides: {}, wall: agreedWall },
       { nodes: seen },
     ).snapshotReports?.[0];
@@ -67,7 +67,7 @@ const obstacles: Readonly<Record<string, Probe>> = {
 
 for (const [what, obstacle] of Object.entries(obstacles))
   test(`a snapshot is neither compared nor deleted while ${what}`, async () => {
-    const { jobs, removed, probe, compare } = watched();
+    const { jobs, removed, probe, compare } = polled();
     await probe(obstacle);
     assert.equal(jobs.length, 0);
     await compare();
@@ -76,7 +76,7 @@ for (const [what, obstacle] of Object.entries(obstacles))
   });
 
 test('a snapshot is deleted once, after status has recorded it as redundant', async () => {
-  const { jobs, removed, probe, compare } = watched();
+  const { jobs, removed, probe, compare } = polled();
   await compare();
   assert.deepEqual(removed, []);
   for (const _ of [1, 2, 3]) await probe({ status: recorded('Redundant') });
@@ -84,20 +84,20 @@ test('a snapshot is deleted once, after status has recorded it as redundant', as
 });
 
 test('a snapshot that status has reported as staying is not deleted', async () => {
-  const { removed, probe, compare } = watched();
+  const { removed, probe, compare } = polled();
   await compare();
   await probe({ status: recorded('Redundant', snapshot) });
   assert.deepEqual(removed, []);
 });
 
 test('a new controller does not compare a snapshot again that stays', async () => {
-  const { jobs, probe } = watched();
+  const { jobs, probe } = polled();
   await probe({ status: recorded('KeysDiffer') });
   assert.equal(jobs.length, 0);
 });
 
 test("a new controller does not delete on its predecessor's proof", async () => {
-  const { jobs, removed, clock, probe } = watched();
+  const { jobs, removed, clock, probe } = polled();
   clock.at = 5_000;
   await probe({ status: recorded('Redundant') });
   jobs[0]?.resolve({});
@@ -106,14 +106,14 @@ test("a new controller does not delete on its predecessor's proof", async () => 
 });
 
 test('a proof does not outlast a restart of the primary', async () => {
-  const { jobs, removed, probe, compare } = watched();
+  const { jobs, removed, probe, compare } = polled();
   await compare();
   await probe({ status: recorded('Redundant'), a: primaryView({ runId: 'second' }) });
   assert.deepEqual([jobs.length, removed], [2, []]);
 });
 
 test('a change of primary ends a comparison, which then proves nothing; a missed probe does not', async () => {
-  const { jobs, probe } = watched();
+  const { jobs, probe } = polled();
   await probe();
   await probe({ a: { state: 'silent' } });
   assert.equal(jobs[0]?.signal.aborted, false);
@@ -124,7 +124,7 @@ test('a change of primary ends a comparison, which then proves nothing; a missed
 });
 
 test('a failed comparison is retried with backoff', async () => {
-  const { jobs, clock, probe } = watched();
+  const { jobs, clock, probe } = polled();
   const starts: number[] = [];
   for (; clock.at < 8_000; clock.at += 500) {
     await probe();
@@ -140,7 +140,7 @@ for (const [reason, comparisons] of [
   ['NotSupported', 1],
 ] as const)
   test(`a deletion that is refused with ${reason} leads to ${comparisons - 1} further comparisons`, async () => {
-    const { jobs, removed, clock, probe, compare } = watched({ kind: 'refused', reason, message: '' });
+    const { jobs, removed, clock, probe, compare } = polled({ kind: 'refused', reason, message: '' });
     await compare();
     await probe({ status: recorded('Redundant') });
     await setImmediate();

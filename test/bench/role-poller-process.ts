@@ -8,7 +8,7 @@ import {
 import { monotonicMs } from '../../controller/commands/demo/traffic/monotonic.ts';
 
 /** Asks one server for its role every millisecond and notifies the parent when it is first a primary. */
-async function watch(address: RedisAddress): Promise<void> {
+async function poll(address: RedisAddress): Promise<void> {
   let connection = await connectAdmin(address);
   process.send?.({ kind: 'watching' });
   for (;;) {
@@ -32,5 +32,5 @@ async function roleOf(connection: Redis): Promise<unknown> {
   }
 }
 
-process.on('message', (address: RedisAddress) => void watch(address));
+process.on('message', (address: RedisAddress) => void poll(address));
 process.on('disconnect', () => process.exit());

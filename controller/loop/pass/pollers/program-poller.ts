@@ -3,7 +3,7 @@ import type { Status } from '../../../../crd/status.ts';
 import type { Memory } from '../../../../reconcilers/facts/memory.ts';
 import type { HeartbeatView, Observation, RehearsalView } from '../../../../reconcilers/facts/observation.ts';
 import { sourceOf } from '../../../../reconcilers/facts/programs/heartbeat.ts';
-import { hasWatchedCode } from '../../../../reconcilers/facts/programs/loaded-code.ts';
+import { hasTrackedCode } from '../../../../reconcilers/facts/programs/loaded-code.ts';
 import { isLoop } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { wordsOf } from '../../../ports/error-code.ts';
@@ -14,14 +14,14 @@ import { unreadable } from '../../../ports/sign-of-life.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
 /** Asks whether the programs work, and whether they could run on the other nodes. */
-export class ProgramWatch {
-  readonly #heartbeats: HeartbeatWatch | undefined;
-  readonly rehearsals: RehearsalWatch;
+export class ProgramPoller {
+  readonly #heartbeats: HeartbeatPoller | undefined;
+  readonly rehearsals: RehearsalPoller;
 
   /** Without `read`, heartbeats are not read. */
   constructor(lifetime: Lifetime, read?: ReadHeartbeat) {
-    this.#heartbeats = read === undefined ? undefined : new HeartbeatWatch(lifetime, read);
-    this.rehearsals = new RehearsalWatch(lifetime);
+    this.#heartbeats = read === undefined ? undefined : new HeartbeatPoller(lifetime, read);
+    this.rehearsals = new RehearsalPoller(lifetime);
   }
 
   take(
@@ -65,7 +65,7 @@ function steadyBeat({ beatAt, tookMs }: Beat, beat: Beat): Beat {
 }
 
 /** Polls the sources of the programs' heartbeats. No probe waits for an answer: the next one includes it. */
-export class HeartbeatWatch {
+export class HeartbeatPoller {
   readonly #clock: Clock;
   readonly #read: ReadHeartbeat;
   readonly #polls: Jobs<Poll>;
@@ -117,7 +117,7 @@ const askAgainMs = 30_000;
 const askSoonMs = 5_000;
 
 /** Asks the hosts how the checks of the programs went, and for hashes of their files. No probe waits for the answers. */
-class RehearsalWatch {
+class RehearsalPoller {
   readonly #clock: Clock;
   readonly #dueAt = new Map<string, number>();
   readonly #questions: Jobs<RehearsalView>;
@@ -151,7 +151,7 @@ class RehearsalWatch {
   /** A warm program's start on any node may mean a deployment, so all hosts are asked at once. Crash loops do not count. */
   noteStarts({ units }: FailoverGroupSpec, { nodes }: Memory): void {
     const processes = units
-      .filter(hasWatchedCode)
+      .filter(hasTrackedCode)
       .flatMap(({ name }) => Object.values(nodes).map(({ unitRuns }) => unitRuns?.[name]))
       .map((run) => (isLoop(run) ? undefined : run?.life))
       .join();

@@ -13,7 +13,7 @@ const longestMs = 30_000;
 const signOfMachine = ({ redis, host }: NodeObservation): string =>
   host.state === 'answers' ? host.state : `${redis.state} ${host.state}`;
 
-interface Watched {
+interface FencePoll {
   /** How long (ms) its last answer took. */
   tookMs: number;
   /** When (ms) its answer last changed. */
@@ -27,9 +27,9 @@ interface Watched {
  * Asks each fence whether its node is off, so that a broken one is known before it is needed. No probe waits for the
  * answer: the first one that begins after it includes it.
  */
-export class FenceWatch {
+export class FencePoller {
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #monitors: Jobs<Watched>;
+  readonly #monitors: Jobs<FencePoll>;
   /** Which machines answered the last probe, and since when (ms). A moved container comes back with a wrong fence. */
   #nodes = { picture: '', since: 0 };
 
@@ -48,26 +48,24 @@ export class FenceWatch {
     const fences: Record<string, FenceAnswer> = {};
     for (const { name, fence } of fenced) {
       const monitor = this.#monitors.of(name);
-      const watched = monitor.result;
-      if (watched?.answer !== undefined && watched.answer.answeredAt <= (seen.begunAt ?? now)) {
-        fences[name] = watched.answer;
-        watched.answer = undefined;
+      const poll = monitor.result;
+      if (poll?.answer !== undefined && poll.answer.answeredAt <= (seen.begunAt ?? now)) {
+        fences[name] = poll.answer;
+        poll.answer = undefined;
       }
-      if (fence !== undefined && watched?.answer === undefined)
-        monitor.every(watched ? this.#periodMs(watched, monitor.startedAt) : 0, () =>
-          this.#ask(fence, watched),
-        );
+      if (fence !== undefined && poll?.answer === undefined)
+        monitor.every(poll ? this.#periodMs(poll, monitor.startedAt) : 0, () => this.#ask(fence, poll));
     }
     return Object.keys(fences).length === 0 ? {} : { fences };
   }
 
-  #periodMs({ tookMs, changedAt }: Watched, askedAt: number): number {
+  #periodMs({ tookMs, changedAt }: FencePoll, askedAt: number): number {
     const calmMs = askedAt - Math.max(changedAt, this.#nodes.since);
     // Probes time out on an overloaded machine, and an agent that ran all the time would add to that.
     return Math.min(longestMs, Math.max(shortestMs, calmMs, 3 * tookMs));
   }
 
-  async #ask(fence: FencePort, last: Watched | undefined): Promise<Watched> {
+  async #ask(fence: FencePort, last: FencePoll | undefined): Promise<FencePoll> {
     const askedAt = this.#clock.now();
     const outcome = await fence.isOff('routine');
     const answeredAt = this.#clock.now();

@@ -25,7 +25,7 @@ interface Compared {
 }
 
 /** Compares the content of such pairs in the background. No pass waits for it. */
-export class ContentWatch {
+export class ContentPoller {
   readonly #onResult: () => void;
   readonly #jobs: Jobs<Compared>;
   readonly #inSync = new InSyncProbes();

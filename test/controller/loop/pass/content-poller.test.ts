@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { ContentWatch } from '../../../../controller/loop/pass/watches/content-watch.ts';
+import { ContentPoller } from '../../../../controller/loop/pass/pollers/content-poller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import type { ContentResult } from '../../../../reconcilers/lineage/content.ts';
@@ -11,7 +11,7 @@ import { endless } from '../../../support/fakes/lifetime.ts';
 const restarted = primaryView({ runId: 'second', replicationId: 'id-2', offset: 0 });
 const disconnected = replicaOf('a', { link: 'down' });
 
-function watched() {
+function polled() {
   const jobs: (PromiseWithResolvers<ContentResult> & { signal: AbortSignal })[] = [];
   const compareWith: GroupNode['compareWith'] = (_, { signal }) => {
     const job = { ...Promise.withResolvers<ContentResult>(), signal };
@@ -20,7 +20,7 @@ function watched() {
   };
   const nodeOf = (name: string) => ({ name, endpoint: { host: name, port: 6379 }, compareWith }) as GroupNode;
   const nodes = new Map(['a', 'b'].map((name) => [name, nodeOf(name)]));
-  const watch = new ContentWatch(endless());
+  const poller = new ContentPoller(endless());
   const stateAt = async (a: RedisView, b: RedisView) => {
     await setImmediate();
     const seen = Object.entries({ a, b }).map(([name, redis]) => ({
@@ -28,17 +28,17 @@ function watched() {
       redis,
       host: { state: 'none' } as const,
     }));
-    return watch.take(nodes, { nodes: seen }, []).comparisons?.[0]?.state;
+    return poller.take(nodes, { nodes: seen }, []).comparisons?.[0]?.state;
   };
   return { jobs, stateAt };
 }
 
 test('servers whose histories relate them are not compared', async () => {
-  assert.equal(await watched().stateAt(primaryView(), disconnected), undefined);
+  assert.equal(await polled().stateAt(primaryView(), disconnected), undefined);
 });
 
 test('one comparison runs for a pair, and a rejection is its failure', async () => {
-  const { jobs, stateAt } = watched();
+  const { jobs, stateAt } = polled();
   assert.equal(await stateAt(restarted, disconnected), 'running');
   assert.equal(await stateAt({ ...restarted, offset: 50 }, disconnected), 'running');
   jobs[0]?.reject(new Error('NOPERM'));
@@ -52,7 +52,7 @@ test('a result does not count once either has restarted or the replica has moved
     [restarted, { ...disconnected, runId: 'other' }],
     [restarted, { ...disconnected, offset: 6_000 }],
   ] as const) {
-    const { jobs, stateAt } = watched();
+    const { jobs, stateAt } = polled();
     await stateAt(restarted, disconnected);
     jobs[0]?.resolve({ state: 'equal' });
     assert.equal(await stateAt(restarted, disconnected), 'equal');
@@ -62,7 +62,7 @@ test('a result does not count once either has restarted or the replica has moved
 });
 
 test('a difference outlasts a missed probe, since later writes would blur a second comparison', async () => {
-  const { jobs, stateAt } = watched();
+  const { jobs, stateAt } = polled();
   await stateAt(restarted, disconnected);
   jobs[0]?.resolve({ state: 'different', isPrimaryUnchanged: true });
   assert.equal(await stateAt({ state: 'silent' }, disconnected), undefined);
@@ -76,7 +76,7 @@ const promoted = primaryView({
 });
 
 test('beside a promoted node, a restarted primary is asked for writes until it has run one', async () => {
-  const { jobs, stateAt } = watched();
+  const { jobs, stateAt } = polled();
   assert.equal(await stateAt(primaryView(), promoted), undefined);
   assert.equal(await stateAt(restarted, promoted), 'running');
   jobs[0]?.resolve({ state: 'different', isPrimaryUnchanged: true });

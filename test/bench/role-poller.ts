@@ -6,7 +6,7 @@ import type { RedisServer } from '../support/redis/redis-server.ts';
 type Sighting = { kind: 'watching' } | { kind: 'promoted'; at: number };
 
 /** Notices from outside, in its own process, when a replica becomes a primary. So no contender has to be believed. */
-export class RoleWatch {
+export class RolePoller {
   readonly #child: ChildProcess;
   /** Resolves with the monotonic time, in ms, at which the server first said that it is a primary. */
   readonly promotedAt: Promise<number>;
@@ -17,8 +17,8 @@ export class RoleWatch {
   }
 
   /** Resolves once polling has started. */
-  static async start(server: RedisServer): Promise<RoleWatch> {
-    const child = fork(join(import.meta.dirname, 'role-watch-process.ts'));
+  static async start(server: RedisServer): Promise<RolePoller> {
+    const child = fork(join(import.meta.dirname, 'role-poller-process.ts'));
     reapOnExit(child);
     const seen = (kind: Sighting['kind']) =>
       new Promise<Sighting>((resolve, reject) => {
@@ -30,10 +30,10 @@ export class RoleWatch {
     );
     // There may be no waiter if the poller is closed before any promotion.
     promotedAt.catch(() => {});
-    const watching = seen('watching');
+    const polling = seen('watching');
     child.send(server.address);
-    await watching;
-    return new RoleWatch(child, promotedAt);
+    await polling;
+    return new RolePoller(child, promotedAt);
   }
 
   async close(): Promise<void> {

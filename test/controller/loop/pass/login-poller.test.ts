@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { LoginWatch } from '../../../../controller/loop/pass/watches/login-watch.ts';
+import { LoginPoller } from '../../../../controller/loop/pass/pollers/login-poller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { FailedLogins } from '../../../../reconcilers/facts/observation.ts';
 import { machine, primaryView } from '../../../reconcilers/group-of.ts';
@@ -16,7 +16,7 @@ class Groups {
   isChanging = false;
   /** When (s) the host was asked. */
   readonly attempts: number[] = [];
-  readonly #all: { watch: LoginWatch; node: GroupNode }[];
+  readonly #all: { watch: LoginPoller; node: GroupNode }[];
 
   constructor(...keys: readonly string[]) {
     const attempt = async () => {
@@ -25,7 +25,7 @@ class Groups {
     };
     const options = { ...endless({ now: () => this.now }), probeMs: 1_000, phase: 0 };
     this.#all = keys.map((id) => ({
-      watch: new LoginWatch({ ...options, all: () => this.#all.map(({ watch }) => watch) }),
+      watch: new LoginPoller({ ...options, all: () => this.#all.map(({ watch }) => watch) }),
       node: { name: 'a', newLogins: { host: { id, attempt } } } as GroupNode,
     }));
   }

@@ -3,16 +3,16 @@ import { createInterface } from 'node:readline';
 import type { Status } from '../../../crd/status.ts';
 import { ControllerProcess, compileCache } from '../../support/controller/controller-process.ts';
 import type { Order, Report } from './reports.ts';
-import { RestWatch } from './rest-watch.ts';
+import { RestDetector } from './rest-detector.ts';
 
 /** One effect as it took place; `looks`: what the controller had seen when it decided on it. */
 export type Effect = Omit<Extract<Report, { kind: 'effect' }>, 'kind'>;
 
 /** The real controller in a process that reports every effect, and can be killed after any of them. */
-export class WatchedController {
+export class TracedController {
   readonly #effects: Effect[] = [];
   readonly #process: ControllerProcess;
-  readonly #rest = new RestWatch();
+  readonly #rest = new RestDetector();
   #held: () => void = () => undefined;
 
   /** It loads at once, and begins on a call of `begin`. */
