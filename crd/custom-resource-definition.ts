@@ -75,13 +75,13 @@ function withFormerName(name: string, field: Node): [string, Node][] {
 }
 
 /** The order of a schema's keywords in the generated file, for people who read it. */
-const wordOrder = ['description', 'type', 'format', 'default', 'enum', 'required', 'properties', 'items'];
+const keywordOrder = ['description', 'type', 'format', 'default', 'enum', 'required', 'properties', 'items'];
 
 function ordered(value: unknown, inProperties = false): unknown {
   if (Array.isArray(value)) return value.map((item) => ordered(item));
   if (!isRecord(value)) return value;
   const rank = (word: string): number =>
-    wordOrder.includes(word) ? wordOrder.indexOf(word) : wordOrder.length;
+    keywordOrder.includes(word) ? keywordOrder.indexOf(word) : keywordOrder.length;
   const names = Object.keys(value);
   if (!inProperties) names.sort((a, b) => rank(a) - rank(b));
   return Object.fromEntries(

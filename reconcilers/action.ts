@@ -13,7 +13,7 @@ export interface ProvedStopped {
  * The node-wide commands that a host runs, each with its verb in deploy/understudy-node. An effect with one of these names
  * is sent to the host as that command.
  */
-export const hostOrders = {
+export const hostCommands = {
   /** Stops Redis's own unit so that it stays down; done only when it is proved gone. */
   stopRedis: 'stop-redis',
   /** Begins a clean stop of a replaced primary's Redis, even if that still responds locally. */
@@ -30,7 +30,7 @@ export const hostOrders = {
   expectAddress: 'expect-address',
 } as const;
 
-export type HostOrder = keyof typeof hostOrders;
+export type HostCommand = keyof typeof hostCommands;
 
 /** The host keeps its newest `keep` snapshots, the new one included, and so deletes those at `paths`. */
 export interface Pruning {

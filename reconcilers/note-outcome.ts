@@ -12,7 +12,7 @@ import {
 import { retriedWithinMs } from './facts/programs/unit-failures.ts';
 import { isResting, runAsked, runBegun, runRetried } from './facts/programs/unit-run.ts';
 import { failed, holdMs, type Preserving } from './facts/replication/preserving.ts';
-import { isPowerOff, noteFenceOutcome, noteOrderSent } from './fencing/fence-orders.ts';
+import { isPowerOff, noteFenceOutcome, notePowerOffSent } from './fencing/fence-commands.ts';
 import { withPromotion } from './lineage/update-ledger.ts';
 import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
@@ -55,7 +55,7 @@ function notePromotion(memory: Memory, action: Effect, outcome: Outcome): Memory
 /** Records in memory what an action may have done, whatever its outcome will be. */
 export function noteSent(memory: Memory, action: Action): Memory {
   if (action.kind === 'record' && action.opens === true) return { ...memory, isChangeInDoubt: true };
-  if (isPowerOff(action)) return noteOrderSent(memory, action.node);
+  if (isPowerOff(action)) return notePowerOffSent(memory, action.node);
   return opensToWrites(action) ? maybeOpened(memory, action.node) : memory;
 }
 

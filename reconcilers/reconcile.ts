@@ -6,7 +6,7 @@ import type { GroupFacts } from './facts/group-facts.ts';
 import type { Memory } from './facts/memory.ts';
 import { withAbsentPods } from './facts/pods.ts';
 import { epochOf, type Situation } from './facts/situation.ts';
-import { fencesAfter } from './fencing/fence-orders.ts';
+import { fencesAfter } from './fencing/fence-commands.ts';
 import { withKeyCollapse } from './findings/key-collapse.ts';
 import { noteProbe } from './note-probe.ts';
 import { afterDeliveries, withNotices } from './notices/with-notices.ts';
@@ -75,8 +75,8 @@ export function reconcile(situation: Situation): Decision {
   const plan = planOf(group, verdict);
   const changed = withStatus(group, plan.opened ?? statusAfter(situation, { group, verdict, plan }));
   const outcome = withSnapshotQuestion(changed, { verdict, plan, asked: situation.overrides });
-  const ordered = withMemory(group, fencesAfter(group, plan.actions, situation.status));
-  const counted = withMemory(ordered, repetitionsAfter(ordered, plan, epochOf(outcome)));
+  const withFences = withMemory(group, fencesAfter(group, plan.actions, situation.status));
+  const counted = withMemory(withFences, repetitionsAfter(withFences, plan, epochOf(outcome)));
   const planned = { group: counted, verdict, plan, outcome };
   return decision(situation, planned, report(situation, planned));
 }

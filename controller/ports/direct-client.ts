@@ -1,7 +1,7 @@
 /** A binary-safe client that reads and writes any key. */
 export interface DirectClient {
   /** Rejects with the server's refusal. */
-  callBuffer(command: string, ...words: (string | Buffer | number)[]): Promise<unknown>;
+  callBuffer(command: string, ...args: (string | Buffer | number)[]): Promise<unknown>;
   disconnect(): void;
 }
 

@@ -7,7 +7,7 @@ export { attempt } from '../../crd/attempt.ts';
 export const codeOf = (cause: unknown): string => (cause as NodeJS.ErrnoException).code ?? 'unknown error';
 
 /** The message of whatever was thrown. */
-export const wordsOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
+export const errorText = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
 /** Connecting to a name with several addresses fails with an AggregateError. It has no message, but its first error has. */
 export function firstError(cause: unknown): unknown {

@@ -23,7 +23,7 @@ export type NewLogins = {
   readonly [Part in keyof FailedLogins]?: NewLogin<NonNullable<FailedLogins[Part]>>;
 };
 
-export interface ComparisonOrder {
+export interface ComparisonRequest {
   /** The replica has become a primary, whose keys keep changing. None is read, and the result is `different`. */
   readonly isPromoted?: boolean;
   readonly replicaRunId: string;
@@ -43,7 +43,7 @@ export interface SinceInSync {
   readonly appendedBytes: number;
 }
 
-export interface SnapshotOrder {
+export interface SnapshotRequest {
   readonly snapshot: PreservedSnapshot;
   /** The nodes of the group, one of which has the file. */
   readonly nodes: readonly GroupNode[];
@@ -68,11 +68,11 @@ export interface GroupNode {
   /** A copy of all of its data, as a new replica gets it. With `range`: those commands of its backlog instead. */
   readonly snapshot?: (range?: StreamRange, signal?: AbortSignal) => Promise<RdbStream>;
   /** Compares the keys of this replica with those of a primary, if the processes are still these. May reject. */
-  readonly compareWith?: (primary: GroupNode, order: ComparisonOrder) => Promise<ContentResult>;
+  readonly compareWith?: (primary: GroupNode, request: ComparisonRequest) => Promise<ContentResult>;
   /** Whether their AOFs prove that a restarted primary has every write of this replica. Absent: no access to its files. */
   readonly hasSameAppends?: (primary: GroupNode, since: SinceInSync) => Promise<boolean>;
   /** Compares a preserved snapshot with the keys of this primary, if its process is still that one. May reject. */
-  readonly compareSnapshot?: (order: SnapshotOrder) => Promise<Omit<SnapshotContent, 'time'>>;
+  readonly compareSnapshot?: (request: SnapshotRequest) => Promise<Omit<SnapshotContent, 'time'>>;
   /** What CONFIG REWRITE would write. */
   readonly loadedConfig?: () => Promise<Reply<LoadedConfig>>;
   /** How Redis must start to be as it is in this probe. */

@@ -1,4 +1,4 @@
-import type { HostOrder, Outcome } from '../../reconcilers/action.ts';
+import type { HostCommand, Outcome } from '../../reconcilers/action.ts';
 import type { SurveyedProgram } from '../../reconcilers/adopt/surveyed-host.ts';
 import type { Leftover } from '../../reconcilers/doctor/patient.ts';
 import type { HostView, RehearsalView, SnapshotDisk } from '../../reconcilers/facts/observation.ts';
@@ -52,7 +52,7 @@ export interface StartHook {
   save(record: StartRecord, epoch: number): Promise<Outcome | 'no hook'>;
 }
 
-export interface CopyOrder {
+export interface CopyCommand {
   readonly path: string;
   readonly epoch: number;
   /** The replication ID and offset of the file's data. The host records both beside the copy. */
@@ -106,13 +106,13 @@ export interface HostPort {
   runChecks(units: readonly string[], epoch: number): Promise<Outcome>;
   /** The last results of these checks, and hashes of these files. Hosts of older versions lack this call. */
   rehearsal?(asked: RehearsalQuestion): Promise<Reply<Rehearsed>>;
-  /** Carries out one of `hostOrders`, for the node as a whole. */
-  order(order: HostOrder, epoch: number): Promise<Outcome>;
+  /** Carries out one of `hostCommands`, for the node as a whole. */
+  runCommand(command: HostCommand, epoch: number): Promise<Outcome>;
   /**
    * Begins to copy a file on the node under a dated name, and waits for at most a second. underway: the copy goes on, and
    * later probes show its progress. On a remote machine it goes on even if this controller exits.
    */
-  copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>>;
+  copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>>;
   /** Facts about the machine, as `examine` of deploy/understudy-node prints them. Hosts of older versions lack this call. */
   examine?(peers: readonly Endpoint[]): Promise<Reply<readonly string[]>>;
   /** Whether the machine can open a TCP connection to this address within a second. False also if unknown. Never rejects. */
@@ -164,7 +164,7 @@ export const hostReads = [
   'close',
 ] as const satisfies readonly (keyof HostPort)[];
 
-export interface PullOrder extends Pick<CopyOrder, 'epoch' | 'keep'> {
+export interface PullCommand extends Pick<CopyCommand, 'epoch' | 'keep'> {
   readonly runId: string;
   /** The node is a replica without a link, which refuses PSYNC. */
   readonly isDisconnected: boolean;
@@ -175,7 +175,7 @@ export interface PulledSnapshotsPort extends Required<Pick<HostPort, 'readCopy' 
   /** Without `copies` if the folder cannot be read. `runId`: of the node's Redis, if it answers. */
   view(runId?: string): SnapshotDisk;
   /** Begins to fetch the node's data through its Redis port, and does not wait. `view` shows the result. */
-  pull(order: PullOrder): Promise<Outcome>;
+  pull(command: PullCommand): Promise<Outcome>;
   /** Brings `view` up to date after a deletion by somebody else. Absent: it always is. */
   refresh?(): Promise<void>;
   /** Abandons a running pull. */

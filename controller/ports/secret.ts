@@ -167,10 +167,12 @@ export class Masker {
 
   /** Adds the secret parts of a command line, and a literal where a `--…-from` file belongs. */
   addArguments(args: readonly string[]): void {
-    const words = args.flatMap((arg) => /^(--[a-z-]+)=(.*)$/s.exec(arg)?.slice(1) ?? arg);
+    const tokens = args.flatMap((arg) => /^(--[a-z-]+)=(.*)$/s.exec(arg)?.slice(1) ?? arg);
     const isLiteral = (word: string, at: number): boolean =>
-      /^--[a-z-]+-from$/.test(words[at - 1] ?? '') && !/^\.{0,2}\/|\.[a-z]+$/.test(word) && !existsSync(word);
-    this.#add([...words.flatMap(secretsIn), ...words.filter(isLiteral)], this);
+      /^--[a-z-]+-from$/.test(tokens[at - 1] ?? '') &&
+      !/^\.{0,2}\/|\.[a-z]+$/.test(word) &&
+      !existsSync(word);
+    this.#add([...tokens.flatMap(secretsIn), ...tokens.filter(isLiteral)], this);
   }
 
   /** A JSON document is masked string by string, so it stays valid. */

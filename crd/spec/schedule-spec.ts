@@ -11,8 +11,8 @@ export interface Schedule {
 }
 
 /** The first run of a cron expression. null: it never runs. undefined: parsing fails. */
-function firstRun(words: string, timeZone = 'UTC'): Date | null | undefined {
-  return attempt(() => new Cron(words, { mode: '5-part', timezone: timeZone }).nextRun(new Date(0)));
+function firstRun(expression: string, timeZone = 'UTC'): Date | null | undefined {
+  return attempt(() => new Cron(expression, { mode: '5-part', timezone: timeZone }).nextRun(new Date(0)));
 }
 
 const ranges = [
@@ -23,13 +23,13 @@ const ranges = [
   ['weekday', '0 to 7 or SUN to SAT'],
 ];
 
-function faultOf(words: string): string | undefined {
-  const first = firstRun(words);
+function faultOf(expression: string): string | undefined {
+  const first = firstRun(expression);
   if (first instanceof Date) return undefined;
   if (first === null) return 'never comes: there is no such day';
-  const fields = words.match(/\S+/g) ?? [];
-  if (words.includes(':')) return 'a time of day is two fields: for 06:30, write "30 6 * * *"';
-  if (/TZ=/.test(words)) return 'its time zone belongs in the field timeZone';
+  const fields = expression.match(/\S+/g) ?? [];
+  if (expression.includes(':')) return 'a time of day is two fields: for 06:30, write "30 6 * * *"';
+  if (/TZ=/.test(expression)) return 'its time zone belongs in the field timeZone';
   if (fields.length !== ranges.length) return `that is five fields, and it has ${fields.length}`;
   const alone = (field: string, at: number): string =>
     ranges

@@ -3,7 +3,7 @@ import { utcTime as time } from '../field-formats.ts';
 
 const fenceStates = ['Unchecked', 'Working', 'Failing', 'Wrong', 'Misdirected', 'Identical'] as const;
 
-const orderSchema = z.strictObject({
+const powerOffSchema = z.strictObject({
   time,
   up: z
     .array(z.string().describe('Name of a node'))
@@ -41,7 +41,7 @@ export const powerFenceSchema = z
       })
       .optional()
       .describe('The node that a Misdirected fence switches instead'),
-    order: orderSchema
+    order: powerOffSchema
       .optional()
       .describe('A power-off that was sent and not confirmed. It is expected to act until the given time'),
     failure: z.string().optional().describe('Why the last power-off was not confirmed'),

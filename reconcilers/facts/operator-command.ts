@@ -13,8 +13,8 @@ const isOption = (arg = ''): boolean => /^--[a-z][a-z-]*$/.test(arg);
 /** An `understudy` command for this group, one argument per word. A name that begins with a dash goes after `--`. */
 export function understudy({ commandOptions = [] }: Target, ...args: string[]): Remedy {
   const dashed = args.filter((arg, at) => arg.startsWith('-') && !isOption(arg) && !isOption(args[at - 1]));
-  const words = [...args.filter((arg) => !dashed.includes(arg)), ...commandOptions];
-  return runOn(theController, 'understudy', ...words, ...(dashed.length === 0 ? [] : ['--', ...dashed]));
+  const leading = [...args.filter((arg) => !dashed.includes(arg)), ...commandOptions];
+  return runOn(theController, 'understudy', ...leading, ...(dashed.length === 0 ? [] : ['--', ...dashed]));
 }
 
 /** The same as text, for a message without remedies. It ends a line: what follows it would be pasted too. */

@@ -65,14 +65,14 @@ export interface WitnessMemory {
   /** When the last probe that the host answered began (ms). */
   readonly hostHeardAt?: number | undefined;
   /** The host's latest report, and since when (ms) it has been the same. It is kept while the host is unreachable. */
-  readonly redisProcess?: ProcessWord | undefined;
+  readonly redisProcess?: ProcessReport | undefined;
   /** The run ID of a Redis that answered the latest probe, although the host reported no process in its unit. */
   readonly runBesideEndedUnit?: string | undefined;
   /** CPU time (s) of the Redis process at an earlier probe (ms), and whether it was busy between two probes. */
   readonly cpu?: CpuMeasure | undefined;
 }
 
-interface ProcessWord {
+interface ProcessReport {
   readonly says: ProcessEvidence;
   readonly since: number;
 }
@@ -97,10 +97,10 @@ const leastShare = 0.1;
 const longIdleMs = 5_000;
 
 export function processNow(
-  before: ProcessWord | undefined,
+  before: ProcessReport | undefined,
   says: ProcessEvidence | undefined,
   begunAt: number,
-): ProcessWord | undefined {
+): ProcessReport | undefined {
   if (says === undefined || before?.says === says) return before;
   // Redis began to stop a while ago and has stopped now: both reports are about the same stop.
   const isSameStop = before?.says === 'stopping' && says === 'stoppedCleanly';

@@ -4,7 +4,7 @@ export function shellQuote(word: string): string {
 }
 
 /** A command for a remote shell, with every argument quoted. */
-export const shellCommand = (words: readonly string[]): string => words.map(shellQuote).join(' ');
+export const shellCommand = (args: readonly string[]): string => args.map(shellQuote).join(' ');
 
 /** One argument for display, quoted only if necessary. */
 export function shellWord(word: string): string {
@@ -16,10 +16,10 @@ export const flagOf = (key: string): string => `--${key.replace(/[A-Z]/g, (one) 
 
 /** As arguments, `{ port: 22, json: true, git: false }` gives `--port 22 --json --no-git`. A list repeats its option. */
 export const optionsOf = (values: Readonly<Record<string, unknown>>): string[] =>
-  Object.entries(values).flatMap(([key, value]) => wordsOf(key, value));
+  Object.entries(values).flatMap(([key, value]) => argsOf(key, value));
 
-function wordsOf(key: string, value: unknown): string[] {
-  if (Array.isArray(value)) return value.flatMap((one) => wordsOf(key, one));
+function argsOf(key: string, value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap((one) => argsOf(key, one));
   if (typeof value === 'boolean') return [flagOf(value ? key : `no-${key}`)];
   return typeof value === 'string' || typeof value === 'number' ? [flagOf(key), String(value)] : [];
 }

@@ -6,7 +6,7 @@ import type { FenceMemory } from '../facts/memory.ts';
 import type { FenceAnswer } from '../facts/observation.ts';
 import { isInUse, showsLife } from '../facts/power-fence.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
-import { claimOf, hasOrderActed, withoutOrder, withPowerSeen } from './fence-orders.ts';
+import { claimOf, hasPowerOffActed, withoutPowerOff, withPowerSeen } from './fence-commands.ts';
 import { withSpeed } from './fence-speed.ts';
 
 type Step = (fence: FenceMemory, node: NodeFacts, group: GroupFacts) => FenceMemory;
@@ -58,7 +58,7 @@ function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall
 const withLife: Step = (fence, node, group) => {
   const { order, offSince } = fence;
   const isLost = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
-  const kept = isLost || hasBooted(fence, node, group) ? withoutOrder(fence) : fence;
+  const kept = isLost || hasBooted(fence, node, group) ? withoutPowerOff(fence) : fence;
   const belied = offSince !== undefined && aliveAt(group, node) >= offSince;
   const doubted = belied ? { ...kept, beliedAt: fence.beliedAt ?? group.begunAt } : kept;
   if (!showsLife(node)) return { ...doubted, silentSince: fence.silentSince ?? group.begunAt };
@@ -132,14 +132,14 @@ function asWrong(fence: FenceMemory, node: NodeFacts, { nodes }: GroupFacts): Fe
   const meant = othersThan(nodes, node).find((other) => (darkSince(other) ?? since) > since);
   if (meant !== undefined) return misdirected(fence, meant, fence.order?.up.includes(meant.name) === true);
   const failure = fence.order && `It called ${node.name} off, which went on running.`;
-  return { ...withoutOrder(fence), state: 'Wrong', message: undefined, off: undefined, failure };
+  return { ...withoutPowerOff(fence), state: 'Wrong', message: undefined, off: undefined, failure };
 }
 
-function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, isAfterOrder: boolean): FenceMemory {
+function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, isAfterPowerOff: boolean): FenceMemory {
   const runId = memory.run?.runId;
-  const byOrder = isAfterOrder && hasOrderActed(fence);
+  const byOrder = isAfterPowerOff && hasPowerOffActed(fence);
   return {
-    ...withoutOrder(fence),
+    ...withoutPowerOff(fence),
     state: 'Misdirected',
     hit: { node: name, ...(runId === undefined ? {} : { runId }), ...(byOrder && { byOrder }) },
     failure: byOrder ? `${name} went off instead.` : undefined,
@@ -182,7 +182,7 @@ const withProof: Step = ({ claim, ...fence }, node, group) => {
   const proved = { ...fence, off: claim.proof, failure: undefined };
   // The proof holds at once, but only the command's outcome shows who powered the machine off.
   if (fence.isSending === true) return proved;
-  return { ...withoutOrder(proved), offByOrder: fence.offByOrder === true || hasOrderActed(fence) };
+  return { ...withoutPowerOff(proved), offByOrder: fence.offByOrder === true || hasPowerOffActed(fence) };
 };
 
 /** The node that was hit is back. If its Redis has run all the time, it was only out of reach. */

@@ -6,7 +6,7 @@ import type { FenceMemory } from '../facts/memory.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** A power-off reads the state, switches, and reads again. On a BMC, each of these takes as long as a check. */
-const callsPerOrder = 3;
+const callsPerPowerOff = 3;
 /** The finding clears once the timeout covers this many checks. That is more than above, so the finding does not flap. */
 const ampleCalls = 4;
 
@@ -17,7 +17,7 @@ export function withSpeed(fence: FenceMemory, node: NodeFacts, group: GroupFacts
   const given = group.reports.fences?.[node.name];
   if (given === undefined || fence.answer === 'none') return fence;
   const [tookMs, limitMs] = [given.answeredAt - given.askedAt, limitOf(node)];
-  if (callsPerOrder * tookMs <= limitMs) {
+  if (callsPerPowerOff * tookMs <= limitMs) {
     const slowSeconds = ampleCalls * tookMs <= limitMs ? undefined : fence.slowSeconds;
     return { ...fence, wasSlow: undefined, slowSeconds };
   }
@@ -27,13 +27,13 @@ export function withSpeed(fence: FenceMemory, node: NodeFacts, group: GroupFacts
 
 /** Whether the recorded checks are too slow for this timeout, which may have been raised since. */
 export const isSlow = ({ slowSeconds = 0 }: Pick<FenceMemory, 'slowSeconds'>, limitMs: number): boolean =>
-  callsPerOrder * slowSeconds * 1_000 > limitMs;
+  callsPerPowerOff * slowSeconds * 1_000 > limitMs;
 
 export function slowFence(node: NodeFacts): Finding | undefined {
   const { name, powerFence } = node;
   const limitMs = limitOf(node);
   if (powerFence?.state !== 'Working' || !isSlow(powerFence, limitMs)) return undefined;
   const { slowSeconds = 0 } = powerFence;
-  const message = `The fence of ${name} takes about ${slowSeconds} s to report the power state. A power-off can take ${callsPerOrder} times as long, and is given up after ${limitMs / 1_000} s. Find out what slows the device, or set its fence.timeoutSeconds to ${Math.min(ampleCalls * slowSeconds, longestFenceTimeoutSeconds)}.`;
+  const message = `The fence of ${name} takes about ${slowSeconds} s to report the power state. A power-off can take ${callsPerPowerOff} times as long, and is given up after ${limitMs / 1_000} s. Find out what slows the device, or set its fence.timeoutSeconds to ${Math.min(ampleCalls * slowSeconds, longestFenceTimeoutSeconds)}.`;
   return { reason: Reason.FenceSlow, message };
 }

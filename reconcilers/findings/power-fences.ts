@@ -12,7 +12,7 @@ export const fenceFindings = (group: GroupFacts): Finding[] =>
   group.nodes.flatMap((node) =>
     node.powerFence === undefined
       ? []
-      : [wrongNodeOff(group, node), failedOrder(node), fenceFault(group, node), slowFence(node)].flatMap(
+      : [wrongNodeOff(group, node), failedPowerOff(node), fenceFault(group, node), slowFence(node)].flatMap(
           (finding) => (finding === undefined ? [] : { subject: node.name, ...finding }),
         ),
   );
@@ -64,7 +64,7 @@ function wrongNodeOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
   return { reason: Reason.WrongNodeSwitchedOff, subject: hit.node, ...advice };
 }
 
-function failedOrder(node: NodeFacts): Finding | undefined {
+function failedPowerOff(node: NodeFacts): Finding | undefined {
   const { name, powerFence } = node;
   const isBack = showsLife(node) && powerFence?.isInDoubt === true;
   if (powerFence?.failure === undefined || !isInUse(node) || isBack) return undefined;

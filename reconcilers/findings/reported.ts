@@ -85,8 +85,8 @@ export function carriedOver(
   reason: Fault['reason'],
   fact: string,
 ): Finding | undefined {
-  const words = status.findings?.find((one) => isSameFinding(one, { reason, subject }));
-  return (words ?? faultOn(status, subject, reason)) && { reason, subject, ...say`${words ?? fact}` };
+  const earlier = status.findings?.find((one) => isSameFinding(one, { reason, subject }));
+  return (earlier ?? faultOn(status, subject, reason)) && { reason, subject, ...say`${earlier ?? fact}` };
 }
 
 /** The same identity as a key. It is stored, and is the public subject of some notifications. */

@@ -2,7 +2,7 @@ import type { Effect } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isPowerOff } from '../fencing/fence-orders.ts';
+import { isPowerOff } from '../fencing/fence-commands.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { historyOf } from '../lineage/history.ts';
 import type { Analysis } from '../primary/analysis.ts';

@@ -24,12 +24,12 @@ export function moveFollowers(group: GroupFacts, { from, to, how }: Takeover): E
   return othersThan(nodes, to).flatMap(({ name: node, replica, follows }): EffectOf<'repoint'>[] => {
     if (replica === undefined) return [];
     const wasPrimary = node === from.name;
-    const order = { kind: 'repoint', node, to: to.name, wasPrimary } as const;
-    if (follows === to.name) return wasPrimary && mayHavePaused(status, node) ? [order] : [];
+    const repoint = { kind: 'repoint', node, to: to.name, wasPrimary } as const;
+    if (follows === to.name) return wasPrimary && mayHavePaused(status, node) ? [repoint] : [];
     // A replica with data of its own is not repointed yet. Once the new node is primary, that data is preserved first.
     if (to.data !== undefined && mayLoseData(ledgerOf(group), replica, to.data)) return [];
     // In a switchover the replica may get more data until then. In a failover, more data means that the old primary is back.
-    return [how === 'promote' ? { ...order, expectedOffset: replica.offset } : order];
+    return [how === 'promote' ? { ...repoint, expectedOffset: replica.offset } : repoint];
   });
 }
 

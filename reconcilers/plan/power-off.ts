@@ -47,8 +47,8 @@ export function proofsByFence(
   return othersThan(nodes, primary)
     .filter(isUnproved)
     .flatMap((node) => {
-      const order = node.powerFence?.order;
-      return order !== undefined && order.until === undefined ? powerOff(node) : question(node, now);
+      const command = node.powerFence?.order;
+      return command !== undefined && command.until === undefined ? powerOff(node) : question(node, now);
     });
 }
 
@@ -56,7 +56,7 @@ export function proofsByFence(
 const bootedMs = 60_000;
 
 /** The lease has moved the programs, but a frozen machine would still run them if it resumed. So its fence is retried. */
-export function overdueOrders(
+export function overduePowerOffs(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   primary: NodeFacts,
 ): Effect[] {

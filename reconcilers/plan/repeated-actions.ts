@@ -5,7 +5,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import type { Memory, Repetition } from '../facts/memory.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { orderPauseMs } from '../fencing/fence-orders.ts';
+import { powerOffBackoffMs } from '../fencing/fence-commands.ts';
 import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { hasTrait, withoutDependents } from './action-order.ts';
@@ -113,7 +113,9 @@ export function withoutBackedOff(group: GroupFacts, plan: Plan): Plan {
   const repeated = ineffective(memory);
   const waitMs = (action: Effect): number => {
     const repetition = repeated.find(({ id }) => id === identityOf(action));
-    return repetition === undefined ? orderPauseMs(memory, action, group) : retryAt(repetition, action) - now;
+    return repetition === undefined
+      ? powerOffBackoffMs(memory, action, group)
+      : retryAt(repetition, action) - now;
   };
   const waiting = plan.actions.filter((action) => waitMs(action) > 0);
   if (waiting.length === 0) return plan;

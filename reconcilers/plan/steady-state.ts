@@ -12,7 +12,7 @@ import { makeReplicas } from './followers.ts';
 import { forcedResync } from './forced-resync.ts';
 import { pinLinks } from './pinned-links.ts';
 import type { Plan } from './plan.ts';
-import { overdueOrders, proofsByFence } from './power-off.ts';
+import { overduePowerOffs, proofsByFence } from './power-off.ts';
 import { outdatedRestarts } from './programs/outdated-programs.ts';
 import { rehearsals } from './programs/rehearsals.ts';
 import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
@@ -70,7 +70,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   const waitsForProof = start.blocked !== undefined && unproved.includes(start.blocked.reason);
   const others = waitsForProof
     ? proofsByFence(group, primary)
-    : [...overdueOrders(group, primary), ...switchOn(group, primary)];
+    : [...overduePowerOffs(group, primary), ...switchOn(group, primary)];
   const uncopied = Object.values(replicas.notFollowing).find(
     ({ reason }) => reason === Reason.PreserveImpossible,
   );

@@ -15,11 +15,12 @@ export const isSilent = ({ host, data }: NodeFacts): boolean =>
   data === undefined &&
   (host.state === 'silent' || host.state === 'none') /* safeguard: silent-without-host */;
 
-const isOffByOrder = (node: NodeFacts): boolean =>
+const isOffByCommand = (node: NodeFacts): boolean =>
   isSilent(node) && node.powerFence?.offByOrder === true /* safeguard: only-our-power-off */;
 
 /** Our command switched the node off, and it has not answered since. */
-const isSwitchedOff = (node: NodeFacts): boolean => node.fence?.proof === 'PoweredOff' && isOffByOrder(node);
+const isSwitchedOff = (node: NodeFacts): boolean =>
+  node.fence?.proof === 'PoweredOff' && isOffByCommand(node);
 
 /** How a person switches on the machine that a fence points at. */
 export function powerOnAdvice({ ssh, command = [], powerOn }: FenceSpec): Advice {
@@ -131,7 +132,7 @@ export function switchOnAfterDrill(
   const { open, last } = drills ?? {};
   const drill = open ?? last;
   const node = nodes.find(({ name }) => name === drill?.from);
-  if (drill?.kind !== 'power-off' || node === undefined || spec.paused || !isOffByOrder(node)) return [];
+  if (drill?.kind !== 'power-off' || node === undefined || spec.paused || !isOffByCommand(node)) return [];
   const { redisHeardAt, hostHeardAt } = node.memory;
   const isForgotten = redisHeardAt === undefined && hostHeardAt === undefined;
   const isWanted =

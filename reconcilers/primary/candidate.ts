@@ -14,7 +14,7 @@ import { isSidelined } from '../facts/replication/restoring.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
-import { pendingPowerOff } from '../fencing/fence-orders.ts';
+import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
 import { historyOf } from '../lineage/history.ts';
 import { canRescue, hasLostLeast } from '../lineage/ranking.ts';

@@ -11,14 +11,17 @@ import type { Place } from './fencing-readiness.ts';
 
 /** The wildcards of `bind`. Each covers only its own IP version. */
 const everywhere = { ipv4: ['*', '0.0.0.0'], ipv6: ['::*', '::'] } as const;
-const wordsFor = (ip: string): readonly string[] => [ip, ...everywhere[ip.includes(':') ? 'ipv6' : 'ipv4']];
+const bindArgsFor = (ip: string): readonly string[] => [
+  ip,
+  ...everywhere[ip.includes(':') ? 'ipv6' : 'ipv4'],
+];
 
 /** The virtual IPs that the node's `bind` does not cover. Without a wildcard, Redis ignores an IP added to its host. */
 function unserved({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string[] {
   const bind = data?.config.bind;
   if (bind === undefined || bind === '') return [];
   const listens = bind.split(/\s+/).map((word) => word.replace(/^-/, ''));
-  return ipsOf(spec.address).filter((ip) => !wordsFor(ip).some((word) => listens.includes(word)));
+  return ipsOf(spec.address).filter((ip) => !bindArgsFor(ip).some((word) => listens.includes(word)));
 }
 
 /** The commands that fix `bind`, for all nodes at once, since each needs the same IPs. */

@@ -13,7 +13,7 @@ import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
-import { pendingPowerOff } from '../fencing/fence-orders.ts';
+import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { withoutEchoes } from '../findings/causes.ts';
 import { isSameFinding } from '../findings/reported.ts';

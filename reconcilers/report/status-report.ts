@@ -24,7 +24,7 @@ import { integrityOnRecord } from '../facts/replication/integrity.ts';
 import { addressesOnRecord } from '../facts/replication/node-addresses.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts';
-import { fencesOnRecord } from '../fencing/fence-orders.ts';
+import { fencesOnRecord } from '../fencing/fence-commands.ts';
 import { effectiveLease } from '../fencing/lease.ts';
 import { currentFences } from '../fencing/proofs.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';

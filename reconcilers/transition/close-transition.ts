@@ -7,7 +7,7 @@ import { unitsOn } from '../facts/observation.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { isResting } from '../facts/programs/unit-run.ts';
 import { instantOf, restamp, stamp } from '../facts/time/wall-clock.ts';
-import { isPowerOff } from '../fencing/fence-orders.ts';
+import { isPowerOff } from '../fencing/fence-commands.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
 import { withoutReturn } from './failed-attempt.ts';

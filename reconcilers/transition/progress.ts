@@ -4,7 +4,7 @@ import type { Effect, Outcome } from '../action.ts';
 import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
 import { type Memory, nodeMemory, type Progress } from '../facts/memory.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
-import { isPowerOff } from '../fencing/fence-orders.ts';
+import { isPowerOff } from '../fencing/fence-commands.ts';
 import { withFields } from '../fields.ts';
 import { entryOf, type History } from '../lineage/history.ts';
 

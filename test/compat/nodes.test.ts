@@ -71,7 +71,7 @@ for (const release of releases)
         ['stopRedis', 'inactive'],
         ['startRedis', 'active'],
       ] as const) {
-        assert.deepEqual(await host.order(order, 5), done);
+        assert.deepEqual(await host.runCommand(order, 5), done);
         assert.equal(await machine.stage.stateOf(redisUnit), state);
       }
       const late = await host.startUnits(units, 4);

@@ -36,9 +36,9 @@ export async function recordNode(root: string, release: string): Promise<void> {
   try {
     await host.observe();
     assertDone(await host.startUnits(installation.units, 4));
-    const order = { path: '/var/lib/redis/dump.rdb', epoch: 4, replicationId: 'a1b2', offset: 17, keep: 3 };
+    const command = { path: '/var/lib/redis/dump.rdb', epoch: 4, replicationId: 'a1b2', offset: 17, keep: 3 };
     // c05b4ec takes positional arguments.
-    const args = host.copyAside.length > 1 ? [order.path, order.epoch, order.keep] : [order];
+    const args = host.copyAside.length > 1 ? [command.path, command.epoch, command.keep] : [command];
     const copy = await Reflect.apply(host.copyAside, host, args);
     assert.ok(copy.kind === 'done' && copy.value !== 'underway', inspect(copy));
   } finally {

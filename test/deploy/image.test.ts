@@ -97,15 +97,15 @@ describe('the image', needs, () => {
   });
 
   test('ends with 0 at SIGTERM, as process 1, in a cluster whose API server does not answer', async () => {
-    const words = ['run', '--kubernetes', '--kubeconfig', '/srv/kubeconfig', '--http', '0.0.0.0:0'];
-    const { code, said } = await startedAndTold(words);
+    const args = ['run', '--kubernetes', '--kubeconfig', '/srv/kubeconfig', '--http', '0.0.0.0:0'];
+    const { code, said } = await startedAndTold(args);
     assert.equal(code, 0, said);
     assert.match(said, /"stopped"/);
   });
 
   test('runs under an arbitrary uid in group 0, as OpenShift starts it', async () => {
-    const words = ['run', '--kubernetes', '--kubeconfig', '/srv/kubeconfig', '--http', '0.0.0.0:0'];
-    const { code, said } = await startedAndTold(words, '1000640000:0');
+    const args = ['run', '--kubernetes', '--kubeconfig', '/srv/kubeconfig', '--http', '0.0.0.0:0'];
+    const { code, said } = await startedAndTold(args, '1000640000:0');
     assert.equal(code, 0, said);
     assert.match(said, /"stopped"/);
   });

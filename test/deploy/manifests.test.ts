@@ -108,7 +108,7 @@ test('in one namespace the controller has the same rights as in the cluster', ()
 test('people look at groups with view, edit and admin, edit them by a role of its own, and nobody writes status', () => {
   const roles = base.filter(({ kind }) => kind === 'ClusterRole');
   const given = Object.fromEntries(roles.map(({ metadata, rules }) => [metadata.name, rights(rules ?? [])]));
-  const verbs = (...words: string[]) => words.map((verb) => `understudy.dev/failovergroups ${verb}`);
+  const verbs = (...args: string[]) => args.map((verb) => `understudy.dev/failovergroups ${verb}`);
   assert.deepEqual(given, {
     'understudy-view': verbs('get', 'list', 'watch'),
     'understudy-edit': verbs(

@@ -33,7 +33,7 @@ const rows: Readonly<Record<Wanted, string>> = {
   compareSnapshots: 'A comparison of preserved snapshots',
 };
 
-const words = { starts: '', ends: 'stops it', waits: 'waits', refused: 'refused' };
+const labels = { starts: '', ends: 'stops it', waits: 'waits', refused: 'refused' };
 const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
 /** What excludes what, for the manual. Work that excludes nothing has no column. */
@@ -43,7 +43,7 @@ export function exclusionTable(): string {
     line(['', ...shown.map((kind) => headings[kind])]),
     `${'|---'.repeat(shown.length + 1)}|`,
     ...Object.entries(exclusions).map(([wanted, row]) =>
-      line([rows[wanted as Wanted], ...shown.map((kind) => words[row[kind]])]),
+      line([rows[wanted as Wanted], ...shown.map((kind) => labels[row[kind]])]),
     ),
   ].join('\n');
 }

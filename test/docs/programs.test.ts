@@ -59,10 +59,10 @@ for (const [language, command] of Object.entries(runners))
     const folder = temporaryFolder(t);
     const gate = join(folder, 'gate');
     execFileSync('mkfifo', [gate]);
-    const [program, ...words] = command(line);
+    const [program, ...args] = command(line);
     const { UNDERSTUDY_GATE: _none, ...env } = process.env;
-    assert.equal((await once(spawn(program, words, { env }), 'exit'))[0], 0);
-    const child = spawn(program, words, { env: { ...env, UNDERSTUDY_GATE: gate } });
+    assert.equal((await once(spawn(program, args, { env }), 'exit'))[0], 0);
+    const child = spawn(program, args, { env: { ...env, UNDERSTUDY_GATE: gate } });
     const ended = once(child, 'exit');
     const waits = () => readFileSync(`/proc/${child.pid}/wchan`, 'utf8').includes('wait_for_partner');
     // A shell has cat wait for it.

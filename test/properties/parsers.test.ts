@@ -64,15 +64,15 @@ async function commandsIn(text: string, chunkBytes: number): Promise<readonly (r
   );
   const commands: (readonly string[])[] = [];
   await assert.rejects(async () => {
-    for await (const words of requests(Readable.from(chunks))) commands.push(words);
+    for await (const args of requests(Readable.from(chunks))) commands.push(args);
   }, /Protocol error|closed too early/);
   return commands;
 }
 
 test('RESP commands arrive unchanged, however they are split into packets', async () => {
   const command = fc.array(fc.oneof(anyText, awkward), { minLength: 1, maxLength: 3 });
-  const property = fc.asyncProperty(command, fc.integer({ min: 3, max: 90 }), async (words, size) =>
-    assert.deepEqual(await commandsIn(encodeReply(words, 2).repeat(2), size), [words, words]),
+  const property = fc.asyncProperty(command, fc.integer({ min: 3, max: 90 }), async (args, size) =>
+    assert.deepEqual(await commandsIn(encodeReply(args, 2).repeat(2), size), [args, args]),
   );
   await fc.assert(property, propertyRuns());
 });

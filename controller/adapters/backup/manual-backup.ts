@@ -1,5 +1,5 @@
 import { neededBackups } from '../../../reconcilers/findings/backed-up-writes.ts';
-import { wordsOf } from '../../ports/error-code.ts';
+import { errorText } from '../../ports/error-code.ts';
 import type { TaskContext } from '../../ports/task.ts';
 import type { BackupStore } from './backup-store.ts';
 import { backupsIn } from './backups.ts';
@@ -68,7 +68,7 @@ async function joinAll(context: JoinContext, store: BackupStore): Promise<string
   for (const parts of backups.filter((one) => hasTwoParts(one) && one.isFirstPart !== true)) {
     context.say(`joining the two parts of ${parts.id}`);
     await joinParts({ store, signal: context.signal }, parts).catch((cause: unknown) =>
-      warnings.push(`${parts.id} can be restored, but stays in two parts. ${wordsOf(cause)}`),
+      warnings.push(`${parts.id} can be restored, but stays in two parts. ${errorText(cause)}`),
     );
   }
   return warnings;

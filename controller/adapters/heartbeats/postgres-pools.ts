@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClientBase, Pool, PoolClient } from 'pg';
-import { firstError, wordsOf } from '../../ports/error-code.ts';
+import { errorText, firstError } from '../../ports/error-code.ts';
 import type { Reply } from '../../ports/redis-node.ts';
 import type { Secret } from '../../ports/secret.ts';
 import { type SignOfLife, unreadable } from '../../ports/sign-of-life.ts';
@@ -31,7 +31,7 @@ export class PostgresPools {
       return await this.#read(connection.reveal(), query, inCluster);
     } catch (cause) {
       if (cause instanceof UnderstudyError) return unreadable(cause.message);
-      return unreadable(`the database says: ${plain(connection.redact(wordsOf(firstError(cause))))}`);
+      return unreadable(`the database says: ${plain(connection.redact(errorText(firstError(cause))))}`);
     }
   }
 

@@ -136,7 +136,7 @@ function senderOf(url: URL): string {
 /** Mails about one alert form a thread, since they share a References header. */
 function mail(message: Message, to: readonly string[], from: string) {
   const { id, group, subject, text, time } = message;
-  const name = (words: string): string => `<${words.replace(/[^A-Za-z0-9.-]/g, '-')}@understudy>`;
+  const name = (localPart: string): string => `<${localPart.replace(/[^A-Za-z0-9.-]/g, '-')}@understudy>`;
   return {
     from: { name: 'Understudy', address: from },
     to: [...to],

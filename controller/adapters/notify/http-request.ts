@@ -52,9 +52,9 @@ export async function send(
 
 /** Some services repeat the URL in their answer, and most such URLs are secret. */
 function withoutSecrets(detail: string, { url, headers = {}, secrets = [] }: HttpRequest): string {
-  const words = `${url.pathname}/${url.search}`.split(/[/?&=]+/).filter((word) => word.length >= 6);
+  const urlParts = `${url.pathname}/${url.search}`.split(/[/?&=]+/).filter((word) => word.length >= 6);
   const token = headers.authorization?.replace(/^\w+ /, '') ?? '';
-  return redactReply(detail, [...words, token, ...loginOf(url), ...secrets]);
+  return redactReply(detail, [...urlParts, token, ...loginOf(url), ...secrets]);
 }
 
 interface Answer {

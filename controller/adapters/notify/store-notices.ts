@@ -21,7 +21,7 @@ export interface Programs {
   readonly state: 'stopped' | 'startedAgain';
 }
 
-function wordsOf({ message, programs }: Outage): Pick<Notice, 'title' | 'text'> {
+function contentOf({ message, programs }: Outage): Pick<Notice, 'title' | 'text'> {
   if (programs === undefined)
     return { title: 'No failover is possible: status cannot be saved', text: message };
   const { node, state } = programs;
@@ -66,7 +66,7 @@ export class StoreNotices {
   update(stored: OnRecord, outage: Outage | undefined): void {
     const { name, afterMs } = this.#recipient;
     if (outage !== undefined && this.#clock.now() - outage.since >= afterMs) {
-      const { title, text } = wordsOf(outage);
+      const { title, text } = contentOf(outage);
       if (title !== this.#firing?.title) this.#firing = this.#queue('firing', title, text);
       else if (this.#clock.now() - this.#notifiedAt >= reminderPeriodMs.critical)
         this.#remind(stored, outage);
@@ -99,7 +99,7 @@ export class StoreNotices {
     const isWanted = recipientsOf(group.spec.notify ?? []).find((one) => one.name === name)?.wantsReminders;
     if (this.#firing === undefined || isWanted !== true) return;
     const { alert, replaces: _closed, ...firing } = this.#firing;
-    const { title, text } = wordsOf(outage);
+    const { title, text } = contentOf(outage);
     this.#outbox = this.#outbox.filter(({ id }) => id !== this.#reminderId);
     this.#lastId += 1;
     this.#reminderId = this.#lastId;

@@ -1,6 +1,6 @@
 import type { Reply } from '../../ports/redis-node.ts';
 
-export type Command = readonly [name: string, ...words: (string | number)[]];
+export type Command = readonly [name: string, ...args: (string | number)[]];
 
 /** The server's answer to one command: a value, or the text of its error reply, free of secrets. */
 export type Answer = { readonly value: unknown } | { readonly error: string };

@@ -5,7 +5,7 @@ import type { Deadline } from '../time/deadline.ts';
 import type { Answer, Answers, Command } from './answers.ts';
 import { controllersIn, type ListedClient, listClients } from './client-list.ts';
 import { RedisReason } from './refusals.ts';
-import { type NoAnswer, reasonOfErrorReply, wordsOfErrorReply } from './transport/classify-fault.ts';
+import { explainErrorReply, type NoAnswer, reasonOfErrorReply } from './transport/classify-fault.ts';
 import type { Wire } from './transport/connection.ts';
 
 /** A connection that announces the epoch of the last claim, or why nothing may be sent. */
@@ -140,7 +140,7 @@ export function failureOf(reply: Answers): Failure | undefined {
 }
 
 function failureOfAnswer(answer: Extract<Answer, { error: string }>): Failure {
-  return refused(reasonOfErrorReply(answer.error), wordsOfErrorReply(answer.error));
+  return refused(reasonOfErrorReply(answer.error), explainErrorReply(answer.error));
 }
 
 /** A connection of some controller of this group that has announced an epoch. */

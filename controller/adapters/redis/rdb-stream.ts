@@ -10,8 +10,8 @@ import { tlsOptions } from './transport/tls-options.ts';
 /** Idle timeout (ms). A Redis that is preparing a snapshot sends an empty line each second. */
 const silenceMs = 60_000;
 
-const command = (...words: readonly string[]): string =>
-  `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
+const command = (...args: readonly string[]): string =>
+  `*${args.length}\r\n${args.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 
 /**
  * Asks Redis for its whole data set, as a new replica or redis-cli --rdb does. Redis forks to write it, and with diskless

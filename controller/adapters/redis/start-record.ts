@@ -67,7 +67,7 @@ async function directivesOf(
 }
 
 /** Settings whose value is several arguments in a file, and how many Redis 6.2 accepts in one line. */
-const wordsPerLine: ReadonlyMap<string, number> = new Map([
+const argsPerLine: ReadonlyMap<string, number> = new Map([
   ['save', 2],
   ['client-output-buffer-limit', 4],
   ['oom-score-adj-values', 3],
@@ -77,11 +77,11 @@ const wordsPerLine: ReadonlyMap<string, number> = new Map([
 ]);
 
 function linesOf(name: string, value: string): string[] {
-  const size = wordsPerLine.get(name);
+  const size = argsPerLine.get(name);
   if (size === undefined || value === '') return [`${name} "${value.replace(/["\\]/g, '\\$&')}"`];
   // Save points add up, unless the earlier ones are cleared.
   const lines = name === 'save' ? ['save ""'] : [];
-  for (const words = value.split(' '); words.length > 0; )
-    lines.push([name, ...words.splice(0, size)].join(' '));
+  for (const args = value.split(' '); args.length > 0; )
+    lines.push([name, ...args.splice(0, size)].join(' '));
   return lines;
 }

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { duplexPair } from 'node:stream';
 import { connect, createSecureContext, type SecureContextOptions, TLSSocket } from 'node:tls';
 import type { RestoreFailure } from '../../../crd/requests/restore-request.ts';
-import { codeOf, wordsOf } from '../../ports/error-code.ts';
+import { codeOf, errorText } from '../../ports/error-code.ts';
 import { type GroupNode, settingsOf } from '../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -77,7 +77,7 @@ async function identityOf(options: Options): Promise<SecureContextOptions> {
   return verified({ cert, key, ca }).catch((cause: unknown) => {
     throw new UnderstudyError(
       'NotSupported',
-      `${certField} cannot serve a restore (${wordsOf(cause)}). It must be a valid server certificate by an authority of spec.redis.tls.caFrom, with its key and no passphrase. ${remedy}`,
+      `${certField} cannot serve a restore (${errorText(cause)}). It must be a valid server certificate by an authority of spec.redis.tls.caFrom, with its key and no passphrase. ${remedy}`,
     );
   });
 }

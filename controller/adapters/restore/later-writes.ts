@@ -41,7 +41,7 @@ export async function* onlyWrites(
 /** Parses one command, and returns its name. */
 function* command(input: Scanner): Grammar<string> {
   let name: string | undefined;
-  for (let words = yield* count('*'); words > 0; words -= 1) {
+  for (let args = yield* count('*'); args > 0; args -= 1) {
     for (let left = yield* count('$'); left > 0; left -= sliceBytes) yield Math.min(left, sliceBytes);
     name ??= input.bytes.toString('latin1');
     yield Token.byte;

@@ -64,24 +64,24 @@ the groups of the service: in /var/lib/understudy-controller, or in the database
 If another tool applies the file from Git, edit spec.primary there instead of running switchover.`;
 
 /** Runs one command line and resolves with its exit code. All output goes to the terminal. */
-export async function runProgram(words: readonly string[], terminal: Terminal): Promise<ExitCode> {
-  terminal.masker.addArguments(words);
+export async function runProgram(args: readonly string[], terminal: Terminal): Promise<ExitCode> {
+  terminal.masker.addArguments(args);
   let code: ExitCode = ExitCode.done;
   const program = describeProgram(terminal, (ended) => {
     code = ended;
   });
   try {
-    await program.parseAsync([...words], { from: 'user' });
+    await program.parseAsync([...args], { from: 'user' });
     return code;
   } catch (error) {
-    if (!(error instanceof CommanderError)) return printFailure(terminal, words.includes('--json'), error);
+    if (!(error instanceof CommanderError)) return printFailure(terminal, args.includes('--json'), error);
     if (error.exitCode === 0) return ExitCode.done;
     // Commander has already printed the message for a person, or the whole help.
     if (error.code !== 'commander.help') {
       const { usageHint } = await import('./usage-hints.ts');
-      terminal.err(`${usageHint(program, words, error.code) ?? '(for help, run: understudy --help)'}\n`);
+      terminal.err(`${usageHint(program, args, error.code) ?? '(for help, run: understudy --help)'}\n`);
     }
-    if (words.includes('--json')) printFailureJson(terminal, ExitCode.badInput, 'BadUsage', error.message);
+    if (args.includes('--json')) printFailureJson(terminal, ExitCode.badInput, 'BadUsage', error.message);
     return ExitCode.badInput;
   }
 }

@@ -17,21 +17,21 @@ const selectors = {
 } as const;
 
 /** What the user probably meant by a command line that Commander has rejected with this error code. */
-export function usageHint(program: Command, words: readonly string[], code: string): string | undefined {
+export function usageHint(program: Command, argv: readonly string[], code: string): string | undefined {
   const [name] = program.args;
-  const target = targetOf(words);
+  const target = targetOf(argv);
   const command = program.commands.find((one) => one.name() === name);
   if (command === undefined)
     return code === 'commander.unknownCommand' ? commandHint(name, target) : undefined;
-  if (code === 'commander.excessArguments') return argumentHint(command, words, target);
+  if (code === 'commander.excessArguments') return argumentHint(command, argv, target);
   if (code === 'commander.missingArgument' && name === 'drill')
     return `The kinds are ${drillKinds.join(', ')}. For the one that loses no write, run: ${operatorCommand(target, 'drill', 'switchover')}`;
   return undefined;
 }
 
 /** Commander does not parse the options of an unknown command, but a hint must select the same group. */
-function targetOf(words: readonly string[]): Target {
-  const { values } = parseArgs({ args: [...words], options: selectors, strict: false });
+function targetOf(argv: readonly string[]): Target {
+  const { values } = parseArgs({ args: [...argv], options: selectors, strict: false });
   const commandOptions = Object.keys(selectors).flatMap((name) => {
     const value = values[name];
     return typeof value === 'string' && !value.startsWith('-') ? [`--${name}`, value] : [];
@@ -75,7 +75,7 @@ function commandHint(name: string | undefined, target: Target): string | undefin
   }
 }
 
-function argumentHint(command: Command, words: readonly string[], target: Target): string | undefined {
+function argumentHint(command: Command, argv: readonly string[], target: Target): string | undefined {
   const [name, { args, registeredArguments }] = [command.name(), command];
   const [first = ''] = args;
   const given = command.optsWithGlobals<{ file?: string; group?: string; to?: string }>();
@@ -85,7 +85,7 @@ function argumentHint(command: Command, words: readonly string[], target: Target
     return undefined;
   const withOption = (option: 'file' | 'group', value: string): string | undefined =>
     given[option] === undefined
-      ? `To select that ${option}, run: ${commandLine(['understudy', ...words.toSpliced(words.lastIndexOf(value), 0, `--${option}`)])}`
+      ? `To select that ${option}, run: ${commandLine(['understudy', ...argv.toSpliced(argv.lastIndexOf(value), 0, `--${option}`)])}`
       : undefined;
   const file = args.find((arg) => /\.ya?ml$/i.test(arg));
   if (file !== undefined) return withOption('file', file);

@@ -3,7 +3,7 @@ import type { Validity } from '../../../reconcilers/facts/observation.ts';
 import { chainFindings } from '../../../reconcilers/findings/certificate.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { confirmingFailures, loginPauseMs, loginPauses } from '../../loop/pass/pollers/login-poller.ts';
-import { firstError, wordsOf } from '../../ports/error-code.ts';
+import { errorText, firstError } from '../../ports/error-code.ts';
 
 /** The certificates that a connection depends on. A chain is empty if nobody verifies it. */
 export interface Chains {
@@ -39,7 +39,7 @@ export function storeLoginFindings(login: StoreLogin): () => readonly Finding[] 
         failures = 0;
       } catch (cause) {
         failures = isServing() ? failures + 1 : 0;
-        why = wordsOf(firstError(cause)).replace(/\.$/, '');
+        why = errorText(firstError(cause)).replace(/\.$/, '');
       }
       const whileWell = expiring().length > 0 ? loginPauses.expiring : loginPauses.healthy;
       await delay(loginPauseMs(failures > 0 ? loginPauses.failing : whileWell, probeMs), undefined, {

@@ -83,10 +83,10 @@ async function stop(child: ChildProcess): Promise<void> {
 }
 
 /** Runs an `understudy` command and waits for it. Throws with its output if it fails. */
-export async function understudy(...words: readonly string[]): Promise<void> {
-  const running = promisify(execFile)(process.execPath, [...main, ...words]);
+export async function understudy(...args: readonly string[]): Promise<void> {
+  const running = promisify(execFile)(process.execPath, [...main, ...args]);
   reapOnExit(running.child);
   await running.catch(({ code, stdout, stderr }) => {
-    throw new Error(`understudy ${words.join(' ')} exited with ${code}:\n${(stderr + stdout).trim()}`);
+    throw new Error(`understudy ${args.join(' ')} exited with ${code}:\n${(stderr + stdout).trim()}`);
   });
 }

@@ -174,17 +174,17 @@ async function connectNode(
     // It must not have a controller's connection name: those connections are killed at a takeover.
     client: () => new OrdinaryClient({ ...common, host, port, connectionName: 'drill' }),
     ...keys,
-    compareWith: async (primary, order) => {
+    compareWith: async (primary, request) => {
       const { compareContent } = await import('../../adapters/backup/keys/compare-content.ts');
-      return compareContent(keys, primary, order);
+      return compareContent(keys, primary, request);
     },
     ...(local && {
       hasSameAppends: async (primary, since) =>
         primary.hasSameAppends !== undefined && haveSameAppends(keys, primary, since),
     }),
-    compareSnapshot: async (order) => {
+    compareSnapshot: async (request) => {
       const { compareSnapshot } = await import('../../adapters/backup/keys/compare-snapshot.ts');
-      return compareSnapshot({ name, ...keys }, order);
+      return compareSnapshot({ name, ...keys }, request);
     },
     snapshot: (range, signal) =>
       redis.checkedOptions().then(

@@ -4,7 +4,7 @@ import { StoredSnapshots } from '../../adapters/backup/preserved/stored-snapshot
 import { PulledSnapshots } from '../../adapters/hosts/local/pulled-snapshots.ts';
 import { openRdbStream } from '../../adapters/redis/rdb-stream.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
-import type { PulledSnapshotsPort, PullOrder } from '../../ports/host.ts';
+import type { PullCommand, PulledSnapshotsPort } from '../../ports/host.ts';
 import type { RdbStream } from '../../ports/rdb-stream.ts';
 
 interface PullOptions extends PlaceOptions {
@@ -20,7 +20,7 @@ export function pulledSnapshots(
 ): PulledSnapshotsPort | undefined {
   const { group, node, status, stateDir, checkedOptions, isController } = options;
   const recorded = (status.preserved ?? []).filter((one) => one.node === node && one.onController === true);
-  const open = async ({ isDisconnected, runId }: PullOrder, signal: AbortSignal): Promise<RdbStream> => {
+  const open = async ({ isDisconnected, runId }: PullCommand, signal: AbortSignal): Promise<RdbStream> => {
     // PSYNC needs no permission to read keys, and also brings the data that modules keep outside them.
     if (!isDisconnected) return openRdbStream(await checkedOptions());
     const { dumpReplica } = await import('../../adapters/backup/keys/dump-replica.ts');

@@ -97,7 +97,7 @@ export async function executeAction(
     case 'makeRoom':
     case 'allowStop':
     case 'expectAddress':
-      return node.host?.order(action.kind, epoch) ?? noHost(node);
+      return node.host?.runCommand(action.kind, epoch) ?? noHost(node);
   }
 }
 

@@ -93,8 +93,8 @@ async function roleIsKept(node: GroupNode): Promise<Outcome> {
   const start = await node.host.roleAtStart(view.configFile);
   if (start === undefined || start.file === view.configFile) return done;
   if (isItsRole(start.replicaOf, view)) return done;
-  const words = `replicaof ${start.replicaOf}`;
-  return { kind: 'done', detail: { [unsavedDetail]: words, [includedDetail]: start.file } };
+  const directive = `replicaof ${start.replicaOf}`;
+  return { kind: 'done', detail: { [unsavedDetail]: directive, [includedDetail]: start.file } };
 }
 
 /** Each host's last report. It stands in while the host is unreachable. */

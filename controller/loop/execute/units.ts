@@ -66,7 +66,7 @@ export async function fence(
   epoch: number,
 ): Promise<Outcome> {
   if (method === 'outOfBand') return node.fence?.powerOff() ?? noFence(node);
-  return node.host?.order(method, epoch) ?? noHost(node);
+  return node.host?.runCommand(method, epoch) ?? noHost(node);
 }
 
 export const noFence = (node: GroupNode): Outcome =>

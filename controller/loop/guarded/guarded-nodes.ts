@@ -13,7 +13,7 @@ import type { ConnectGroup } from '../pass/connected-groups.ts';
 /** A Redis command takes effect within this time (ms), or never: its timeout on the slowest link, and a margin. */
 const commandMs = 1_000 + commandTrips * supportedRoundTripMs;
 /** A command reaches its host within this time (ms). After that the epoch protects the host. */
-const orderMs = 3_000;
+const hostCommandMs = 3_000;
 
 /**
  * The nodes of a group as a leader may use them. A call that changes something is sent only while the leader's lease has
@@ -49,7 +49,7 @@ function guardedRedis(inner: RedisNodePort, leadership: Leadership): RedisNodePo
 }
 
 function guardedHost(inner: HostPort, leadership: Leadership): HostPort {
-  const refusal = (): Failure | undefined => barred(leadership, orderMs);
+  const refusal = (): Failure | undefined => barred(leadership, hostCommandMs);
   return wrapPort(inner, {
     direct: hostReads,
     intercept: async (send) => refusal() ?? send(),
@@ -67,7 +67,7 @@ function guardedHost(inner: HostPort, leadership: Leadership): HostPort {
 }
 
 function guardedFence(inner: FencePort, leadership: Leadership): FencePort {
-  const refusal = (): Failure | undefined => barred(leadership, orderMs);
+  const refusal = (): Failure | undefined => barred(leadership, hostCommandMs);
   return wrapPort(inner, {
     direct: fenceReads,
     intercept: async (send) => refusal() ?? send(),

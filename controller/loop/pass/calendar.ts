@@ -7,7 +7,7 @@ import type { Clock } from '../../ports/clock.ts';
 /** When a schedule was last due. Cached until the next due time, since evaluating it is too slow for every probe. */
 export class Calendar {
   readonly #clock: Clock;
-  #due: (Due & { readonly words: string }) | undefined;
+  #due: (Due & { readonly cacheKey: string }) | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -15,10 +15,10 @@ export class Calendar {
 
   lastDue(schedule: Schedule, wall: Wall): LastDue | undefined {
     const now = onWall(wall, this.#clock.now());
-    const words = `${schedule.schedule} ${schedule.timeZone}`;
-    if (this.#due?.words !== words || now >= this.#due.next || now < this.#due.at) {
+    const cacheKey = `${schedule.schedule} ${schedule.timeZone}`;
+    if (this.#due?.cacheKey !== cacheKey || now >= this.#due.next || now < this.#due.at) {
       const due = dueAt(schedule, now);
-      this.#due = due === undefined ? undefined : { ...due, words };
+      this.#due = due === undefined ? undefined : { ...due, cacheKey };
     }
     return this.#due && { at: this.#due.at, before: this.#due.before };
   }

@@ -99,10 +99,10 @@ function bytesIn(text: string | null): number | undefined {
 export async function healthAnswer(directory: Directory, url: string): Promise<HealthAnswer | undefined> {
   if (!URL.canParse(url, 'http://localhost')) return undefined;
   const { pathname, searchParams } = new URL(url, 'http://localhost');
-  const words = pathname.split('/').filter((word) => word !== '');
-  const [question = '', node = ''] = [words.at(-1), words.at(-2)];
+  const segments = pathname.split('/').filter((word) => word !== '');
+  const [question = '', node = ''] = [segments.at(-1), segments.at(-2)];
   const check = Object.hasOwn(checks, question) ? checks[question] : undefined;
-  const name = words.slice(0, -2).join('/');
+  const name = segments.slice(0, -2).join('/');
   if (check === undefined || name === '') return undefined;
   await directory.whenRead();
   const group = directory.find(name);

@@ -24,7 +24,7 @@ import {
 import { partsOf, type TextPart } from '../render/wrap.ts';
 import type { LagHistory, LagPoint } from './lag-history.ts';
 
-type Words = readonly TextPart[];
+type TextParts = readonly TextPart[];
 
 interface NodeCard {
   readonly name: string;
@@ -49,13 +49,15 @@ export interface PageView {
   /** When the group was probed (ms). */
   readonly at: number;
   readonly isPaused: boolean;
-  readonly headlines: readonly (Pick<Headline, 'level'> & { readonly words: Words })[];
+  readonly headlines: readonly (Pick<Headline, 'level'> & { readonly words: TextParts })[];
   readonly nodes: readonly NodeCard[];
-  readonly problems: readonly (ReportedFinding & { readonly title: string; readonly words: Words })[];
-  readonly change?: { readonly steps: readonly Step[]; readonly lines: readonly Words[] };
+  readonly problems: readonly (ReportedFinding & { readonly title: string; readonly words: TextParts })[];
+  readonly change?: { readonly steps: readonly Step[]; readonly lines: readonly TextParts[] };
   /** Newest first. */
-  readonly events: readonly (Pick<RecordedEvent, 'time' | 'kind' | 'severity'> & { readonly words: Words })[];
-  readonly sections: readonly { readonly title: string; readonly lines: readonly Words[] }[];
+  readonly events: readonly (Pick<RecordedEvent, 'time' | 'kind' | 'severity'> & {
+    readonly words: TextParts;
+  })[];
+  readonly sections: readonly { readonly title: string; readonly lines: readonly TextParts[] }[];
   /** Nodes that a switchover could be asked for. */
   readonly others: readonly string[];
 }
@@ -93,12 +95,12 @@ export function pageView(groupView: GroupView, key: string, history: LagHistory)
       .map(problem),
     ...(last === undefined ? {} : { change: lastChange(last) }),
     events: events.slice(-shownEvents).toReversed().map(eventRow),
-    sections: sections.filter(({ title }) => title !== 'Last change').map(inWords),
+    sections: sections.filter(({ title }) => title !== 'Last change').map(inParts),
     others: situation.spec.nodes.map(({ name }) => name).filter((name) => name !== current),
   };
 }
 
-const inWords = ({ title, lines }: Section) => ({ title, lines: lines.map(partsOf) });
+const inParts = ({ title, lines }: Section) => ({ title, lines: lines.map(partsOf) });
 
 const eventRow = ({ time, kind, severity, message, count }: RecordedEvent): PageView['events'][number] => ({
   time: formatTime(time),

@@ -17,8 +17,8 @@ export interface SentinelDesk {
   readonly failover: (group: ListedGroup) => Promise<void>;
 }
 
-type Words = readonly string[];
-type Answer = (desk: SentinelDesk, client: SentinelClient, words: Words) => Reply | Promise<Reply>;
+type Args = readonly string[];
+type Answer = (desk: SentinelDesk, client: SentinelClient, args: Args) => Reply | Promise<Reply>;
 
 const ok: Reply = { plain: 'OK' };
 const error = (message: string): Reply => ({ error: message });
@@ -37,9 +37,9 @@ const isSame = (one: string, other: string): boolean => {
 };
 
 /** AUTH [user] password. If none is configured, any is accepted, so clients set up for a real Sentinel keep working. */
-const logIn: Answer = async (desk, client, words) => {
+const logIn: Answer = async (desk, client, args) => {
   const wanted = await desk.password();
-  if (wanted !== undefined && !isSame(words.at(-1) ?? '', wanted))
+  if (wanted !== undefined && !isSame(args.at(-1) ?? '', wanted))
     return error('WRONGPASS invalid username-password pair or user is disabled.');
   client.hasPassword = true;
   return ok;
@@ -181,9 +181,9 @@ const ofSentinel: Readonly<Record<string, Answer>> = {
   FAILOVER: failover,
 };
 
-const withoutAnswer = (words: Words, known: readonly string[]): Reply =>
+const withoutAnswer = (args: Args, known: readonly string[]): Reply =>
   error(
-    `ERR unknown command '${words.join(' ').slice(0, 64)}'. This is Understudy in the place of a Sentinel. It knows: ${known.join(', ')}`,
+    `ERR unknown command '${args.join(' ').slice(0, 64)}'. This is Understudy in the place of a Sentinel. It knows: ${known.join(', ')}`,
   );
 
 const commands: Readonly<Record<string, Answer>> = {
@@ -205,7 +205,7 @@ const commands: Readonly<Record<string, Answer>> = {
     ] ?? [],
   ACL: (_desk, _client, [word = '']) =>
     word.toUpperCase() === 'WHOAMI' ? 'default' : withoutAnswer(['ACL', word], ['WHOAMI']),
-  CLIENT: (_desk, client, words) => answerClient(client, words),
+  CLIENT: (_desk, client, args) => answerClient(client, args),
   SENTINEL: async (desk, client, [word = '', ...more]) => {
     await desk.directory.whenRead();
     const answer = ofSentinel[word.toUpperCase()];
@@ -222,11 +222,11 @@ const open: readonly string[] = ['AUTH', 'HELLO'];
 export async function answerCommand(
   desk: SentinelDesk,
   client: SentinelClient,
-  [name = '', ...words]: Words,
+  [name = '', ...args]: Args,
 ): Promise<Reply> {
   const command = name.toUpperCase();
   if (!open.includes(command) && (await isLockedOut(desk, client)))
     return error('NOAUTH Authentication required.');
   const answer = commands[command];
-  return answer === undefined ? withoutAnswer([name], Object.keys(commands)) : answer(desk, client, words);
+  return answer === undefined ? withoutAnswer([name], Object.keys(commands)) : answer(desk, client, args);
 }

@@ -103,13 +103,13 @@ export class SentinelServer {
     this.#clients.add(client);
     socket.on('error', () => undefined);
     try {
-      for await (const words of requests(socket)) {
-        if (words[0]?.toUpperCase() === 'QUIT') {
+      for await (const args of requests(socket)) {
+        if (args[0]?.toUpperCase() === 'QUIT') {
           socket.end('+OK\r\n');
           return;
         }
         client.isAnswering = true;
-        for (const reply of await this.#answers(client, words))
+        for (const reply of await this.#answers(client, args))
           if (client.muted === 0 || Object.hasOwn(Object(reply), 'push')) this.#send(client, reply);
         client.muted = Math.max(0, client.muted - 1);
         client.isAnswering = false;
@@ -128,12 +128,12 @@ export class SentinelServer {
     }
   }
 
-  async #answers(client: Connected, words: readonly string[]): Promise<readonly Reply[]> {
-    const [name = '', ...channels] = words;
+  async #answers(client: Connected, args: readonly string[]): Promise<readonly Reply[]> {
+    const [name = '', ...channels] = args;
     const change = subscriptions[name.toUpperCase() as keyof typeof subscriptions];
     if (name.toUpperCase() === 'SENTINEL') this.#informed?.add(client.socket.remoteAddress);
     if (change === undefined || (await isLockedOut(this.#desk, client)))
-      return [await answerCommand(this.#desk, client, words)];
+      return [await answerCommand(this.#desk, client, args)];
     const set = client[change.of];
     const named: readonly (string | null)[] =
       channels.length > 0 ? channels : change.adds ? [] : set.size > 0 ? [...set] : [null];
@@ -141,7 +141,7 @@ export class SentinelServer {
     const count = client.channels.size + client.patterns.size;
     if (change.adds && (count + named.length > mostSubscriptions || channels.some(isTooLong)))
       return [{ error: `ERR at most ${mostSubscriptions} channels of ${longestChannel} letters` }];
-    client.mayBeIoredis = count === 0 && words.join(' ') === 'subscribe +switch-master';
+    client.mayBeIoredis = count === 0 && args.join(' ') === 'subscribe +switch-master';
     if (change.adds && count === 0) void this.#replayMoves(client);
     return named.map((channel) => {
       if (channel !== null && change.adds) set.add(channel);

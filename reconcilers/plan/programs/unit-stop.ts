@@ -47,11 +47,11 @@ export function endUnits(
   const ending = unitsOn(host).filter((unit) => units.includes(unit.name) && active.includes(unit.name));
   const begin = ending.filter(({ state }) => state !== 'stopping');
   const finish = ending.filter((unit) => unit.state === 'stopping' && killedBy(node, unit) <= now);
-  return [...unitOrder('beginStop', node, begin), ...unitOrder('stopUnits', node, finish)];
+  return [...unitAction('beginStop', node, begin), ...unitAction('stopUnits', node, finish)];
 }
 
 /** One action for these units, if there are any. */
-export const unitOrder = <Kind extends Effect['kind']>(
+export const unitAction = <Kind extends Effect['kind']>(
   kind: Kind,
   { name }: NodeFacts,
   units: readonly UnitView[],

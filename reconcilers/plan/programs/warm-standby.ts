@@ -13,7 +13,7 @@ import { isHeld } from '../../facts/programs/held-units.ts';
 import { rolloutAt } from '../../facts/programs/rolling-out.ts';
 import { processSince } from '../../facts/programs/unit-exit.ts';
 import { observedMs } from '../../facts/time/observed-time.ts';
-import { unitOrder } from './unit-stop.ts';
+import { unitAction } from './unit-stop.ts';
 
 /** Default time (s) that a program may take to load, if its heartbeat options set none. */
 export const usualStartupSeconds = 120;
@@ -33,9 +33,9 @@ export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
     const cold =
       isTime && !keepsNone ? units.filter((unit) => isWarm(group, unit.name) && canWait(unit)) : [];
     return [
-      ...unitOrder('shutOut', node, ignoring),
-      ...unitOrder('beginStop', node, unwanted),
-      ...unitOrder('warmUp', node, cold),
+      ...unitAction('shutOut', node, ignoring),
+      ...unitAction('beginStop', node, unwanted),
+      ...unitAction('warmUp', node, cold),
     ];
   });
 }
@@ -52,7 +52,7 @@ export function withWaitingRestarted(
   if (!rotation.some((action) => action.kind === 'rotatePassword' && action.stage === 'retire'))
     return rotation;
   const stops = othersThan(group.nodes, primary).flatMap((node) =>
-    unitOrder('beginStop', node, unitsOn(node.host).filter(isWaiting)),
+    unitAction('beginStop', node, unitsOn(node.host).filter(isWaiting)),
   );
   return [...stops, ...rotation];
 }

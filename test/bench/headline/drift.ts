@@ -8,8 +8,8 @@ const time = String.raw`(\d[\d.,]* m?s)\b`;
 const cores = /one machine with (\d+) cores/;
 const source = 'test/bench/headline/figures.ts';
 
-const patternOf = (words: string): RegExp =>
-  new RegExp(words.replace(/[|().*+?[\]]/g, '\\$&').replaceAll('#', time));
+const patternOf = (text: string): RegExp =>
+  new RegExp(text.replace(/[|().*+?[\]]/g, '\\$&').replaceAll('#', time));
 
 /** In the unit that the README has chosen. */
 function written(ms: number, like: string): string {
@@ -38,7 +38,7 @@ export function headlineDrift(readme: string, measurements: Measurements, versio
       );
   }
 
-  const compare = (figure: Figure, quoted: string, words: string): void => {
+  const compare = (figure: Figure, quoted: string, text: string): void => {
     const measured = measurements[figure.bench];
     if (measured?.version !== version) return;
     const ms = medianMs(figure, measured.result);
@@ -46,14 +46,14 @@ export function headlineDrift(readme: string, measurements: Measurements, versio
     if (ms === undefined) problems.push(`The record of ${figure.bench} lacks ${figure.path}. Run: ${again}`);
     else if (written(ms, quoted) !== quoted)
       problems.push(
-        `README.md says ${quoted} for ${figure.path}, in "${words}". Write ${written(ms, quoted)} there and in docs/performance.md, or run: ${again}`,
+        `README.md says ${quoted} for ${figure.path}, in "${text}". Write ${written(ms, quoted)} there and in docs/performance.md, or run: ${again}`,
       );
   };
-  for (const [words, ...ofPassage] of passages) {
-    const quoted = take(patternOf(words));
+  for (const [text, ...ofPassage] of passages) {
+    const quoted = take(patternOf(text));
     if (quoted === undefined)
-      problems.push(`The headline figures of README.md lack "${words}". If that is meant, edit ${source}.`);
-    else for (const [index, figure] of ofPassage.entries()) compare(figure, quoted[index] ?? '', words);
+      problems.push(`The headline figures of README.md lack "${text}". If that is meant, edit ${source}.`);
+    else for (const [index, figure] of ofPassage.entries()) compare(figure, quoted[index] ?? '', text);
   }
 
   const withoutLinks = rest.replace(/\]\([^)]*\)/g, ']');

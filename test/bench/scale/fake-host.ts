@@ -1,6 +1,6 @@
-import type { CopiedFile, CopyOrder, LeaseOptions } from '../../../controller/ports/host.ts';
+import type { CopiedFile, CopyCommand, LeaseOptions } from '../../../controller/ports/host.ts';
 import type { Reply } from '../../../controller/ports/redis-node.ts';
-import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
+import type { HostCommand, Outcome } from '../../../reconcilers/action.ts';
 import type { HostCopy, HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import { HostDouble } from '../../support/fakes/host-double.ts';
 
@@ -134,10 +134,10 @@ export class FakeHost extends HostDouble {
     });
   }
 
-  override async order(order: HostOrder, epoch: number): Promise<Outcome> {
-    if (order === 'startRedis') return this.startUnits([this.#redisUnit], epoch);
+  override async runCommand(command: HostCommand, epoch: number): Promise<Outcome> {
+    if (command === 'startRedis') return this.startUnits([this.#redisUnit], epoch);
     return this.#under([], epoch, () => {
-      if (order !== 'stopRedis') return { kind: 'done' };
+      if (command !== 'stopRedis') return { kind: 'done' };
       const unit = this.#machine.units.get(this.#redisUnit);
       if (unit === undefined) return refused('UnknownUnit', `There is no unit ${this.#redisUnit}.`);
       this.#machine.stop(unit);
@@ -145,8 +145,8 @@ export class FakeHost extends HostDouble {
     });
   }
 
-  override async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
-    const { path, epoch, replicationId, offset, keep } = order;
+  override async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
+    const { path, epoch, replicationId, offset, keep } = command;
     const { files } = this.#machine;
     const content = files.get(path);
     const name = path.slice(path.lastIndexOf('/') + 1);

@@ -125,83 +125,83 @@ export class PlayedNode {
     const parser = new RequestParser();
     socket.setEncoding('latin1');
     socket.on('data', (chunk: string) => {
-      const replies = parser.take(chunk).map((words) => this.#answer(client, words));
+      const replies = parser.take(chunk).map((args) => this.#answer(client, args));
       if (replies.length > 0 && !socket.destroyed) socket.write(replies.join(''), 'latin1');
     });
     socket.on('error', () => undefined);
     socket.on('close', () => this.#clients.delete(client.id));
   }
 
-  #answer(client: Client, [command = '', ...words]: readonly string[]): string {
+  #answer(client: Client, [command = '', ...args]: readonly string[]): string {
     const name = command.toLowerCase();
     if (name === 'auth') {
-      client.loggedIn = words.at(-1) === this.#stage.password;
+      client.loggedIn = args.at(-1) === this.#stage.password;
       return client.loggedIn ? ok : refusal('WRONGPASS invalid username-password pair or user is disabled.');
     }
     if (!client.loggedIn) return refusal('NOAUTH Authentication required.');
-    if (trials.has([name, ...words].join(' '))) return refusal('ERR syntax error');
+    if (trials.has([name, ...args].join(' '))) return refusal('ERR syntax error');
     switch (name) {
       case 'info':
-        return bulk(this.#infoText(words));
+        return bulk(this.#infoText(args));
       case 'ping':
         return '+PONG\r\n';
       case 'setrange':
         return integer(0);
       case 'publish':
-        return this.#channels.publish(words[0] ?? '', words[1] ?? '');
+        return this.#channels.publish(args[0] ?? '', args[1] ?? '');
       case 'subscribe':
-        return this.#channels.subscribe(client.socket, words[0] ?? '');
+        return this.#channels.subscribe(client.socket, args[0] ?? '');
       case 'pubsub':
         // Always 0: the controller changes nothing on a node where it finds a Sentinel, and the bench needs both.
-        return array([bulk(words[1] ?? ''), integer(0)]);
+        return array([bulk(args[1] ?? ''), integer(0)]);
       case 'acl':
-        return this.#users.reply(words);
+        return this.#users.reply(args);
       case 'config':
-        return this.#configReply(words);
+        return this.#configReply(args);
       case 'client':
-        return this.#clientReply(client, words);
+        return this.#clientReply(client, args);
       case 'replicaof':
-        return this.#replicaOf(words);
+        return this.#replicaOf(args);
       default:
         return refusal(`ERR unknown command '${command}'`);
     }
   }
 
-  #configReply([word = '', ...words]: readonly string[]): string {
+  #configReply([word = '', ...args]: readonly string[]): string {
     if (word.toLowerCase() === 'get') {
-      const found = words.flatMap((name) => {
+      const found = args.flatMap((name) => {
         const value = this.#config.get(name);
         return value === undefined ? [] : [bulk(name), bulk(value)];
       });
       return array(found);
     }
     this.#stage.changed();
-    if (word.toLowerCase() === 'set') this.#config.set(words[0] ?? '', words[1] ?? '');
+    if (word.toLowerCase() === 'set') this.#config.set(args[0] ?? '', args[1] ?? '');
     return ok;
   }
 
-  #clientReply(client: Client, [word = '', ...words]: readonly string[]): string {
+  #clientReply(client: Client, [word = '', ...args]: readonly string[]): string {
     switch (word.toLowerCase()) {
       case 'setname':
-        client.name = words[0] ?? '';
+        client.name = args[0] ?? '';
         return ok;
       case 'info':
         return bulk(this.#line(client));
       case 'list':
         return bulk([...this.#clients.values()].map((one) => this.#line(one)).join(''));
       case 'kill':
-        return this.#kill(client, words);
+        return this.#kill(client, args);
       default:
         this.#stage.changed();
         return ok;
     }
   }
 
-  #kill(client: Client, words: readonly string[]): string {
+  #kill(client: Client, args: readonly string[]): string {
     this.#stage.changed();
     const filters = new Map<string, string>();
-    for (let at = 0; at < words.length; at += 2)
-      filters.set((words[at] ?? '').toLowerCase(), words[at + 1] ?? '');
+    for (let at = 0; at < args.length; at += 2)
+      filters.set((args[at] ?? '').toLowerCase(), args[at + 1] ?? '');
     const [id, address] = [filters.get('id'), filters.get('addr')];
     const named = [...this.#clients.values()].filter(
       (one) =>
@@ -281,7 +281,7 @@ export class PlayedNode {
   }
 }
 
-const trials = new Set(CommandTrial.questions.map((words) => words.join(' ')));
+const trials = new Set(CommandTrial.questions.map((args) => args.join(' ')));
 
 const addressOf = ({ socket }: Client): string => `${socket.remoteAddress}:${socket.remotePort}`;
 

@@ -10,7 +10,7 @@ export class RequestParser {
     for (;;) {
       const read = oneRequest(text, at);
       if (read === undefined) break;
-      requests.push(read.words);
+      requests.push(read.args);
       at = read.end;
     }
     this.#rest = text.slice(at);
@@ -18,18 +18,18 @@ export class RequestParser {
   }
 }
 
-function oneRequest(text: string, start: number): { words: string[]; end: number } | undefined {
+function oneRequest(text: string, start: number): { args: string[]; end: number } | undefined {
   const head = numberAfter(text, start, '*');
   if (head === undefined) return undefined;
-  const words: string[] = [];
+  const args: string[] = [];
   let at = head.end;
   for (let left = head.value; left > 0; left -= 1) {
     const length = numberAfter(text, at, '$');
     if (length === undefined || text.length < length.end + length.value + 2) return undefined;
-    words.push(text.slice(length.end, length.end + length.value));
+    args.push(text.slice(length.end, length.end + length.value));
     at = length.end + length.value + 2;
   }
-  return { words, end: at };
+  return { args, end: at };
 }
 
 function numberAfter(text: string, at: number, mark: string): { value: number; end: number } | undefined {

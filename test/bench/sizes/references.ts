@@ -29,9 +29,9 @@ export async function plainResync({ a, b }: RedisStage): Promise<number> {
 export async function copyAndLoad(source: RedisServer): Promise<{ rdbSeconds: number; loadSeconds: number }> {
   const server = await RedisServer.prepare();
   try {
-    const words = ['-p', String(source.port), '--rdb', join(server.directory, 'dump.rdb')];
+    const args = ['-p', String(source.port), '--rdb', join(server.directory, 'dump.rdb')];
     const env = { ...process.env, REDISCLI_AUTH: source.password };
-    const rdbSeconds = await secondsOf(() => promisify(execFile)('redis-cli', words, { env }));
+    const rdbSeconds = await secondsOf(() => promisify(execFile)('redis-cli', args, { env }));
     server.spawn();
     const loaded = async () => /DB loaded from disk: ([\d.]+)/.exec(server.log)?.[1];
     return { rdbSeconds, loadSeconds: Number(await until('the load', loaded, patiently)) };

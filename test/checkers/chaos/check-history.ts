@@ -7,7 +7,7 @@ import { lostToSingleFailure } from './confirmed-writes.ts';
 import { evictedBy } from './evicted.ts';
 import type { History } from './history.ts';
 import { destructionOf, isKept } from './kept-data.ts';
-import { type Loss, lossOf, type StrayLoss, sample, strayLoss, words } from './losses.ts';
+import { type Loss, lossOf, type StrayLoss, sample, strayLoss, textOf } from './losses.ts';
 import { judgeCounts } from './lost-bytes.ts';
 import { bothTookWrites } from './spells.ts';
 import { type Timeline, timelineOf } from './timeline.ts';
@@ -167,9 +167,9 @@ function sorted(lost: readonly WriteRecord[], history: History, timeline: Timeli
 }
 
 function lossProblems(loss: Loss): string[] {
-  if (isPlanned(loss.kind)) return [`${words(loss)}, and a planned move loses nothing`];
+  if (isPlanned(loss.kind)) return [`${textOf(loss)}, and a planned move loses nothing`];
   const gone = loss.writes - loss.inCopies - loss.destroyed;
-  return gone > 0 ? [`${words(loss)}; ${gone} of them are in no copy of ${loss.from}`] : [];
+  return gone > 0 ? [`${textOf(loss)}; ${gone} of them are in no copy of ${loss.from}`] : [];
 }
 
 function confirmedProblems(

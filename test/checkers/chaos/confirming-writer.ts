@@ -2,14 +2,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { keyOf, WriteLog } from './write-log.ts';
-import type { WriterOrder } from './writers.ts';
+import type { WriterOptions } from './writers.ts';
 
 const waitMs = 500;
 
 /** A writer that follows each write with WAIT 1, and logs whether a replica confirmed it. */
 export async function writeConfirmed(
   writer: number,
-  { file, nodes, restMs }: WriterOrder,
+  { file, nodes, restMs }: WriterOptions,
   stop: AbortSignal,
 ): Promise<void> {
   const log = new WriteLog(file);

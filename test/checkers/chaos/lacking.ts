@@ -13,8 +13,8 @@ export function lackingOf(result: ChaosResult, minutes: number): readonly string
   const { switchovers, failovers, ackedWrites } = verdict;
   const done = faults.filter(({ failure }) => failure === undefined).length;
   const changes = Math.floor(minutes / minutesAChange);
-  const enough = (found: number, needed: number, words: string): string[] =>
-    found >= needed ? [] : [`only ${found} ${words}: ${needed} are the least in ${minutes} minutes`];
+  const enough = (found: number, needed: number, text: string): string[] =>
+    found >= needed ? [] : [`only ${found} ${text}: ${needed} are the least in ${minutes} minutes`];
   return [
     ...verdict.problems,
     ...aboveCeiling(excusesOf(result), { kind: 'chaos', length: minutes }),

@@ -119,7 +119,7 @@ function whereabouts(
 export const bytesOf = (writes: readonly WriteRecord[]): number =>
   writes.reduce((sum, write) => sum + streamBytes(write), 0);
 
-export const words = ({ epoch, kind, cause, from, to, writes, bytes }: Loss): string =>
+export const textOf = ({ epoch, kind, cause, from, to, writes, bytes }: Loss): string =>
   `${kind} ${from ?? '?'}→${to} (epoch ${epoch}, ${cause}) lost ${writes} acknowledged writes of ${bytes} bytes`;
 
 export const sample = (writes: readonly WriteRecord[]): string =>

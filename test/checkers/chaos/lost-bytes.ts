@@ -4,7 +4,7 @@ import { isPlanned } from './attribution.ts';
 import { mayBeUnreplicated } from './evicted.ts';
 import type { History } from './history.ts';
 import type { Loss } from './losses.ts';
-import { bytesOf, words } from './losses.ts';
+import { bytesOf, textOf } from './losses.ts';
 import type { WriteRecord } from './write-log.ts';
 
 /** The lost bytes that the controller reported, compared with the real loss. */
@@ -44,7 +44,7 @@ export function judgeCounts(
   );
   const problems = tooLow.map(
     (loss) =>
-      `${words(loss)}, but the controller counted ${loss.countedBytes ?? 'nothing'}${loss.exact === true ? ' and called that exact' : ''}`,
+      `${textOf(loss)}, but the controller counted ${loss.countedBytes ?? 'nothing'}${loss.exact === true ? ' and called that exact' : ''}`,
   );
   let estimatedAbove = 0;
   const uncounted = new Set(strays);

@@ -38,7 +38,7 @@ export interface MayhemOptions {
   readonly stage: ChaosStage;
   readonly controller: ChaosController;
   readonly status: StatusWatch;
-  readonly tell: (words: string) => void;
+  readonly tell: (text: string) => void;
 }
 
 /** How long (ms) a fault that takes data away waits for a group that has all its data twice. */
@@ -83,7 +83,7 @@ export class Mayhem {
     await this.#busy.get(on);
     const act = this.#takesData(fault, node) && !calm ? this.#harmless(fault, node) : fault;
     const done: DoneFault = {
-      words: wordsOf(act, node),
+      words: describeFault(act, node),
       kind: act.kind,
       ...(node === undefined ? {} : { node }),
       from: monotonicMs(),
@@ -235,7 +235,7 @@ const crashing: readonly Fault['kind'][] = ['redis killed', 'primary dies alone'
 /** By these a server dies without notice. */
 const killing: ReadonlySet<Fault['kind']> = new Set([...crashing, 'power loss']);
 
-function wordsOf(fault: Fault, node: string | undefined): string {
+function describeFault(fault: Fault, node: string | undefined): string {
   const unsaid = ['kind', 'victim', 'pick', ...(crashing.includes(fault.kind) ? ['downMs'] : [])];
   const details = Object.entries(fault)
     .filter(([name]) => !unsaid.includes(name))

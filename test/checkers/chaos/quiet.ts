@@ -15,7 +15,7 @@ const convergeMs = 120_000;
 /** For so long (ms) nothing may be done once all is well. */
 const quietMs = 5_000;
 /** Commands by which a controller changes a server. Probes and the lease of a local host do not count. */
-const orders =
+const commands =
   /^cmdstat_(replicaof|slaveof|config\|set|config\|rewrite|bgsave|client\|pause|client\|kill|failover)$/;
 
 const canFailOver = ({ conditions = [] }: Status): boolean =>
@@ -30,10 +30,10 @@ export async function untilQuiet(stage: ChaosStage, status: StatusWatch): Promis
     const well = allWell(stage.nodes.length);
     for (;;) {
       await status.until((seen) => well(seen) && canFailOver(seen), late);
-      const before = await ordersOf(stage);
+      const before = await commandsOf(stage);
       const seen = status.latest;
       await delay(quietMs);
-      const more = differences(before, await ordersOf(stage));
+      const more = differences(before, await commandsOf(stage));
       if (status.latest === seen && more.length === 0) return { converged: true, seconds: seconds() };
       if (late.aborted)
         return {
@@ -48,11 +48,11 @@ export async function untilQuiet(stage: ChaosStage, status: StatusWatch): Promis
   }
 }
 
-async function ordersOf(stage: ChaosStage): Promise<Map<string, string>> {
+async function commandsOf(stage: ChaosStage): Promise<Map<string, string>> {
   const found = new Map<string, string>();
   for (const node of stage.nodes) {
     for (const [name, value] of Object.entries(await stage.info(node)))
-      if (orders.test(name))
+      if (commands.test(name))
         found.set(`${node} ${name.slice('cmdstat_'.length)}`, /calls=(\d+)/.exec(value)?.[1] ?? '');
   }
   return found;

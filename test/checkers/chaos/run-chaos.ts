@@ -56,7 +56,7 @@ interface Play {
   readonly status: StatusWatch;
   readonly keeper: RecordKeeper;
   readonly operator: Operator;
-  readonly tell: (words: string) => void;
+  readonly tell: (text: string) => void;
 }
 
 const startMs = 30_000;
@@ -79,7 +79,7 @@ export async function runChaos(
     controller: new ChaosController(stage),
     keeper: new RecordKeeper(stage),
     operator: new Operator(stage),
-    tell: (words) => options.tell(`${clock()}  ${words}`),
+    tell: (text) => options.tell(`${clock()}  ${text}`),
   };
   let keep = true;
   try {

@@ -19,8 +19,8 @@ export function keyOf({ writer, seq }: Pick<WriteRecord, 'writer' | 'seq'>): str
 
 /** What a write takes in the stream to a replica: `SET key seq` as Redis sends it on (redis.io: RESP). */
 export function streamBytes(record: Pick<WriteRecord, 'writer' | 'seq'>): number {
-  const words = ['SET', keyOf(record), String(record.seq)];
-  return words.reduce((sum, word) => sum + `$${word.length}\r\n${word}\r\n`.length, '*3\r\n'.length);
+  const args = ['SET', keyOf(record), String(record.seq)];
+  return args.reduce((sum, word) => sum + `$${word.length}\r\n${word}\r\n`.length, '*3\r\n'.length);
 }
 
 /** The file of all acknowledged writes, appended to without a buffer. */

@@ -3,12 +3,12 @@ import { EndpointClient } from '../../../controller/commands/demo/traffic/endpoi
 import { monotonicMs } from '../../../controller/commands/demo/traffic/monotonic.ts';
 import { writeConfirmed } from './confirming-writer.ts';
 import { keyOf, WriteLog } from './write-log.ts';
-import type { WriterOrder } from './writers.ts';
+import type { WriterOptions } from './writers.ts';
 
 const stop = new AbortController();
 
 /** Writes one key after the other and notes down each that was acknowledged, when and by whom. */
-async function write(writer: number, { file, nodes, restMs }: WriterOrder): Promise<void> {
+async function write(writer: number, { file, nodes, restMs }: WriterOptions): Promise<void> {
   const log = new WriteLog(file);
   const client = new EndpointClient({
     endpoints: nodes,
@@ -31,9 +31,9 @@ async function write(writer: number, { file, nodes, restMs }: WriterOrder): Prom
   client.close();
 }
 
-process.once('message', (order: WriterOrder) => {
-  const writers = Array.from({ length: order.writers }, (_, writer) => write(writer, order));
-  writers.push(writeConfirmed(order.writers, order, stop.signal));
+process.once('message', (options: WriterOptions) => {
+  const writers = Array.from({ length: options.writers }, (_, writer) => write(writer, options));
+  writers.push(writeConfirmed(options.writers, options, stop.signal));
   void Promise.all(writers).then(() => process.exit(0));
   process.once('message', () => stop.abort());
 });

@@ -4,7 +4,7 @@ import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import type { ChaosStage, ServerAddress } from './chaos-stage.ts';
 
 /** To the writer process. The password travels here, never on a command line. */
-export interface WriterOrder {
+export interface WriterOptions {
   readonly writers: number;
   readonly restMs: number;
   readonly file: string;
@@ -27,7 +27,7 @@ export class Writers {
     const child = fork(join(import.meta.dirname, 'writer-process.ts'));
     reapOnExit(child);
     const nodes = stage.nodes.map((name) => ({ name, ...stage.address(name) }));
-    child.send({ writers, restMs, file: stage.ackFile, nodes } satisfies WriterOrder);
+    child.send({ writers, restMs, file: stage.ackFile, nodes } satisfies WriterOptions);
     return new Writers(child);
   }
 

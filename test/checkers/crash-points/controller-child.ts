@@ -6,7 +6,7 @@ import { seamsThrough } from './effect-seam.ts';
 import { openController } from './open-controller.ts';
 import { PassGate } from './pass-gate.ts';
 import { ReplayedProbes } from './replayed-probes.ts';
-import type { Order, Report } from './reports.ts';
+import type { ChildOptions, Report } from './reports.ts';
 import { passOf } from './rest-detector.ts';
 
 /** The controller that is killed: a process of its own, which nothing of it survives. */
@@ -14,7 +14,7 @@ function run(folder: string): void {
   // Written before anything else happens, unlike what goes through a stream.
   const report = (what: Report): void => void writeSync(1, `${JSON.stringify(what)}\n`);
   const probes = new ReplayedProbes();
-  let order: Order = {};
+  let options: ChildOptions = {};
   let turns = 0;
   const occurrences = new Map<string, number>();
   const gate = new PassGate();
@@ -28,11 +28,11 @@ function run(folder: string): void {
       const id = { name, occurrence };
       const answer = await act();
       report({ kind: 'effect', id, turn, outcome: answer.kind, looks: seen });
-      if (isDeepStrictEqual(id, order.killAfter)) {
+      if (isDeepStrictEqual(id, options.killAfter)) {
         process.kill(process.pid, 'SIGKILL');
         for (;;); // not one step further, however long the signal takes
       }
-      if (isDeepStrictEqual(id, order.replayAfter)) probes.replay(seen);
+      if (isDeepStrictEqual(id, options.replayAfter)) probes.replay(seen);
       return answer;
     },
     probe: (witness, ask) => probes.answer(witness, ask),
@@ -47,10 +47,10 @@ function run(folder: string): void {
     store: (store) => seams.store(gate.before(store)),
   });
   const carryOut = async (line: string): Promise<void> => {
-    const command = JSON.parse(line) as Order & { readonly run: string };
+    const command = JSON.parse(line) as ChildOptions & { readonly run: string };
     switch (command.run) {
       case 'start':
-        order = command;
+        options = command;
         return controller.start();
       case 'hold':
         await gate.close();

@@ -80,7 +80,7 @@ function jobsOf(scenario: Scenario, undisturbed: Run, chosen?: readonly Disturba
             return { ...undisturbed, counts: { ...undisturbed.counts, repoints } };
           return unseen ? withLossesOf(run, undisturbed) : undisturbed;
         };
-        return [() => disturbed(place, expected, () => runScenario(scenario, disturbance.order(id)))];
+        return [() => disturbed(place, expected, () => runScenario(scenario, disturbance.runOptions(id)))];
       }),
     );
 }

@@ -1,29 +1,29 @@
 import type { EffectId } from './reports.ts';
-import type { RunOrder } from './run-scenario.ts';
+import type { RunOptions } from './run-scenario.ts';
 
 /** What is done to a controller at one of its effects. */
 export interface Disturbance {
   readonly name: 'killed' | 'killedThenOldView' | 'oldView';
   /** Only at effects that cannot be taken back. */
   readonly destructiveOnly: boolean;
-  readonly order: (at: EffectId) => RunOrder;
+  readonly runOptions: (at: EffectId) => RunOptions;
 }
 
 export const disturbances: readonly Disturbance[] = [
   {
     name: 'killed',
     destructiveOnly: false,
-    order: (killAfter) => ({ killAfter }),
+    runOptions: (killAfter) => ({ killAfter }),
   },
   {
     name: 'killedThenOldView',
     destructiveOnly: true,
-    order: (killAfter) => ({ killAfter, oldViewAfterwards: true }),
+    runOptions: (killAfter) => ({ killAfter, oldViewAfterwards: true }),
   },
   {
     name: 'oldView',
     destructiveOnly: true,
-    order: (replayAfter) => ({ replayAfter }),
+    runOptions: (replayAfter) => ({ replayAfter }),
   },
 ];
 

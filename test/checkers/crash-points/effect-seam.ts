@@ -100,7 +100,7 @@ function hostThrough(
         oneByOne(units, (unit) => effect(`startUnits ${unit}`, () => inner.startUnits([unit], epoch))),
       stopUnits: (units, epoch) =>
         oneByOne(units, (unit) => effect(`stopUnits ${unit}`, () => inner.stopUnits([unit], epoch))),
-      order: (order, epoch) => effect(order, () => inner.order(order, epoch)),
+      runCommand: (command, epoch) => effect(command, () => inner.runCommand(command, epoch)),
     },
   });
 }

@@ -85,7 +85,7 @@ async function redisEnd(stage: CrashStage, node: NodeName): Promise<unknown> {
 }
 
 /** How many passwords the default user takes. */
-async function passwordsOf(admin: { acl(...words: ['GETUSER', string]): Promise<unknown> }): Promise<number> {
+async function passwordsOf(admin: { acl(...args: ['GETUSER', string]): Promise<unknown> }): Promise<number> {
   const fields = (await admin.acl('GETUSER', 'default')) as unknown[];
   return (fields[fields.indexOf('passwords') + 1] as unknown[]).length;
 }

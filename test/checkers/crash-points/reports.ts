@@ -8,7 +8,7 @@ export interface EffectId {
 }
 
 /** What is to happen after an effect has taken place, before its answer is had. */
-export interface Order {
+export interface ChildOptions {
   readonly killAfter?: EffectId;
   /** The observation from before that effect is replayed in place of the next one. */
   readonly replayAfter?: EffectId;

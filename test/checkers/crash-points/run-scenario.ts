@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { CrashStage } from './crash-stage.ts';
 import { type EndState, endStateOf } from './end-state.ts';
 import { settle } from './own-controller.ts';
-import type { Order } from './reports.ts';
+import type { ChildOptions } from './reports.ts';
 import { type Scenario, steady } from './scenarios.ts';
 import { countsOf, difference, type TargetCounts } from './target-counts.ts';
 import { type Effect, TracedController } from './traced-controller.ts';
@@ -17,7 +17,7 @@ export interface Run {
   readonly counts: TargetCounts;
 }
 
-export interface RunOrder extends Order {
+export interface RunOptions extends ChildOptions {
   /** The first probe of the next controller shows what the killed one saw last. */
   readonly oldViewAfterwards?: boolean;
 }
@@ -25,14 +25,14 @@ export interface RunOrder extends Order {
 const atOnce = Promise.resolve();
 
 /** Runs a scenario on a fresh stage; after a kill another controller goes on, to its rest. */
-export async function runScenario(scenario: Scenario, order: RunOrder = {}): Promise<Run> {
+export async function runScenario(scenario: Scenario, options: RunOptions = {}): Promise<Run> {
   const stage = await CrashStage.raise();
   // It loads while the stage is made ready.
   const controller = new TracedController(stage.folder);
   try {
     await scenario.prepare(stage);
     const before = countsOf(stage);
-    controller.begin(order);
+    controller.begin(options);
     let alive = scenario.before === undefined || (await controller.atRest(scenario.before, atOnce));
     await scenario.trigger(stage);
     const arrived = async (): Promise<void> => scenario.arrived?.(stage);
@@ -40,13 +40,13 @@ export async function runScenario(scenario: Scenario, order: RunOrder = {}): Pro
     if (alive) await controller.end();
     else {
       const seen = controller.lastEffect?.looks;
-      const old = order.oldViewAfterwards === true && seen !== undefined ? { old: seen } : {};
+      const old = options.oldViewAfterwards === true && seen !== undefined ? { old: seen } : {};
       await settle(stage.folder, scenario.goal, { arrived, ...old });
     }
     return {
       effects: controller.effects,
       disturbed: controller.effects.some(({ id }) =>
-        isDeepStrictEqual(id, order.killAfter ?? order.replayAfter),
+        isDeepStrictEqual(id, options.killAfter ?? options.replayAfter),
       ),
       end: await endStateOf(stage),
       counts: difference(countsOf(stage), before),

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Status } from '../../../crd/status.ts';
 import { ControllerProcess, compileCache } from '../../support/controller/controller-process.ts';
-import type { Order, Report } from './reports.ts';
+import type { ChildOptions, Report } from './reports.ts';
 import { RestDetector } from './rest-detector.ts';
 
 /** One effect as it took place; `looks`: what the controller had seen when it decided on it. */
@@ -35,8 +35,8 @@ export class TracedController {
     return this.#effects.at(-1);
   }
 
-  begin(order: Order = {}): void {
-    this.#send({ run: 'start', ...order });
+  begin(message: ChildOptions = {}): void {
+    this.#send({ run: 'start', ...message });
   }
 
   /**
@@ -77,8 +77,8 @@ export class TracedController {
     this.#rest.close();
   }
 
-  #send(order: object): void {
-    this.#process.child.stdin?.write(`${JSON.stringify(order)}\n`);
+  #send(message: object): void {
+    this.#process.child.stdin?.write(`${JSON.stringify(message)}\n`);
   }
 
   #note(report: Report): void {

@@ -21,9 +21,9 @@ async function restart(stage: CrashStage, node: NodeName): Promise<void> {
 }
 
 async function replicaOf(stage: CrashStage, node: NodeName, of: NodeName | undefined): Promise<void> {
-  const words: [string, string] =
+  const args: [string, string] =
     of === undefined ? ['NO', 'ONE'] : ['127.0.0.1', String(stage.node(of).port)];
-  await stage.node(node).withClient((admin) => admin.call('REPLICAOF', ...words));
+  await stage.node(node).withClient((admin) => admin.call('REPLICAOF', ...args));
 }
 
 /** Its supervisor runs it again at once (Restart=always). */

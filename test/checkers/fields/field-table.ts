@@ -29,8 +29,8 @@ export const fieldTable: readonly FieldPlan[] = [
 
 /** Every field that there is: from the schema of the spec, and the annotations that are requests. */
 export function allFields(): string[] {
-  const orders = Object.values(annotations).flatMap((value) =>
+  const requests = Object.values(annotations).flatMap((value) =>
     typeof value === 'string' && value.startsWith('understudy.dev/') ? [`metadata.annotations.${value}`] : [],
   );
-  return [...leafFields(specSchema), ...orders];
+  return [...leafFields(specSchema), ...requests];
 }

@@ -6,7 +6,7 @@ import type { ModelScope } from './model-state.ts';
 import { rootsOf } from './roots.ts';
 
 /** What a worker is given. */
-export interface WorldOrder {
+export interface WorldJob {
   readonly scope: ModelScope;
   readonly mostStates: number;
   readonly mostViolations: number;
@@ -31,7 +31,7 @@ export type WorkerMessage =
 const progressEveryMs = 5_000;
 
 export async function checkWorld(
-  { scope, mostStates, mostViolations, oneIn = 1, soughtFor }: WorldOrder,
+  { scope, mostStates, mostViolations, oneIn = 1, soughtFor }: WorldJob,
   progress?: (far: Progress) => void,
 ): Promise<WorldResult> {
   const before = process.threadCpuUsage();
@@ -65,6 +65,6 @@ function every(milliseconds: number, progress: (far: Progress) => void): (far: P
 
 if (parentPort !== null && workerData !== null) {
   const tell = (message: WorkerMessage): void => parentPort?.postMessage(message);
-  const result = await checkWorld(workerData as WorldOrder, (far) => tell({ kind: 'progress', far }));
+  const result = await checkWorld(workerData as WorldJob, (far) => tell({ kind: 'progress', far }));
   tell({ kind: 'result', result });
 }

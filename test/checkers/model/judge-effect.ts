@@ -146,8 +146,8 @@ function judgeMode(state: ModelState, to: string): void {
 
 /** Nobody's role, units or power change while the group is paused, and the resync guard stays on; records, and letting the primary take writes, go on. */
 export function judgePaused({ world }: ModelState, what: string): void {
-  const [order = ''] = what.split(' ');
-  if (!['record', 'claim', 'config', 'persist', 'admit', 'guard'].includes(order))
+  const [command = ''] = what.split(' ');
+  if (!['record', 'claim', 'config', 'persist', 'admit', 'guard'].includes(command))
     world.violate(`pause: ${what} in a paused group`);
 }
 

@@ -7,7 +7,7 @@ import {
   UsageError,
   wholeNumber,
 } from '../../support/world/checker-arguments.ts';
-import type { WorkerMessage, WorldOrder, WorldResult } from './check-world.ts';
+import type { WorkerMessage, WorldJob, WorldResult } from './check-world.ts';
 import type { Progress } from './explore.ts';
 import type { ModelScope } from './model-state.ts';
 import type { Hunt } from './mutants/hunt-mutant.ts';
@@ -103,7 +103,7 @@ async function inTurn<T, R>(items: readonly T[], work: (item: T) => Promise<R>):
   return results;
 }
 
-function inWorker(order: WorldOrder): Promise<WorldResult> {
+function inWorker(order: WorldJob): Promise<WorldResult> {
   const name = nameOf(order.scope);
   tellProgress(`${name}: begun`);
   return new Promise((resolve, reject) => {

@@ -166,7 +166,7 @@ function hostEvents(scope: ModelScope, name: string): ModelEvent[] {
         ),
       )
     : [];
-  const lateOrder = free(
+  const latePowerOff = free(
     `the late power-off of ${name} acts`,
     when(
       ({ world }) => world.host(name).isPowerOffDue,
@@ -176,7 +176,7 @@ function hostEvents(scope: ModelScope, name: string): ModelEvent[] {
       },
     ),
   );
-  return [...stubborn, ...fences, ...(scope.fenceFault === 'late' ? [lateOrder] : [])];
+  return [...stubborn, ...fences, ...(scope.fenceFault === 'late' ? [latePowerOff] : [])];
 }
 
 function setStubborn(unit: { stubborn: boolean } | undefined, stubborn: boolean): void {

@@ -1,11 +1,11 @@
-import type { CopiedFile, CopyOrder, LeaseOptions } from '../../../controller/ports/host.ts';
+import type { CopiedFile, CopyCommand, LeaseOptions } from '../../../controller/ports/host.ts';
 import type {
   Endpoint,
   RedisNodePort,
   ReplicationPosition,
   Reply,
 } from '../../../controller/ports/redis-node.ts';
-import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
+import type { HostCommand, Outcome } from '../../../reconcilers/action.ts';
 import type {
   AttachedReplica,
   HostView,
@@ -416,12 +416,12 @@ export class ModelHostPort extends HostDouble {
     });
   }
 
-  override order(order: HostOrder, epoch: number): Promise<Outcome> {
+  override runCommand(command: HostCommand, epoch: number): Promise<Outcome> {
     const { world } = this.#between;
-    return this.#mutate(order, epoch, () => {
-      if (order === 'startRedis') world.start(this.#name);
-      if (order === 'expectAddress') world.expectAddress(this.#name);
-      if (order !== 'stopRedis') return done;
+    return this.#mutate(command, epoch, () => {
+      if (command === 'startRedis') world.start(this.#name);
+      if (command === 'expectAddress') world.expectAddress(this.#name);
+      if (command !== 'stopRedis') return done;
       const redis = world.get(this.#name);
       // Asked on its own machine first. One that refuses all writes for want of a replica may be stopped.
       const isWell =
@@ -436,10 +436,10 @@ export class ModelHostPort extends HostDouble {
     });
   }
 
-  override async copyAside({ keep, ...order }: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
+  override async copyAside({ keep, ...command }: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
     const { world } = this.#between;
-    const copy = { ...order, path: `${order.path}.${order.replicationId}.${order.offset}`, bytes: 1 };
-    const outcome = await this.#mutate('copyAside', order.epoch, () => {
+    const copy = { ...command, path: `${command.path}.${command.replicationId}.${command.offset}`, bytes: 1 };
+    const outcome = await this.#mutate('copyAside', command.epoch, () => {
       world.copyAside(this.#name, copy, keep);
       return done;
     });

@@ -27,6 +27,6 @@ export interface Bench {
   readonly sights: Sights;
   readonly operator: OperatorActs;
   readonly tally: Tally;
-  readonly accuse: (rule: string, words: string) => void;
+  readonly accuse: (rule: string, text: string) => void;
   readonly breach: (breach: Breach) => void;
 }

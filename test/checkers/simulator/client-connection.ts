@@ -185,8 +185,8 @@ const survivesReset = ({ commands, isTaken }: Message): boolean =>
 const changes = new Set(['replicaof', 'config', 'bgsave', 'acl', 'script']);
 
 /** Whether a command changes the server; CLIENT SETNAME, LIST and KILL ID are the claim's own. */
-function isChange([name, ...words]: Command): boolean {
-  if (name === 'client') return words[0] === 'PAUSE' || words[0] === 'UNPAUSE' || words[1] === 'TYPE';
+function isChange([name, ...args]: Command): boolean {
+  if (name === 'client') return args[0] === 'PAUSE' || args[0] === 'UNPAUSE' || args[1] === 'TYPE';
   return changes.has(name);
 }
 

@@ -1,4 +1,4 @@
-import type { ComparisonOrder } from '../../../controller/ports/group-nodes.ts';
+import type { ComparisonRequest } from '../../../controller/ports/group-nodes.ts';
 import type { ContentResult } from '../../../reconcilers/lineage/content.ts';
 import { commonEnd, type Data } from '../../support/node/history.ts';
 import type { Server } from '../../support/node/server.ts';
@@ -9,7 +9,7 @@ import type { SimProcess } from './sim-process.ts';
 export async function compareContent(
   { network, process }: { network: Network; process: SimProcess },
   [replicaName, primaryName]: readonly [string, string],
-  { replicaRunId, primaryRunId, isPromoted }: ComparisonOrder,
+  { replicaRunId, primaryRunId, isPromoted }: ComparisonRequest,
 ): Promise<ContentResult> {
   const { stage } = network;
   const [replica, primary] = [stage.server(replicaName), stage.server(primaryName)];

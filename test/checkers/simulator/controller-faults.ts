@@ -38,12 +38,12 @@ function withLeader(context: FaultContext, befall: (seat: ControllerSeat) => voi
 }
 
 const freezeMs = ({ chance }: FaultContext): number => chance.scaled(200, 60_000);
-const ordersAhead = ({ chance }: FaultContext): number => 1 + chance.below(8);
+const commandsAhead = ({ chance }: FaultContext): number => 1 + chance.below(8);
 
 /** Where it has not died by then, it is let off. */
 function killAtEffect(context: FaultContext, seat: ControllerSeat): void {
   const { process } = seat;
-  process.killAfter = ordersAhead(context);
+  process.killAfter = commandsAhead(context);
   context.mendAfter(context.chance.scaled(10_000, 600_000), () => {
     process.killAfter = undefined;
     seat.start();
@@ -51,7 +51,7 @@ function killAtEffect(context: FaultContext, seat: ControllerSeat): void {
 }
 
 function freezeAtSend(context: FaultContext, { process }: ControllerSeat): void {
-  process.freezeAtSend = { orders: ordersAhead(context), forMs: freezeMs(context) };
+  process.freezeAtSend = { commands: commandsAhead(context), forMs: freezeMs(context) };
 }
 
 function storeFull(context: FaultContext): void {

@@ -43,7 +43,7 @@ export interface SeatOptions {
   readonly node?: string;
   readonly restoreWork?: (process: SimProcess) => RestoreWork;
   readonly tell: (seat: string, event: ControllerEvent) => void;
-  readonly note: (words: string) => void;
+  readonly note: (text: string) => void;
 }
 
 const probeMs = 1_000;
@@ -191,7 +191,8 @@ export class ControllerSeat {
         name,
         endpoint: { host: name, port: redisPort },
         redis,
-        compareWith: (primary, order) => compareContent({ network, process }, [name, primary.name], order),
+        compareWith: (primary, command) =>
+          compareContent({ network, process }, [name, primary.name], command),
         ...(hasHosts ? { host: new SimHostPort(options) } : {}),
         ...(hasPods === true && { pulled: new SimSidecar(options) }),
         ...(fence && { fence: new SimFencePort(options, fence) }),

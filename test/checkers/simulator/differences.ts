@@ -11,14 +11,14 @@ export type DifferenceKind =
 
 /** Differences between the nodes, as they arise when people set up or change each node at another time. */
 export function differences(context: FaultContext): Readonly<Record<DifferenceKind, Fault>> {
-  const differs = (words: string, set: (server: Server, on: boolean) => void): Fault => {
+  const differs = (text: string, set: (server: Server, on: boolean) => void): Fault => {
     return (name) => {
       const server = context.stage.server(name);
-      context.note(`${name} ${words}`);
+      context.note(`${name} ${text}`);
       set(server, true);
       server.changedAt = context.stage.now;
       context.mendLater(() => {
-        context.note(`no more: ${name} ${words}`);
+        context.note(`no more: ${name} ${text}`);
         set(server, false);
       });
     };

@@ -21,7 +21,7 @@ export interface FaultOptions {
   /** The group is one of the shipped set-ups. */
   readonly isShipped?: boolean;
   readonly hasPods?: boolean;
-  readonly note: (words: string) => void;
+  readonly note: (text: string) => void;
 }
 
 /** One kind of fault. Most kinds hit the node of that name. */
@@ -41,7 +41,7 @@ export class FaultContext {
   readonly judge: Judge;
   readonly seats: readonly ControllerSeat[];
   readonly stage: Stage;
-  readonly #note: (words: string) => void;
+  readonly #note: (text: string) => void;
   readonly #options: FaultOptions;
   readonly #repairs: Repairs;
   /** How long a fault lasts (ms); undefined: chance decides. */
@@ -90,8 +90,8 @@ export class FaultContext {
     return this.#repairs.due.size === 0;
   }
 
-  note(words: string): void {
-    this.#note(`* ${words}`);
+  note(text: string): void {
+    this.#note(`* ${text}`);
     this.onNodes?.rules.disturbed();
     this.judge.primaryChanges.disturbed();
   }

@@ -29,8 +29,8 @@ function higher(
     if (fenced[figure] <= plain[figure]) return [];
     const byMs = fenced[figure] - plain[figure];
     const isOutOfStep = plain[figure] > 0 && byMs <= fenceAllowances['probes-out-of-step'].boundMs;
-    const words = `${figures[figure]} ${fenced[figure]} ms, and ${plain[figure]} ms without fences`;
-    return [{ words, allowance: isOutOfStep ? 'probes-out-of-step' : limit(byMs) }];
+    const text = `${figures[figure]} ${fenced[figure]} ms, and ${plain[figure]} ms without fences`;
+    return [{ words: text, allowance: isOutOfStep ? 'probes-out-of-step' : limit(byMs) }];
   });
 }
 
@@ -57,10 +57,10 @@ const endsHealthyNode: Check = ({ fence }, { fenced }) =>
   fenced.powerOffs
     .filter(({ wasInService }) => wasInService)
     .map(({ machine, meant, isLate }, earlier) => {
-      const words = `${machine} was switched off while it was in service`;
-      if (earlier >= fenceAllowances['late-power-off'].times) return { words };
-      if (fence === 'swapped' && machine !== meant) return { words, allowance: 'swapped-fence' };
-      return { words, allowance: isLate ? 'late-power-off' : undefined };
+      const text = `${machine} was switched off while it was in service`;
+      if (earlier >= fenceAllowances['late-power-off'].times) return { words: text };
+      if (fence === 'swapped' && machine !== meant) return { words: text, allowance: 'swapped-fence' };
+      return { words: text, allowance: isLate ? 'late-power-off' : undefined };
     });
 
 const breaksAnotherRule: Check = (_one, { fenced, plain }) =>

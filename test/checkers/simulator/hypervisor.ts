@@ -50,11 +50,11 @@ export class Hypervisor {
     return this.#stage.machine(machine).powered || this.#booting.has(machine);
   }
 
-  switchOff(order: Omit<PowerOff, 'wasInService'>, by: string): void {
-    const { machine } = order;
+  switchOff(command: Omit<PowerOff, 'wasInService'>, by: string): void {
+    const { machine } = command;
     const stage = this.#stage;
     const wasInService = stage.server(machine).process === 'running' && stage.reaches(by, machine);
-    if (this.isOn(machine)) this.powerOffs.push({ ...order, wasInService });
+    if (this.isOn(machine)) this.powerOffs.push({ ...command, wasInService });
     this.#booting.get(machine)?.();
     this.#booting.delete(machine);
     stage.power(machine, false);

@@ -60,9 +60,9 @@ export interface JudgeOptions {
   readonly stage: Stage;
   readonly store: SimStore;
   readonly witnesses: () => Witnesses;
-  readonly note: (words: string) => void;
+  readonly note: (text: string) => void;
   /** Like `note`, but without any effect on the run. */
-  readonly remark?: (words: string) => void;
+  readonly remark?: (text: string) => void;
   /** Rules that are known to be broken. They are ignored, so that other violations are found. */
   readonly except?: readonly string[];
   /** Only the excuses of the shipped set-ups count, each within its bound. */
@@ -85,7 +85,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   lastEffectAt = 0;
   readonly #stage: Stage;
   readonly #store: SimStore;
-  readonly #note: (words: string) => void;
+  readonly #note: (text: string) => void;
   readonly #remark: JudgeOptions['remark'];
   readonly #overwrites: Overwrites;
   readonly #lateUntil = new Map<string, number>();
@@ -107,7 +107,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     this.#note = note;
     this.#remark = remark;
     const { tally, sights, operator } = this;
-    const accuse = (rule: string, words: string): void => this.accuse(rule, words);
+    const accuse = (rule: string, text: string): void => this.accuse(rule, text);
     const breach = (one: Breach): void => this.breach(one);
     const bench: Bench = { stage, store, sights, operator, tally, accuse, breach };
     this.#overwrites = new Overwrites(bench);
@@ -135,18 +135,18 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     store.onRecorded = (before, after, by, sent = after) => this.#recorded(before, after, by, sent);
   }
 
-  effect(words: string): void {
+  effect(text: string): void {
     this.tally.effects += 1;
     this.lastEffectAt = this.#stage.now;
-    this.#note(words);
+    this.#note(text);
   }
 
   started(machine: string, unit: string): void {
     for (const other of this.#stage.machines.values()) {
       if (other.name === machine || !isPastGate(other.units.get(unit))) continue;
-      const words = `${unit} was started on ${machine} while it runs on ${other.name}`;
+      const text = `${unit} was started on ${machine} while it runs on ${other.name}`;
       const excuse = this.operator.isUnfenced(this.#stage.now) ? 'best-effort-fencing' : undefined;
-      this.breach({ rule: 'S1', words, excuse });
+      this.breach({ rule: 'S1', words: text, excuse });
     }
   }
 
@@ -155,8 +155,8 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     for (const { name, units } of this.#stage.machines.values()) {
       if (name === machine || ![...units.values()].some(answersClients)) continue;
       if (mayShare(this.#stage.server(name))) continue;
-      const words = `${machine} takes the clients' address while ${name} answers for it`;
-      this.breach({ rule: 'S1', words, excuse: this.#sharedAddressExcuse(name, machine) });
+      const text = `${machine} takes the clients' address while ${name} answers for it`;
+      this.breach({ rule: 'S1', words: text, excuse: this.#sharedAddressExcuse(name, machine) });
     }
   }
 
@@ -294,9 +294,9 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     if (this.ledger.excuse(excuse, incident)) this.#remark?.(`EXCUSED as ${excuse}, ${rule}: ${words}`);
   }
 
-  accuse(rule: string, words: string): void {
+  accuse(rule: string, text: string): void {
     if (this.#except.has(rule)) return;
-    this.violation ??= { rule, words };
-    this.#note(`VIOLATION ${rule}: ${words}`);
+    this.violation ??= { rule, words: text };
+    this.#note(`VIOLATION ${rule}: ${text}`);
   }
 }

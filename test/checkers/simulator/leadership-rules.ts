@@ -37,8 +37,8 @@ export class LeadershipRules {
     const { now } = this.#time;
     this.#handOvers = [...this.#handOvers.filter((at) => now - at < flappingMs), now];
     if (this.#handOvers.length <= mostHandOvers) return;
-    const words = `the lease was handed over ${this.#handOvers.length} times with no new fault`;
-    this.#breach({ rule: 'flapping', words, excuse: undefined });
+    const text = `the lease was handed over ${this.#handOvers.length} times with no new fault`;
+    this.#breach({ rule: 'flapping', words: text, excuse: undefined });
   }
 
   settled({ isLed, couldBeLed }: { isLed: boolean; couldBeLed: boolean }): void {

@@ -189,21 +189,21 @@ export class Losses {
     const how = `${lostBytesExact ? 'exactly' : 'at least'} ${lostBytes} bytes of ${lost.from}'s`;
     const when =
       lost.inAll === undefined ? 'while that was none of its replicas' : 'when that was a replica again';
-    const words = `epoch ${epoch} (${told.cause}) tells ${how} as lost ${when}, and it was ${most}`;
+    const text = `epoch ${epoch} (${told.cause}) tells ${how} as lost ${when}, and it was ${most}`;
     // The old primary keeps writing, so the reported loss lies between the observed loss and the current one.
     const incident = `epoch ${epoch}`;
     if (lostBytesExact ? lostBytes < least || lostBytes > most : lostBytes < this.#tolerated(known))
-      breach({ rule: 'S3', words, excuse: limit, incident });
+      breach({ rule: 'S3', words: text, excuse: limit, incident });
     else if (
       lostBytes > this.#lostBefore(lost) &&
       Math.max(most, lost.missing, this.#missingNow(lost), this.#bytesOf(lost, undefined, true)) === 0
     )
-      breach({ rule: 'S3', words, excuse: limit, incident });
+      breach({ rule: 'S3', words: text, excuse: limit, incident });
     // The lag of a replica that no probe saw is a guess.
     else if (!lostBytesExact && bound < written)
       breach({
         rule: 'S3',
-        words,
+        words: text,
         excuse: 'low-loss-estimate',
         costMs: writingMs(stage, written - bound),
         incident,

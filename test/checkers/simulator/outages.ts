@@ -113,7 +113,7 @@ export class Outages {
     return outage === undefined ? 0 : outage.since + this.#patienceMs(outage.ill) - this.#stage.now;
   }
 
-  inWords(name: string): string {
+  describe(name: string): string {
     const outage = this.#now.get(name);
     if (outage === undefined) return 'is in service';
     return `has been ${outage.ill} for ${((this.#stage.now - outage.since) / 1000).toFixed(1)} s`;

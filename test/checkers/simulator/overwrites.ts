@@ -60,10 +60,10 @@ export class Overwrites {
     else if (late) excuse = 'stale-command';
     if (excuse === 'stale-command') tally.lateOrders += 1;
     const what = `${lost} bytes that ${server.name} holds are nowhere else, nor in a copy`;
-    const words = `${by} makes ${server.name} a replica of ${to}: ${what}`;
+    const text = `${by} makes ${server.name} a replica of ${to}: ${what}`;
     breach({
       rule: handsOver ? 'S2' : 'S3',
-      words,
+      words: text,
       excuse,
       costMs: writingMs(stage, lost),
       incident: positionOf(server.data),
@@ -78,12 +78,12 @@ export class Overwrites {
     );
     const excuse = isUnseen ? 'setting-changed-mid-switchover' : undefined;
     if (old.config['replica-read-only'] === 'no') {
-      const words = `${by} demotes ${old.name}, which takes writes as a replica, too: they will be dropped`;
-      breach({ rule: 'S2', words, excuse });
+      const text = `${by} demotes ${old.name}, which takes writes as a replica, too: they will be dropped`;
+      breach({ rule: 'S2', words: text, excuse });
     }
     if (target.isTooSmall && !old.isTooSmall) {
-      const words = `${by} hands over to ${target.name}, which evicts what is above its maxmemory`;
-      breach({ rule: 'S2', words, excuse });
+      const text = `${by} hands over to ${target.name}, which evicts what is above its maxmemory`;
+      breach({ rule: 'S2', words: text, excuse });
     }
   }
 
@@ -148,8 +148,8 @@ export class Overwrites {
     const onDisk = copies.map((copy) => copy.data);
     const bytes = this.#unkept(data, held, onDisk);
     if (bytes === 0) return;
-    const words = `${event}, and no snapshot has ${bytes} preserved bytes any more`;
-    this.#bench.breach({ rule: 'S3', words, excuse: undefined });
+    const text = `${event}, and no snapshot has ${bytes} preserved bytes any more`;
+    this.#bench.breach({ rule: 'S3', words: text, excuse: undefined });
   }
 
   #heldByOthers(server?: Server): Data[] {

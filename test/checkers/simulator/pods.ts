@@ -1,5 +1,5 @@
 /** What the Redis chart adds to a node without a host (deploy/helm/understudy-redis/files). */
-import type { PulledSnapshotsPort, PullOrder } from '../../../controller/ports/host.ts';
+import type { PullCommand, PulledSnapshotsPort } from '../../../controller/ports/host.ts';
 import { type Outcome, refused } from '../../../reconcilers/action.ts';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { SnapshotDisk } from '../../../reconcilers/facts/observation.ts';
@@ -48,7 +48,7 @@ export class SimSidecar implements PulledSnapshotsPort {
     return { ...(copies.length > 0 && { copies }), ...(this.#copying && { copying: this.#copying }) };
   }
 
-  async pull({ epoch, keep, runId }: PullOrder): Promise<Outcome> {
+  async pull({ epoch, keep, runId }: PullCommand): Promise<Outcome> {
     if (this.#copying?.state === 'running') return refused('HostBusy', 'Another snapshot is being stored.');
     const { network, node, process } = this.#options;
     const { stage, time } = network;

@@ -23,7 +23,7 @@ export class PrimaryChanges {
     if (from === undefined || to === undefined || from === to) return;
     this.#primaries.push(to);
     if (this.#primaries.length <= most) return;
-    const words = `the primary moved to ${this.#primaries.join(', ')} with no new fault`;
-    this.#bench.accuse('primaryFlapping', words);
+    const text = `the primary moved to ${this.#primaries.join(', ')} with no new fault`;
+    this.#bench.accuse('primaryFlapping', text);
   }
 }

@@ -96,10 +96,10 @@ export class Promotions {
     for (const past of this.#pasts(old, server)) {
       const lacking = missingFrom(server.data, past);
       if (lacking <= store.spec.failover.maxLagBytes) continue;
-      const words = `, which lacks ${lacking} bytes of ${old.name}'s ${past.segment.id}`;
+      const text = `, which lacks ${lacking} bytes of ${old.name}'s ${past.segment.id}`;
       yield {
         rule: 'S4',
-        words,
+        words: text,
         excuse: this.#lagExcuse(server, past, { seen, old }) ?? (late ? 'stale-command' : undefined),
         costMs: writingMs(this.#bench.stage, lacking),
       };
@@ -123,8 +123,8 @@ export class Promotions {
       if (late) excuse = 'stale-command';
       else if (!isKnown) excuse = 'rescue-skips-replica';
       else if (data.segment.id.startsWith(`${name}-aof`)) excuse = 'aof-replica-not-compared';
-      const words = ` to rescue what ${old.name} lost: ${name} holds ${surplus(data)} bytes more`;
-      yield { rule: 'S4', words, excuse };
+      const text = ` to rescue what ${old.name} lost: ${name} holds ${surplus(data)} bytes more`;
+      yield { rule: 'S4', words: text, excuse };
     }
   }
 

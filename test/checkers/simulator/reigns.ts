@@ -82,9 +82,9 @@ export class Reigns {
     const { stage, store, breach } = this.#bench;
     if (old.role !== 'primary' || isPlannedChange(store.status)) return;
     if (this.#outages.overdueAt(old.name) === stage.now) return;
-    const words = `${what}, and the primary ${old.name} ${this.#outages.inWords(old.name)}`;
+    const text = `${what}, and the primary ${old.name} ${this.#outages.describe(old.name)}`;
     const incident = `epoch ${store.status.epoch}`;
-    breach({ rule: 'healthy', words, ...this.#excuse(old, late), incident });
+    breach({ rule: 'healthy', words: text, ...this.#excuse(old, late), incident });
   }
 
   #excuse(old: Server, late: boolean): Pick<Breach, 'excuse' | 'costMs'> {

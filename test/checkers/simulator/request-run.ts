@@ -52,7 +52,7 @@ export class RequestRun {
     });
     this.#network.isStormy = false;
     this.store = new SimStore(this.#network, specOf(setting));
-    const effect = (words: string): void => this.note(words);
+    const effect = (text: string): void => this.note(text);
     const election = setting.controllers > 1 ? new Election(this.time) : undefined;
     this.#seats = ['@1', '@2'].slice(0, setting.controllers).map(
       (name) =>
@@ -87,8 +87,8 @@ export class RequestRun {
     for (const seat of this.#seats) seat.start();
   }
 
-  note(words: string): void {
-    this.trace.push(`${new Date(this.time.now).toISOString().slice(14, 23)} ${words}`);
+  note(text: string): void {
+    this.trace.push(`${new Date(this.time.now).toISOString().slice(14, 23)} ${text}`);
   }
 
   /** Runs until the condition is met. Throws after 15 simulated minutes. */
@@ -119,7 +119,7 @@ export class RequestRun {
     const { process } = leader;
     if (chance.happens(0.4)) process.killAfter = 1 + chance.below(15);
     else if (chance.happens(0.5))
-      process.freezeAtSend = { orders: 1 + chance.below(15), forMs: chance.scaled(500, 40_000) };
+      process.freezeAtSend = { commands: 1 + chance.below(15), forMs: chance.scaled(500, 40_000) };
     time.after(chance.scaled(2_000, 40_000), () => {
       this.#network.isStormy = false;
       process.killAfter = undefined;

@@ -1,14 +1,14 @@
 import type { LeaseOptions } from '../../../controller/ports/host.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
-import { HostCalls, type HostCommand } from '../../support/node/host-calls.ts';
+import { type HostCall, HostCalls } from '../../support/node/host-calls.ts';
 import { lost } from '../../support/node/outcomes.ts';
 import type { Network } from './network.ts';
 import type { SimProcess } from './sim-process.ts';
 
 /** Is notified of actions on machines. */
 export interface MachineWatcher {
-  effect(words: string): void;
+  effect(text: string): void;
   /** A node's Redis is about to be stopped, or its machine to be switched off. */
   ending(node: string, by: string): void;
   froze(by: string, thawsAt: number): void;
@@ -28,11 +28,11 @@ export interface HostOptions {
 }
 
 const probeMs = 1_400;
-const orderLimitMs = 17_500;
+const commandLimitMs = 17_500;
 /** A host that goes away before it replies misses its keepalives (controller/adapters/hosts/ssh/transport/open-session.ts). */
 const keepaliveMs = 4_000;
 /** A command that has not begun there after so long is refused by the node (controller/adapters/hosts/ssh/ssh-host.ts). */
-const orderMs = 3_000;
+const commandMs = 3_000;
 /** A reading of the node's clock that is older than this is not relied on (controller/adapters/hosts/ssh/node-witness.ts). */
 const readingMs = 5_000;
 
@@ -91,10 +91,10 @@ export class SimHostPort extends HostCalls {
   /** The time after which the node refuses it; none without a fresh reading of its clock. */
   #validUntil(): number {
     const { now } = this.#options.network.time;
-    return now - this.#readAt <= readingMs ? now + orderMs : Number.POSITIVE_INFINITY;
+    return now - this.#readAt <= readingMs ? now + commandMs : Number.POSITIVE_INFINITY;
   }
 
-  protected send(command: HostCommand): Promise<Outcome> {
+  protected send(command: HostCall): Promise<Outcome> {
     const { process, network, node } = this.#options;
     const { time } = network;
     const validUntil = this.#validUntil();
@@ -109,7 +109,7 @@ export class SimHostPort extends HostCalls {
       };
       const held = process.leaving();
       const fate = network.fate();
-      const cancel = time.after(held + orderLimitMs, () => process.run(() => settle(lost)));
+      const cancel = time.after(held + commandLimitMs, () => process.run(() => settle(lost)));
       const deliver = (): void => {
         if (held > 0 && !process.isAlive) return;
         if (!this.isReachable()) {
@@ -130,7 +130,7 @@ export class SimHostPort extends HostCalls {
     });
   }
 
-  #arrive(command: HostCommand, validUntil: number, boot: number): Outcome {
+  #arrive(command: HostCall, validUntil: number, boot: number): Outcome {
     const { network, node, process, watcher } = this.#options;
     const bears = validUntil !== Number.POSITIVE_INFINITY;
     if (bears && (network.time.now > validUntil || this.machine.boots !== boot)) return lost;

@@ -12,7 +12,7 @@ export class SimProcess {
   #frozen = false;
   readonly #waiting: (() => void)[] = [];
   /** Freezes the process for so long (ms) just before its next command leaves it. */
-  freezeAtSend: { orders: number; readonly forMs: number } | undefined;
+  freezeAtSend: { commands: number; readonly forMs: number } | undefined;
   /** Kills the process when this many more of its commands have been carried out. */
   killAfter: number | undefined;
   /** How far (ms) the wall clock of its machine is ahead of the true time. */
@@ -93,8 +93,8 @@ export class SimProcess {
   leaving(): number {
     const trap = this.freezeAtSend;
     if (trap === undefined) return 0;
-    trap.orders -= 1;
-    if (trap.orders > 0) return 0;
+    trap.commands -= 1;
+    if (trap.commands > 0) return 0;
     this.freezeAtSend = undefined;
     this.freeze(trap.forMs);
     this.time.underWay(trap.forMs);

@@ -124,7 +124,7 @@ export class Simulation {
   #isAnswering = false;
   /** When the faults stopped. */
   #healedAt: number | undefined;
-  #unitOrders = 0;
+  #unitCommands = 0;
   #putOff: Parameters<SimTime['postpone']>[0] | undefined;
 
   constructor(options: RunOptions) {
@@ -151,11 +151,11 @@ export class Simulation {
     this.#store = new SimStore(this.#network, specOf(setting));
     const steps = new Chance(seed, 'clocks');
     if (options.hasClockSteps ?? (scenario === undefined && steps.happens(0.2)))
-      this.#store.clocks.stepBy(steps, (words) => this.#trace.remark(this.#time.now, words));
-    const note = (words: string): void => {
+      this.#store.clocks.stepBy(steps, (text) => this.#trace.remark(this.#time.now, text));
+    const note = (text: string): void => {
       this.#stirs();
       this.#store.clocks.disturb();
-      this.#trace.note(this.#time.now, words);
+      this.#trace.note(this.#time.now, text);
     };
     this.#judge = new Judge({
       stage: this.#stage,
@@ -165,7 +165,7 @@ export class Simulation {
         frozen: this.#seats.filter(({ process }) => process.isFrozen).map(({ name }) => name),
         hasHosts: setting.hasHosts,
       }),
-      remark: (words) => this.#trace.remark(this.#time.now, words),
+      remark: (text) => this.#trace.remark(this.#time.now, text),
       except: options.except ?? [],
       isShipped,
       note,
@@ -192,7 +192,7 @@ export class Simulation {
     if (setting.hasTls === true) note('Redis has TLS');
   }
 
-  #seatOptions(setting: Setting, note: (words: string) => void): SeatOptions {
+  #seatOptions(setting: Setting, note: (text: string) => void): SeatOptions {
     let ids = 0;
     return {
       network: this.#network,
@@ -284,7 +284,7 @@ export class Simulation {
   #result(verdict: Verdict, convergedInMs: number): RunResult {
     const { violation, tally, ledger, costs } = this.#judge;
     const conditions = this.#store.status.conditions ?? [];
-    const words: Record<Verdict, string> = {
+    const text: Record<Verdict, string> = {
       ok: '',
       crash: this.#crash instanceof Error ? (this.#crash.stack ?? this.#crash.message) : String(this.#crash),
       violation: `${violation?.rule}: ${violation?.words}`,
@@ -295,7 +295,7 @@ export class Simulation {
       setup: this.#setup,
       verdict,
       ...(verdict === 'violation' && violation !== undefined ? { rule: violation.rule } : {}),
-      why: words[verdict],
+      why: text[verdict],
       hash: this.#trace.hash,
       hours: (this.#time.now - this.#beganAt) / 3_600_000,
       faults: this.#schedule.faults,
@@ -330,7 +330,7 @@ export class Simulation {
     }
     if (event.kind === 'acted') {
       const { action, outcome } = event;
-      if (action.kind === 'startUnits' || action.kind === 'stopUnits') this.#ordered();
+      if (action.kind === 'startUnits' || action.kind === 'stopUnits') this.#onUnitCommand();
       if (outcome.kind === 'done' && action.kind === 'record') this.#isUnrecorded = false;
       if (outcome.kind === 'done' && action.kind === 'saveSnapshot') this.#judge.tally.retriedSaves += 1;
       if (outcome.kind === 'done') return;
@@ -340,10 +340,10 @@ export class Simulation {
     }
   }
 
-  #ordered(): void {
-    this.#unitOrders += 1;
+  #onUnitCommand(): void {
+    this.#unitCommands += 1;
     const { mostUnitOrders = Number.POSITIVE_INFINITY } = this.#options.scenario ?? {};
-    if (this.#unitOrders > mostUnitOrders)
+    if (this.#unitCommands > mostUnitOrders)
       this.#judge.accuse('unitOrders', `programs were started or stopped more than ${mostUnitOrders} times`);
   }
 

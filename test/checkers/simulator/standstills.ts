@@ -22,7 +22,7 @@ const connectedMs = 1_000;
 
 /** How writes could be accepted again, and the documented limit that keeps the controller from it. */
 interface Way {
-  readonly words: string;
+  readonly text: string;
   readonly excuse?: SimulatorExcuse | undefined;
 }
 
@@ -73,13 +73,13 @@ export class Standstills {
     const old = transition === undefined ? currentPrimary : transition.to;
     if (old === undefined || !this.#hasHandedOver(stage.server(node), stage.server(old))) return;
     const way = this.#wayOut();
-    if (way === undefined || way.excuse !== undefined || !way.words.startsWith(node)) return;
+    if (way === undefined || way.excuse !== undefined || !way.text.startsWith(node)) return;
     if (this.#since === undefined || stage.now - this.#since <= surelyMs) return;
     const isUnknown = conditions?.some(({ reason }) => reason === 'CandidateStalenessUnknown') === true;
-    const words = `a person had to answer, and ${way.words}`;
+    const text = `a person had to answer, and ${way.text}`;
     breach({
       rule: 'standstill',
-      words,
+      words: text,
       excuse: isUnknown ? 'operator-needed' : undefined,
       costMs: stage.now - this.#since,
     });
@@ -134,10 +134,10 @@ export class Standstills {
     if (overMs <= 0) return;
     const isSaving = this.#saves && overMs <= 2 * stage.options.saveMs;
     const excuse = way.excuse ?? (isSaving ? 'slow-preserve' : undefined);
-    const words = `nobody has taken writes for ${Math.round((stage.now - since) / 1000)} s, and ${way.words}`;
+    const text = `nobody has taken writes for ${Math.round((stage.now - since) / 1000)} s, and ${way.text}`;
     breach({
       rule: 'standstill',
-      words,
+      words: text,
       excuse,
       costMs: stage.now - since,
       incident: String(this.#anySince),
@@ -172,22 +172,22 @@ export class Standstills {
       return old.pausedUntil > stage.now
         ? undefined
         : {
-            words: `${primary} could`,
+            text: `${primary} could`,
             excuse: admitsNobody(old) ? 'nobody-admitted' : this.#stoppedSuccessor(old),
           };
     if (!hostAnswers) return undefined;
     const heirs = [...stage.servers.values()].filter((other) => this.#couldLead(other, old, leader));
     const heir = heirs.find((one) => this.#isKnownInSync(one, old, leader) || this.#hasHandedOver(one, old));
-    if (heir !== undefined) return { words: `${heir.name} could, since ${primary} can be ended` };
+    if (heir !== undefined) return { text: `${heir.name} could, since ${primary} can be ended` };
     if (!isThere(old) && missingFrom(old.snapshot, old.data) === 0) {
-      const words = `${primary} could be started with all that it had`;
+      const text = `${primary} could be started with all that it had`;
       const isByPerson = old.process === 'stopped' && !hasStoppedRedis(stage.machine(primary), old);
-      if (isByPerson) return { words, excuse: 'stopped-primary' };
-      return { words, excuse: this.#mayBeWiped(old, leader) ? 'primary-not-restarted' : undefined };
+      if (isByPerson) return { text, excuse: 'stopped-primary' };
+      return { text, excuse: this.#mayBeWiped(old, leader) ? 'primary-not-restarted' : undefined };
     }
     return heirs.length === 0
       ? undefined
-      : { words: 'a replica has the data', excuse: 'standby-not-known-in-sync' };
+      : { text: 'a replica has the data', excuse: 'standby-not-known-in-sync' };
   }
 
   /** A controller that has never seen the primary cannot tell how much that wrote while the replica was away. */
@@ -203,7 +203,7 @@ export class Standstills {
   /** A server runs, and no controller may or can make it accept writes. */
   #idle(excuse: SimulatorExcuse): Way | undefined {
     const runs = [...this.#bench.stage.servers.values()].some(({ process }) => process === 'running');
-    return runs ? { words: 'a server runs', excuse } : undefined;
+    return runs ? { text: 'a server runs', excuse } : undefined;
   }
 
   /** The new primary restarted before it was on record, and loads its data or is cut off. The old one came back with less. */
@@ -252,8 +252,8 @@ export class Standstills {
     if (process !== 'running' || role !== 'primary' || pausedUntil > this.#bench.stage.now) return undefined;
     // A controller closed it as a second primary. Somebody promoted it by hand since, and only a controller opens it again.
     const isClosed = Number(config['min-replicas-to-write']) > watchdogFence;
-    const words = `${name} refuses them, though nobody would fail over from it`;
-    return { words, excuse: isClosed ? 'write-fenced-promotion' : undefined };
+    const text = `${name} refuses them, though nobody would fail over from it`;
+    return { text, excuse: isClosed ? 'write-fenced-promotion' : undefined };
   }
 
   /**

@@ -14,18 +14,18 @@ export class Trace {
     this.#tell = tell;
   }
 
-  note(at: number, words: string): void {
+  note(at: number, text: string): void {
     this.mix(at);
-    for (let i = 0; i < words.length; i += 1) this.#mix(words.charCodeAt(i));
+    for (let i = 0; i < text.length; i += 1) this.#mix(text.charCodeAt(i));
     this.#lines += 1;
-    this.#recent.push({ at, words });
+    this.#recent.push({ at, words: text });
     if (this.#recent.length > kept) this.#recent.shift();
-    this.#tell?.(this.#line({ at, words }));
+    this.#tell?.(this.#line({ at, words: text }));
   }
 
   /** A line for `--verbose` that is no event of the run. */
-  remark(at: number, words: string): void {
-    this.#tell?.(this.#line({ at, words }));
+  remark(at: number, text: string): void {
+    this.#tell?.(this.#line({ at, words: text }));
   }
 
   /** A number that must be the same in every replay: a time, to the microsecond. */

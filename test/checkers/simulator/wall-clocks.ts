@@ -18,13 +18,13 @@ export class WallClocks {
   readonly #time: SimTime;
   readonly #machines = new Map<string, Machine>();
   readonly #trueTimes = new Map<string, number>();
-  #steps: { readonly chance: Chance; readonly remark: (words: string) => void } | undefined;
+  #steps: { readonly chance: Chance; readonly remark: (text: string) => void } | undefined;
 
   constructor(time: SimTime) {
     this.#time = time;
   }
 
-  stepBy(chance: Chance, remark: (words: string) => void): void {
+  stepBy(chance: Chance, remark: (text: string) => void): void {
     this.#steps = { chance, remark };
   }
 

@@ -63,11 +63,11 @@ function cut(context: FaultContext, name: string, ends: readonly Ends[]): void {
   const one = chance.pick(all);
   const concerned = one === undefined || chance.happens(0.6) ? all : [one];
   const others = ends.flatMap((end) => end(name, concerned));
-  const words = others.map((other) => `${other}–${name}`).join(' ');
-  context.note(`cut: ${words}`);
+  const text = others.map((other) => `${other}–${name}`).join(' ');
+  context.note(`cut: ${text}`);
   for (const other of others) stage.cut(other, name, true);
   context.mendLater(() => {
-    context.note(`whole: ${words}`);
+    context.note(`whole: ${text}`);
     for (const other of others) stage.cut(other, name, false);
     context.network.release(name);
     // The node's own controller has messages for its peers.

@@ -30,8 +30,8 @@ export async function routeFacts(origin: string): Promise<Facts> {
 }
 
 export async function settingsOf(server: RedisServer): Promise<Facts> {
-  const words = (await server.call('CONFIG', 'GET', '*')) as string[];
-  return Object.fromEntries(words.flatMap((word, at) => (at % 2 === 0 ? [[word, words[at + 1] ?? '']] : [])));
+  const reply = (await server.call('CONFIG', 'GET', '*')) as string[];
+  return Object.fromEntries(reply.flatMap((word, at) => (at % 2 === 0 ? [[word, reply[at + 1] ?? '']] : [])));
 }
 
 /** A change to any other setting is a fact too. */

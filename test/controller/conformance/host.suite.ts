@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import type { CopiedFile, CopyOrder, HostPort } from '../../../controller/ports/host.ts';
+import type { CopiedFile, CopyCommand, HostPort } from '../../../controller/ports/host.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import { until } from '../../support/redis/until.ts';
@@ -195,13 +195,13 @@ function stopping(suite: Suite): void {
 
   suite("Redis's own unit is seen and stopped", async (stage) => {
     const host = stage.host();
-    refusedWith(await host.order('stopRedis', 1), 'UnknownUnit');
-    refusedWith(await host.order('startRedis', 1), 'UnknownUnit');
+    refusedWith(await host.runCommand('stopRedis', 1), 'UnknownUnit');
+    refusedWith(await host.runCommand('startRedis', 1), 'UnknownUnit');
     await stage.define('redis.service', { restartsItself: true });
-    done(await host.order('startRedis', 1));
+    done(await host.runCommand('startRedis', 1));
     assert.equal((await answer(host)).redisUnit?.state, 'running');
     assert.equal(await stage.runs('redis.service'), 1);
-    done(await host.order('stopRedis', 1));
+    done(await host.runCommand('stopRedis', 1));
     const view = (await answer(host)).redisUnit;
     assert.deepEqual([view?.state, view?.result], ['stopped', 'success']);
     assert.equal(await stage.runs('redis.service'), 1);
@@ -255,7 +255,7 @@ function ending(suite: Suite): void {
   suite('a crash is told of, and seen as a failure by a signal', async (stage) => {
     await stage.define('redis.service');
     const host = stage.host();
-    done(await host.order('startRedis', 1));
+    done(await host.runCommand('startRedis', 1));
     const told = new Promise<void>((resolve) => host.onChange(resolve));
     await stage.crash('redis.service');
     if (stage.isTold !== false) await told;
@@ -328,16 +328,16 @@ function underEpochs(suite: Suite): void {
     await stage.define('redis.service');
     const host = stage.host();
     done(await host.startUnits(['second.service'], 6));
-    done(await host.order('startRedis', 6));
+    done(await host.runCommand('startRedis', 6));
     // A question under an epoch counts as well as an effect.
     done(await host.stopUnits(['bot.service'], 7));
     const deposed = stage.host();
     const path = await stage.write('data');
     refusedWith(await deposed.startUnits(['bot.service'], 6), 'EpochTooOld');
     refusedWith(await deposed.stopUnits(['second.service'], 6), 'EpochTooOld');
-    refusedWith(await deposed.order('stopRedis', 6), 'EpochTooOld');
-    refusedWith(await deposed.order('startRedis', 6), 'EpochTooOld');
-    refusedWith(await deposed.copyAside(orderFor(path, { epoch: 6 })), 'EpochTooOld');
+    refusedWith(await deposed.runCommand('stopRedis', 6), 'EpochTooOld');
+    refusedWith(await deposed.runCommand('startRedis', 6), 'EpochTooOld');
+    refusedWith(await deposed.copyAside(commandFor(path, { epoch: 6 })), 'EpochTooOld');
     const view = await answer(deposed);
     assert.equal(view.epoch, 7);
     assert.deepEqual(
@@ -367,7 +367,7 @@ function renewing(suite: Suite): void {
 function preserving(suite: Suite): void {
   suite('a copy is listed with the data that it holds, also for the next controller', async (stage) => {
     const path = await stage.write('some data');
-    const copied = await kept(stage.host(), orderFor(path, { epoch: 4, replicationId: 'a1', offset: 17 }));
+    const copied = await kept(stage.host(), commandFor(path, { epoch: 4, replicationId: 'a1', offset: 17 }));
     assert.equal(copied.bytes, 9);
     assert.match(copied.path, /epoch4/);
     assert.equal(await stage.read(copied.path), 'some data');
@@ -389,7 +389,7 @@ function preserving(suite: Suite): void {
       ['third', 'b2'],
     ] as const) {
       const path = await stage.write(content);
-      copies.push((await kept(host, orderFor(path, { replicationId, keep: 2 }))).path);
+      copies.push((await kept(host, commandFor(path, { replicationId, keep: 2 }))).path);
     }
     const left = await Promise.all(copies.map((copy) => stage.read(copy)));
     assert.deepEqual(left, ['other', undefined, undefined, 'third']);
@@ -406,7 +406,7 @@ function preserving(suite: Suite): void {
       ['b2', 500],
     ] as const) {
       const path = await stage.write(`${replicationId}@${offset}`);
-      copies.push((await kept(host, orderFor(path, { replicationId, offset, keep: 9 }))).path);
+      copies.push((await kept(host, commandFor(path, { replicationId, offset, keep: 9 }))).path);
     }
     const left = await Promise.all(copies.map((copy) => stage.read(copy)));
     assert.deepEqual(left, ['a1@100', 'a1@20', 'b2@500']);
@@ -417,7 +417,7 @@ function preserving(suite: Suite): void {
     const copies: string[] = [];
     for (const replicationId of ['a1', 'b2', 'c3']) {
       const path = await stage.write(replicationId);
-      copies.push((await kept(host, orderFor(path, { replicationId, keep: 2 }))).path);
+      copies.push((await kept(host, commandFor(path, { replicationId, keep: 2 }))).path);
     }
     const left = await Promise.all(copies.map((copy) => stage.read(copy)));
     assert.deepEqual(left, [undefined, 'b2', 'c3']);
@@ -426,8 +426,8 @@ function preserving(suite: Suite): void {
   suite('a snapshot can be removed, also twice, and no other file can', async (stage) => {
     const host = stage.host();
     const path = await stage.write('data');
-    const first = await kept(host, orderFor(path, { replicationId: 'a1', keep: 9 }));
-    const second = await kept(host, orderFor(path, { replicationId: 'b2', keep: 9 }));
+    const first = await kept(host, commandFor(path, { replicationId: 'a1', keep: 9 }));
+    const second = await kept(host, commandFor(path, { replicationId: 'b2', keep: 9 }));
     for (const _time of [1, 2]) assert.deepEqual(await host.removeCopy?.(first.path), { kind: 'done' });
     for (const other of [path, second.path.replace(/[^/]+$/, 'index')])
       refusedWith((await host.removeCopy?.(other)) ?? { kind: 'absent' }, 'NoSuchCopy');
@@ -441,22 +441,22 @@ function preserving(suite: Suite): void {
 
   suite('a file that is not there cannot be kept', async (stage) => {
     const path = await stage.write('data');
-    refusedWith(await stage.host().copyAside(orderFor(`${path}.not`)), 'PreserveImpossible');
+    refusedWith(await stage.host().copyAside(commandFor(`${path}.not`)), 'PreserveImpossible');
   });
 }
 
-const orderFor = (path: string, order: Partial<CopyOrder> = {}): CopyOrder => ({
+const commandFor = (path: string, command: Partial<CopyCommand> = {}): CopyCommand => ({
   path,
   epoch: 1,
   replicationId: 'a1',
   offset: 1,
   keep: 1,
-  ...order,
+  ...command,
 });
 
 /** On a busy machine even a small file may take longer than the host waits. */
-async function kept(host: HostPort, order: CopyOrder): Promise<CopiedFile> {
-  const reply = await host.copyAside(order);
+async function kept(host: HostPort, command: CopyCommand): Promise<CopiedFile> {
+  const reply = await host.copyAside(command);
   assert.ok(reply.kind === 'done', inspect(reply));
   if (reply.value !== 'underway') return reply.value;
   const { path, bytes } = await until('the copy is there', async () => {

@@ -36,7 +36,7 @@ onShells('redis.conf after an uninstallation', (stage) => {
     { port, password }: Pick<RedisServer, 'port' | 'password'>,
     ...more: string[]
   ): Promise<string> {
-    const words = [
+    const args = [
       '--remove',
       group,
       'understudy',
@@ -45,7 +45,7 @@ onShells('redis.conf after an uninstallation', (stage) => {
       'reset=min-replicas-to-write:0',
       ...more,
     ];
-    const { code, stdout, stderr } = await stage().install(words, `redis ${port}`, `\n${password}\n`);
+    const { code, stdout, stderr } = await stage().install(args, `redis ${port}`, `\n${password}\n`);
     assert.equal(code, 0, stderr);
     assert.ok(!(stdout + stderr).includes(password));
     return stdout;

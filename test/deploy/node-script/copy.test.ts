@@ -74,12 +74,12 @@ onShells('copy', (stage) => {
       'cp',
       `#!/bin/sh\nwhile [ ! -e ${gate} ]; do sleep 0.02; done\nexec /bin/cp "$@"\n`,
     );
-    const order = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17'];
-    const begun = await stage().run(order);
+    const command = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17'];
+    const begun = await stage().run(command);
     assert.equal(verdict(begun), 'done');
     assert.match(begun.stdout, /^copying running$/m);
     assert.match(await probe(stage()), /^copying running$/m);
-    assert.match(verdict(await stage().run(order)), /^refused HostBusy /);
+    assert.match(verdict(await stage().run(command)), /^refused HostBusy /);
     // Other commands do not wait for it.
     assert.equal(verdict(await stage().run(['stop', group, '7', 'bot.service'])), 'done');
     await stage().put('gate', '');
@@ -120,11 +120,11 @@ onShells('copy', (stage) => {
     await stage().useReal('sleep');
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
     await stage().command('cp', '#!/bin/sh\nexit 1\n');
-    const order = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17'];
-    assert.match(verdict(await stage().run(order)), /^refused PreserveImpossible the copy to /);
+    const command = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17'];
+    assert.match(verdict(await stage().run(command)), /^refused PreserveImpossible the copy to /);
     assert.match(await probe(stage()), /^copying failed the copy to /m);
     await stage().command('cp', '#!/bin/sh\nexec /bin/cp "$@"\n');
-    assert.equal(verdict(await stage().run(order)), 'done');
+    assert.equal(verdict(await stage().run(command)), 'done');
     assert.doesNotMatch(await probe(stage()), /^copying/m);
   });
 
@@ -187,22 +187,22 @@ onShells('copy', (stage) => {
     const data = join(stage().root, 'var/lib/redis');
     await chown(data, 65534, 65534);
     await symlink(join(stage().root, 'etc/secret'), join(data, 'dump.rdb'));
-    const order = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb'];
-    assert.match(verdict(await stage().run(order)), /^refused PreserveImpossible /);
+    const command = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb'];
+    assert.match(verdict(await stage().run(command)), /^refused PreserveImpossible /);
     assert.deepEqual(await copies(), []);
     await rm(join(data, 'dump.rdb'));
     await stage().put('root/var/lib/redis/dump.rdb', 'their own');
     await chown(join(data, 'dump.rdb'), 65534, 65534);
-    assert.equal(verdict(await stage().run(order)), 'done');
+    assert.equal(verdict(await stage().run(command)), 'done');
   });
 
   it('is not held up by a FIFO in place of the data, nor by one that comes when the copy begins', async () => {
     await stage().useReal('sleep');
     await stage().put('root/var/lib/redis/other', '');
     const fifo = join(stage().root, 'var/lib/redis/dump.rdb');
-    const order = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1', '17'];
+    const command = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1', '17'];
     execFileSync('mkfifo', [fifo]);
-    assert.match(verdict(await stage().run(order)), /^refused PreserveImpossible there is no file /);
+    assert.match(verdict(await stage().run(command)), /^refused PreserveImpossible there is no file /);
     await rm(fifo);
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
     // The size check swaps the file for a FIFO. The time limit of ten minutes expires at once.
@@ -215,7 +215,7 @@ onShells('copy', (stage) => {
       'timeout',
       '#!/bin/sh\n[ "$1" != 600 ] || { shift; set -- 0.1 "$@"; }\nexec /usr/bin/timeout "$@"\n',
     );
-    await stage().run(order);
+    await stage().run(command);
     await until('the copy is given up', async () =>
       /^copying failed the copy to /m.test(await probe(stage())),
     );

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { it } from 'node:test';
-import { hostOrders } from '../../../reconcilers/action.ts';
+import { hostCommands } from '../../../reconcilers/action.ts';
 import { bootId, group, lock, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
@@ -31,13 +31,13 @@ onShells('epochs', (stage) => {
     const verbs = [
       ['start', group, '8', unit],
       ['stop', group, '8', unit],
-      ...Object.values(hostOrders).map((verb) => [verb, group, '8', unit]),
+      ...Object.values(hostCommands).map((verb) => [verb, group, '8', unit]),
       ['copy', group, '8', '2', '/dump.rdb'],
       ['arm', group, '8', '1010', bootId, 'ab', '3', '6379', '-', unit],
       ['disarm', group, '8'],
     ];
-    for (const words of verbs)
-      assert.match(verdict(await stage().run(words)), /^refused EpochTooOld /, words.join(' '));
+    for (const args of verbs)
+      assert.match(verdict(await stage().run(args)), /^refused EpochTooOld /, args.join(' '));
     assert.deepEqual(await stage().called(), before);
   });
 

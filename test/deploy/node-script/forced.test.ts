@@ -5,7 +5,7 @@ import { onShells } from './on-shells.ts';
 
 const unit = 'quantshift-equity.service';
 const redis = 'redis-server.service';
-const say = (...words: readonly string[]) => ['understudy-node', ...words].join(' ');
+const say = (...args: readonly string[]) => ['understudy-node', ...args].join(' ');
 
 onShells('the forced command', (stage) => {
   const set = async () => {
@@ -34,7 +34,7 @@ onShells('the forced command', (stage) => {
   it('does what the group is set up for', async () => {
     await set();
     const stdin = 'default\nsecret\n';
-    const orders = [
+    const commands = [
       say('start', group, '1', unit),
       say('stop', group, '1', unit),
       say('stop-redis', group, '1', redis),
@@ -45,7 +45,8 @@ onShells('the forced command', (stage) => {
       say('disarm', group, '1'),
       say('sign-of-life', group, 'file', '/run/quantshift/equity.alive'),
     ];
-    for (const order of orders) assert.equal(verdict(await stage().forced(order, { stdin })), 'done', order);
+    for (const command of commands)
+      assert.equal(verdict(await stage().forced(command, { stdin })), 'done', command);
     const watchdog = (await stage().called()).find((line) => line.startsWith('systemd-run'));
     assert.match(
       watchdog ?? '',
@@ -55,7 +56,7 @@ onShells('the forced command', (stage) => {
 
   it('touches no unit, no Redis, no folder and no group that root did not name', async () => {
     await set();
-    const orders = [
+    const commands = [
       say('start', group, '1', 'ssh.service'),
       say('start', group, '1', unit, 'ssh.service'),
       say('stop', group, '1', 'ssh.service'),
@@ -78,8 +79,8 @@ onShells('the forced command', (stage) => {
       '/bin/sh',
       'understudy-node-other stop',
     ];
-    for (const order of orders)
-      assert.match(verdict(await stage().forced(order)), /^refused (NotAllowed|InvalidArgument) /, order);
+    for (const command of commands)
+      assert.match(verdict(await stage().forced(command)), /^refused (NotAllowed|InvalidArgument) /, command);
     assert.deepEqual(await stage().called(), []);
     assert.equal(await stage().get(`root/var/lib/understudy/${group}/epoch`), undefined);
     assert.equal(await stage().stateOf('ssh.service'), 'active');
@@ -89,8 +90,8 @@ onShells('the forced command', (stage) => {
     await set();
     const stdin = 'default\nsecret\n';
     await stage().forced(say('arm', group, '1', '1010', bootId, 'ab', '3', '6379', '-', unit), { stdin });
-    const order = say('observe', group, redis, unit, 'ssh.service', '--lease', '1011', bootId, '1');
-    const { stdout } = await stage().forced(order);
+    const command = say('observe', group, redis, unit, 'ssh.service', '--lease', '1011', bootId, '1');
+    const { stdout } = await stage().forced(command);
     assert.match(stdout, /\nnot-set-up ssh\.service\n/);
     assert.match(stdout, /\nunit 2\nId=ssh\.service\n[\s\S]*ActiveState=active\n[\s\S]*\ndone\n$/);
     assert.match(stdout, /\nlease armed 1011 ab/);
@@ -131,8 +132,8 @@ onShells('the forced command', (stage) => {
       '\u0001',
     ];
     for (const mark of [...marks, ...odd]) {
-      for (const order of [say('hello'), say('stop', group, '1', unit)]) {
-        const said = verdict(await stage().forced(`${order} ${mark}`));
+      for (const command of [say('hello'), say('stop', group, '1', unit)]) {
+        const said = verdict(await stage().forced(`${command} ${mark}`));
         assert.match(said, /^refused InvalidArgument /, mark);
       }
     }
@@ -164,8 +165,8 @@ onShells('the forced command', (stage) => {
   it('gives its own text to the watch, not one from the environment', async () => {
     await set();
     const env = { UNDERSTUDY_NODE_TEXT: 'touch hit' };
-    const order = say('arm', group, '1', '1010', bootId, 'ab', '3', '6379', '-', unit);
-    assert.equal(verdict(await stage().forced(order, { stdin: '\n\n', env })), 'done');
+    const command = say('arm', group, '1', '1010', bootId, 'ab', '3', '6379', '-', unit);
+    assert.equal(verdict(await stage().forced(command, { stdin: '\n\n', env })), 'done');
     assert.equal(await stage().get(`root/run/understudy/${group}/understudy-node`), undefined);
   });
 });

@@ -25,8 +25,8 @@ onShells('gates', (stage) => {
     await stage().unit(equity, 'inactive', { Environment: `TOKEN=secret ${variable}` });
     await stage().unit(crypto);
   };
-  const run = async (...words: readonly string[]) =>
-    verdict(await stage().run([words[0] ?? '', group, ...words.slice(1)]));
+  const run = async (...args: readonly string[]) =>
+    verdict(await stage().run([args[0] ?? '', group, ...args.slice(1)]));
   /** A program that loads, and then waits at the gate of its unit. */
   const program = (unit: string) => {
     const child = spawn('cat', [gate(unit)], { stdio: ['ignore', 'pipe', 'ignore'] });

@@ -12,7 +12,7 @@ import { onShells } from './on-shells.ts';
 const equity = 'quantshift-equity.service';
 const crypto = 'quantshift-crypto.service';
 const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEqe+/a= controller@third';
-const words = [group, 'understudy', 'redis-server.service', '/var/lib/redis', equity, crypto];
+const args = [group, 'understudy', 'redis-server.service', '/var/lib/redis', equity, crypto];
 const onOtherRedis = ['understudy', 'redis-other.service', '/var/lib/redis-other'];
 const home = 'root/var/lib/understudy-login';
 const keys = `${home}/.ssh/authorized_keys`;
@@ -63,10 +63,9 @@ onShells('the installer', (stage) => {
       MainPID: '12',
       ExecStart: `{ path=redis-server ; argv[]=/usr/bin/redis-server /etc/redis.conf${options} ; pid=12 }`,
     });
-  const begin = async (changed: readonly string[] = words, withKey = key) =>
-    stage().install(changed, withKey);
+  const begin = async (changed: readonly string[] = args, withKey = key) => stage().install(changed, withKey);
   /** As the command line does it: the guards last. */
-  const install = async (changed: readonly string[] = words, withKey = key) => {
+  const install = async (changed: readonly string[] = args, withKey = key) => {
     const begun = await begin(changed, withKey);
     if (begun.code !== 0 || changed[0] === '--remove') return begun;
     const guarded = await begin(['--guard', ...changed]);
@@ -83,8 +82,8 @@ onShells('the installer', (stage) => {
   it("guards the job of a timer by the timer's permit, until the timer leaves the group", async () => {
     await set();
     await stage().unit('report.timer', 'inactive', { Unit: 'other.service' });
-    assert.equal((await install([...words, 'report.timer'])).code, 0);
-    assert.doesNotMatch((await install([...words, 'report.timer'])).stdout, /^removed/m);
+    assert.equal((await install([...args, 'report.timer'])).code, 0);
+    assert.doesNotMatch((await install([...args, 'report.timer'])).stdout, /^removed/m);
     assert.match((await stage().get(guard('other.service'))) ?? '', /^AssertPathExists=.*\/report\.timer$/m);
     await install();
     assert.equal(await stage().get(guard('other.service')), undefined);
@@ -98,7 +97,7 @@ onShells('the installer', (stage) => {
       [equity, /the group uses already/],
     ] as const) {
       await stage().unit('report.timer', 'inactive', { Unit: job });
-      assert.match((await install([...words, 'report.timer'])).stderr, why);
+      assert.match((await install([...args, 'report.timer'])).stderr, why);
       assert.equal(await stage().get(conf), undefined);
     }
   });
@@ -107,12 +106,12 @@ onShells('the installer', (stage) => {
     await set();
     const sign = '/run/quantshift/equity.alive';
     const page = 'http://127.0.0.1:8080/healthz';
-    const { code, stderr } = await install([...words, `heartbeat=${sign}`, `heartbeat=${page}`]);
+    const { code, stderr } = await install([...args, `heartbeat=${sign}`, `heartbeat=${page}`]);
     assert.equal(code, 0, stderr);
     const allowed = (await stage().get(conf)) ?? '';
     assert.ok(allowed.endsWith(`unit ${crypto}\nheartbeat ${sign}\nheartbeat ${page}\n`), allowed);
     assert.match(
-      (await install([...words, 'heartbeat=shadow'])).stderr,
+      (await install([...args, 'heartbeat=shadow'])).stderr,
       /not a valid place of a heartbeat: shadow/,
     );
   });
@@ -127,7 +126,7 @@ onShells('the installer', (stage) => {
     assert.doesNotMatch((await install()).stdout, /no start hook/);
     assert.equal(await mode(generator), '755');
     assert.equal(await stage().stateOf(`understudy-redis-${group}.service`), 'active');
-    await install(['--remove', ...words]);
+    await install(['--remove', ...args]);
     assert.equal(await stage().get(generator), undefined);
   });
 
@@ -136,11 +135,11 @@ onShells('the installer', (stage) => {
     await stage().unit('redis.service', 'active', { Id: 'redis-server.service' });
     await install();
     const before = await files();
-    const renamed = (unit: string) => install(['another', 'understudy', unit, ...words.slice(3)]);
+    const renamed = (unit: string) => install(['another', 'understudy', unit, ...args.slice(3)]);
     for (const unit of ['redis-server.service', 'redis.service'])
       assert.match((await renamed(unit)).stderr, /belongs to the group quantshift/);
     assert.deepEqual(await files(), before);
-    await install(['--remove', ...words]);
+    await install(['--remove', ...args]);
     assert.equal((await renamed('redis-server.service')).code, 0);
   });
 
@@ -157,7 +156,7 @@ onShells('the installer', (stage) => {
 
   it('installs a group without units', async () => {
     await set();
-    const { code, stderr } = await install(words.slice(0, 4));
+    const { code, stderr } = await install(args.slice(0, 4));
     assert.equal(code, 0, stderr);
     assert.equal(await stage().get(conf), 'redis-unit redis-server.service\ndata /var/lib/redis\n');
   });
@@ -165,7 +164,7 @@ onShells('the installer', (stage) => {
   it('runs the keepalive unit only while a unit is warm', async () => {
     await set();
     const unit = `understudy-keepalive-${group}.service`;
-    await install([...words, `warm=${crypto}`]);
+    await install([...args, `warm=${crypto}`]);
     assert.ok((await stage().get(guard(crypto)))?.includes(`\nWants=${unit}\n`));
     assert.ok((await stage().called()).includes(`systemctl restart -- ${unit}`));
     await install();
@@ -177,19 +176,19 @@ onShells('the installer', (stage) => {
     const file = `root/etc/systemd/system/understudy-handover-${group}.service`;
     const unit = `understudy-handover-${group}.service`;
     await stage().unit(unit);
-    assert.equal((await install([...words, 'hold=30'])).code, 0);
+    assert.equal((await install([...args, 'hold=30'])).code, 0);
     const text = (await stage().get(file)) ?? '';
     assert.match(text, /^PartOf=redis-server\.service$/m);
     assert.match(text, /^ExecStop=\/bin\/sh \S+ await-successor quantshift$/m);
     assert.match(text, /^TimeoutStopSec=40$/m);
     assert.match((await stage().get(conf)) ?? '', /^hold 30$/m);
     assert.ok((await stage().called()).includes(`systemctl enable --quiet --now -- ${unit}`));
-    assert.match((await install([...words, 'hold=30'])).stdout, new RegExp(`unchanged: \\S*${unit}`));
-    assert.equal((await install([...words, 'hold=0'])).code, 0);
+    assert.match((await install([...args, 'hold=30'])).stdout, new RegExp(`unchanged: \\S*${unit}`));
+    assert.equal((await install([...args, 'hold=0'])).code, 0);
     assert.equal(await stage().get(file), undefined);
     const called = await stage().called();
     assert.equal(called.at(-1), `systemctl stop -- ${unit}`);
-    assert.match((await install([...words, 'hold=1h'])).stderr, /not a number of seconds: 1h/);
+    assert.match((await install([...args, 'hold=1h'])).stderr, /not a number of seconds: 1h/);
   });
 
   it('sets up a login that can run the one command, the script, what is allowed, and the guards', async () => {
@@ -252,7 +251,7 @@ onShells('the installer', (stage) => {
       assert.ok(!(await stage().hasPermit(equity)));
     };
     await set();
-    const warm = [...words, `warm=${equity}`];
+    const warm = [...args, `warm=${equity}`];
     await install(warm);
     assert.match(
       (await stage().get(guard(equity))) ?? '',
@@ -271,13 +270,13 @@ onShells('the installer', (stage) => {
     await install(['other', ...onOtherRedis, ...warm.slice(4)]);
     await isStopped();
     await waiting();
-    await install(['--remove', ...words.slice(0, 2)]);
+    await install(['--remove', ...args.slice(0, 2)]);
     await isStopped();
   });
 
   it('names a unit warm only once systemd has loaded its gate, also after an interrupted run', async () => {
     await set();
-    const warm = [...words, `warm=${crypto}`];
+    const warm = [...args, `warm=${crypto}`];
     await begin(warm);
     const working = (await stage().get('stubs/systemctl')) ?? '';
     await stage().command('systemctl', working.replace('\n', '\n[ $1 != daemon-reload ] || exit 1\n'));
@@ -295,12 +294,12 @@ onShells('the installer', (stage) => {
     await stage().put(lease, '1010\n');
     await stage().command('sleep', `#!/bin/sh\necho 1011 >${join(stage().folder, lease)}\n`);
     const before = await files();
-    const refused = await install(['--remove', ...words]);
+    const refused = await install(['--remove', ...args]);
     assert.equal(refused.code, 1);
     assert.match(refused.stderr, /nothing was removed.*leaseSeconds: 0/);
     assert.deepEqual(await files(), before);
     await stage().uptime(1020);
-    assert.match((await install(['--remove', ...words])).stdout, /^warning: .* without a watchdog/);
+    assert.match((await install(['--remove', ...args])).stdout, /^warning: .* without a watchdog/);
     assert.equal(await stage().get(conf), undefined);
   });
 
@@ -314,10 +313,10 @@ onShells('the installer', (stage) => {
     await stage().put(`root/run/understudy/${group}/terms`, 'ab 2 6379 10.92.3.28:6379\n');
     await stage().put(record, '- - 1 6379 -\n');
     await stage().command('sleep', `#!/bin/sh\necho 1011 >${join(stage().folder, lease)}\n`);
-    assert.match((await install(['--remove', ...words])).stderr, /nothing was removed/);
+    assert.match((await install(['--remove', ...args])).stderr, /nothing was removed/);
     await stage().put(lease, '1010\n');
     await stage().put(record, '- 10.92.3.28:6379 0 6379 -\n');
-    assert.equal((await install(['--remove', ...words])).code, 0);
+    assert.equal((await install(['--remove', ...args])).code, 0);
   });
 
   it('leaves the watchdog running when it takes a failed installation back', async () => {
@@ -325,7 +324,7 @@ onShells('the installer', (stage) => {
     const watchdog = `understudy-lease-${group}.service`;
     await stage().unit(watchdog, 'active');
     await begin();
-    assert.equal((await begin(['--undo', ...words])).code, 0);
+    assert.equal((await begin(['--undo', ...args])).code, 0);
     assert.equal(await stage().stateOf(watchdog), 'active');
   });
 
@@ -337,7 +336,7 @@ onShells('the installer', (stage) => {
     const place = `root/sys/fs/cgroup/system.slice/${crypto}/cgroup.procs`;
     await stage().put(place, `${left.pid}\n`);
     await stage().command('sleep', `#!/bin/sh\n: >${join(stage().folder, place)}\n`);
-    const { code, stderr } = await install(['--remove', ...words, 'leaves=yes']);
+    const { code, stderr } = await install(['--remove', ...args, 'leaves=yes']);
     left.kill('SIGTERM');
     assert.deepEqual([code, stderr, (await ended)[1]], [0, '', 'SIGKILL']);
   });
@@ -365,7 +364,7 @@ onShells('the installer', (stage) => {
   it('done again with another key and other units takes the old ones away', async () => {
     await set();
     await install();
-    const { stdout } = await install(words.slice(0, 5), key.replace('AAAAC3', 'AAAAC4'));
+    const { stdout } = await install(args.slice(0, 5), key.replace('AAAAC3', 'AAAAC4'));
     assert.doesNotMatch((await stage().get(keys)) ?? '', /AAAAC3/);
     assert.equal(await stage().get(guard(crypto)), undefined);
     assert.ok(await stage().get(guard(equity)));
@@ -375,10 +374,10 @@ onShells('the installer', (stage) => {
   it('what it installs works as a forced command', async () => {
     await set();
     await install();
-    const order = `understudy-node start ${group} 1 ${crypto}`;
-    assert.match((await stage().forced(order)).stdout, /\ndone\n$/);
+    const command = `understudy-node start ${group} 1 ${crypto}`;
+    assert.match((await stage().forced(command)).stdout, /\ndone\n$/);
     assert.match(
-      (await stage().forced(order.replace(crypto, 'ssh.service'))).stdout,
+      (await stage().forced(command.replace(crypto, 'ssh.service'))).stdout,
       /\nrefused NotAllowed .*\n$/,
     );
   });
@@ -388,7 +387,7 @@ onShells('the installer', (stage) => {
     await stage().put(`root/var/lib/understudy/${group}/preserved/a.rdb`, 'data');
     const before = await files();
     await install();
-    const { code, stdout, stderr } = await install(['--remove', ...words]);
+    const { code, stdout, stderr } = await install(['--remove', ...args]);
     assert.equal(code, 0, stderr);
     assert.deepEqual(
       (await files()).filter((file) => !file.includes('/permits/')),
@@ -396,19 +395,19 @@ onShells('the installer', (stage) => {
     );
     assert.ok((await stage().called()).includes('userdel understudy'));
     assert.match(stdout, /kept: \/var\/lib\/understudy\/quantshift/);
-    assert.equal((await install(['--remove', ...words])).code, 0);
+    assert.equal((await install(['--remove', ...args])).code, 0);
   });
 
   it('--remove ends the sessions of the login, and says so when it cannot be removed', async () => {
     await set();
     await install();
     await stage().put('state/in-use', 'ends');
-    const ended = await install(['--remove', ...words]);
+    const ended = await install(['--remove', ...args]);
     assert.match(ended.stdout, /removed the login understudy\n$/);
     assert.ok((await stage().called()).includes('pkill -KILL -u understudy'));
     await install();
     await stage().put('state/in-use', 'stays');
-    const left = await install(['--remove', ...words]);
+    const left = await install(['--remove', ...args]);
     assert.equal(left.code, 1);
     assert.match(
       left.stderr,
@@ -421,7 +420,7 @@ onShells('the installer', (stage) => {
     await set();
     await install();
     await install(['another', ...onOtherRedis, 'other.service']);
-    const { stdout } = await install(['--remove', ...words]);
+    const { stdout } = await install(['--remove', ...args]);
     assert.match(stdout, /kept: the login understudy/);
     assert.equal(await stage().get(conf), undefined);
     assert.ok(await stage().get(keys));
@@ -440,7 +439,7 @@ onShells('the installer', (stage) => {
     };
     for (const [at, values] of Object.entries(bad))
       for (const value of values)
-        assert.equal((await install(words.with(Number(at), value))).code, 1, `${at} ${value}`);
+        assert.equal((await install(args.with(Number(at), value))).code, 1, `${at} ${value}`);
     for (const other of [
       '',
       'no key',
@@ -448,8 +447,8 @@ onShells('the installer', (stage) => {
       `${key}\ncommand="sh"`.replace('\n', '"'),
       'ssh-ed25519 BBBB',
     ])
-      assert.equal((await install(words, other)).code, 1, other);
-    assert.equal((await stage().install(words, key, 'echo something else\n')).code, 1);
+      assert.equal((await install(args, other)).code, 1, other);
+    assert.equal((await stage().install(args, key, 'echo something else\n')).code, 1);
     assert.deepEqual(await files(), before);
     assert.deepEqual(await stage().called(), []);
   });
@@ -478,12 +477,12 @@ onShells('the installer', (stage) => {
     assert.equal((await begin()).code, 0);
     assert.ok(await stage().get(keys));
     assert.equal(await stage().get(guard(equity)), undefined);
-    const undone = await begin(['--undo', ...words]);
+    const undone = await begin(['--undo', ...args]);
     assert.equal(undone.code, 0, undone.stderr);
     assert.deepEqual(await files(), before);
     await install();
     await begin();
-    assert.match((await begin(['--undo', ...words])).stdout, /^kept: the installation of quantshift/);
+    assert.match((await begin(['--undo', ...args])).stdout, /^kept: the installation of quantshift/);
     assert.ok(await stage().get(guard(equity)));
   });
 
@@ -497,7 +496,7 @@ onShells('the installer', (stage) => {
     for (const name of ['restorecon', 'semanage', 'chcon']) await stage().command(name, logs);
     await install();
     assert.deepEqual(await selinux(), []);
-    await install(['--remove', ...words]);
+    await install(['--remove', ...args]);
 
     await stage().command('selinuxenabled', '#!/bin/sh\n');
     assert.equal((await install()).code, 0);
@@ -514,7 +513,7 @@ onShells('the installer', (stage) => {
       `restorecon -R /etc/systemd/system/understudy-reset-${group}.service`,
       `restorecon -R /etc/systemd/system/soft-reboot.target.d/understudy-${group}.conf`,
     ]);
-    await install(['--remove', ...words]);
+    await install(['--remove', ...args]);
     assert.equal((await selinux()).at(-1), `semanage fcontext -d ${rule}`);
   });
 
@@ -546,7 +545,7 @@ onShells('the installer', (stage) => {
   it('takes no unit that systemd does not know', async () => {
     await set();
     const before = await files();
-    const { code, stderr } = await install(words.with(4, 'quantshift-equty.service'));
+    const { code, stderr } = await install(args.with(4, 'quantshift-equty.service'));
     assert.equal(code, 1);
     assert.match(stderr, /no quantshift-equty\.service here: correct the name/);
     assert.deepEqual(await files(), before);
@@ -554,7 +553,7 @@ onShells('the installer', (stage) => {
 
   it('finds out where Redis keeps its data', async () => {
     await set();
-    const asked = words.with(3, '-');
+    const asked = args.with(3, '-');
     assert.match(
       (await install(asked)).stdout,
       /redis-server\.service is not running\. .* \/var\/lib\/redis\./,

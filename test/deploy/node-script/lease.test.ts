@@ -78,12 +78,12 @@ onShells('arm', (stage) => {
   });
 
   /** Arms again, beside a watchdog that started with the options hash abc1. Returns the commands that changed something. */
-  const armAgain = async (words: string[], properties: Readonly<Record<string, string>> = {}) => {
+  const armAgain = async (args: string[], properties: Readonly<Record<string, string>> = {}) => {
     await stage().run(armed(), { stdin: 'default\nold\n' });
     await stage().unit(watchdog, 'active', { MainPID: '77', ...properties });
     await stage().put(`${run}/started`, '77 abc1\n');
     await stage().put('state/log', '');
-    assert.equal(verdict(await stage().run(words, { stdin: 'default\nnew\n' })), 'done');
+    assert.equal(verdict(await stage().run(args, { stdin: 'default\nnew\n' })), 'done');
     return (await stage().called()).map((line) => line.split(' --')[0]);
   };
 
@@ -116,8 +116,8 @@ onShells('arm', (stage) => {
 });
 
 onShells('observe', (stage) => {
-  const observe = async (...words: string[]) => stage().run(['observe', group, redis, unit, ...words]);
-  const lease = async (...words: string[]) => /^lease (.*)$/m.exec((await observe(...words)).stdout)?.[1];
+  const observe = async (...args: string[]) => stage().run(['observe', group, redis, unit, ...args]);
+  const lease = async (...args: string[]) => /^lease (.*)$/m.exec((await observe(...args)).stdout)?.[1];
   const arm = async () => stage().run(armed(), { stdin: 'default\nsecret\n' });
 
   it('shows boot, uptime, epoch, room, and every unit, with one look at systemd, and changes nothing', async () => {

@@ -55,7 +55,7 @@ onShells('processes that a program left behind', (stage) => {
       return (await ended)[1];
     };
   };
-  const order = async (verb: string, name = unit) => verdict(await stage().run([verb, group, '1', name]));
+  const command = async (verb: string, name = unit) => verdict(await stage().run([verb, group, '1', name]));
   const startsAlone = { 'on-start': `[ ! -s ../../../${place(unit)} ] && echo active >ActiveState` };
 
   it('are shown by a probe, though systemd counts no tasks', async () => {
@@ -70,15 +70,15 @@ onShells('processes that a program left behind', (stage) => {
   it('are killed before it starts again', async () => {
     await stage().unit(unit, 'failed', startsAlone);
     const signal = await leave();
-    assert.deepEqual([await order('start'), await signal()], ['done', 'SIGKILL']);
+    assert.deepEqual([await command('start'), await signal()], ['done', 'SIGKILL']);
   });
 
   it('are found under the real name of an alias', async () => {
     await stage().unit('alias.service', 'inactive', { Id: unit, ...startsAlone });
-    await order('begin-stop', 'alias.service');
+    await command('begin-stop', 'alias.service');
     const signal = await leave();
     await stage().run([...probe, 'alias.service']);
-    assert.deepEqual([await order('start', 'alias.service'), await signal()], ['done', 'SIGKILL']);
+    assert.deepEqual([await command('start', 'alias.service'), await signal()], ['done', 'SIGKILL']);
   });
 
   it("are shown and killed for a timer's job too", async () => {
@@ -86,7 +86,7 @@ onShells('processes that a program left behind', (stage) => {
     await stage().unit(unit);
     const signal = await leave();
     const { stdout } = await stage().run([...probe, 'bot.timer']);
-    assert.deepEqual([await order('start', 'bot.timer'), await signal()], ['done', 'SIGKILL']);
+    assert.deepEqual([await command('start', 'bot.timer'), await signal()], ['done', 'SIGKILL']);
     assert.match(stdout, /^job 1\n(.*\n)*Leftovers=yes$/m);
   });
 
@@ -95,34 +95,34 @@ onShells('processes that a program left behind', (stage) => {
       await stage().put(`root/etc/understudy/${group}.conf`, `unit ${unit}\nwarm ${unit}\n`);
       const Environment = `UNDERSTUDY_GATE=/run/understudy-gates/${group}/${unit}`;
       await stage().unit(unit, 'inactive', { Environment });
-      assert.equal(await order('warm'), 'done');
+      assert.equal(await command('warm'), 'done');
       await stage().unit(unit, 'failed');
       const signal = await leave();
-      assert.deepEqual([await order(verb), await signal()], ['done', 'SIGKILL']);
+      assert.deepEqual([await command(verb), await signal()], ['done', 'SIGKILL']);
     });
 
   it('keep it from starting if they cannot be killed', async () => {
     await stage().unit(unit);
     await stage().put(place(unit), '0\n');
-    assert.match(await order('start'), /^unknown processes of /);
+    assert.match(await command('start'), /^unknown processes of /);
     assert.equal(await stage().stateOf(unit), 'inactive');
   });
 
   it('are not those of a program that runs, whose start asks systemd nothing more', async () => {
     await stage().unit(unit, 'active');
     const signal = await leave();
-    assert.equal(await order('start'), 'done');
+    assert.equal(await command('start'), 'done');
     await stage().put('root/run/systemd/units/other', '');
     await symlink('id', join(stage().root, `run/systemd/units/invocation:${unit}`));
     await stage().put('state/log', '');
-    assert.deepEqual([await order('start'), await signal()], ['done', 'SIGTERM']);
+    assert.deepEqual([await command('start'), await signal()], ['done', 'SIGTERM']);
     assert.match((await stage().get('state/log')) ?? '', /^systemctl start /);
   });
 
   it('are not those of Redis, which may still have clients', async () => {
     await stage().unit('redis-server.service');
     const signal = await leave('redis-server.service');
-    await order('start-redis', 'redis-server.service');
+    await command('start-redis', 'redis-server.service');
     assert.equal(await signal(), 'SIGTERM');
   });
 });

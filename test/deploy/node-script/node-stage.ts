@@ -82,19 +82,19 @@ export class NodeStage {
   }
 
   /** As the adapter's piped text runs. */
-  async run(words: readonly string[], { env = {}, ...options }: RunOptions = {}): Promise<Ended> {
+  async run(args: readonly string[], { env = {}, ...options }: RunOptions = {}): Promise<Ended> {
     const all = { UNDERSTUDY_NODE_TEXT: this.#script, ...this.#surroundings(), ...env };
-    return this.#sh([this.script, ...words], { ...options, env: all });
+    return this.#sh([this.script, ...args], { ...options, env: all });
   }
 
   /** deploy/understudy-node-install; by default it is given the real script to install. */
-  async install(words: readonly string[], key: string, script = this.#script): Promise<Ended> {
-    return this.#sh([this.#installer, ...words], { stdin: `${key}\n${script}`, env: this.#surroundings() });
+  async install(args: readonly string[], key: string, script = this.#script): Promise<Ended> {
+    return this.#sh([this.#installer, ...args], { stdin: `${key}\n${script}`, env: this.#surroundings() });
   }
 
-  async survey(words: readonly string[]): Promise<Ended> {
+  async survey(args: readonly string[]): Promise<Ended> {
     const { text } = await NodeScript.read('understudy-survey');
-    return this.#sh(['-c', text, 'understudy-survey', ...words], { env: this.#surroundings() });
+    return this.#sh(['-c', text, 'understudy-survey', ...args], { env: this.#surroundings() });
   }
 
   #surroundings() {
@@ -128,8 +128,8 @@ export class NodeStage {
   }
 
   /** Runs a script that a test has put into the machine's folder. */
-  async execute(file: string, words: readonly string[]): Promise<Ended> {
-    return this.#sh([join(this.folder, file), ...words], {});
+  async execute(file: string, args: readonly string[]): Promise<Ended> {
+    return this.#sh([join(this.folder, file), ...args], {});
   }
 
   /** A held channel, as sshd's forced command runs it. */
@@ -187,12 +187,9 @@ export class NodeStage {
       .filter((line) => line !== '' && !line.startsWith('systemctl show'));
   }
 
-  async #sh(
-    words: readonly string[],
-    { stdin = '', env = {}, detached = false }: RunOptions,
-  ): Promise<Ended> {
+  async #sh(args: readonly string[], { stdin = '', env = {}, detached = false }: RunOptions): Promise<Ended> {
     const [program = 'sh', ...flags] = this.#shell;
-    const child = spawn(program, [...flags, ...words], { env: { PATH: searchPath, ...env }, detached });
+    const child = spawn(program, [...flags, ...args], { env: { PATH: searchPath, ...env }, detached });
     child.stdin.on('error', () => undefined);
     child.stdin.end(stdin);
     const code = new Promise<number | null>((resolve, reject) => {

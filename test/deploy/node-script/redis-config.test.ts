@@ -48,8 +48,8 @@ const trees = fc.record({
 });
 
 function lastValues([program = '', ...flags]: readonly string[], FILE: string): (string | undefined)[] {
-  const words = [...flags, '-f', shippedFile('deploy/node/redis-config.awk')];
-  const output = execFileSync(program, words, { env: { PATH: process.env.PATH, LC_ALL: 'C', FILE } });
+  const args = [...flags, '-f', shippedFile('deploy/node/redis-config.awk')];
+  const output = execFileSync(program, args, { env: { PATH: process.env.PATH, LC_ALL: 'C', FILE } });
   const lines = String(output)
     .split('\n')
     .map((line) => line.split(' '));

@@ -7,8 +7,8 @@ import { onShells } from './on-shells.ts';
 const check = 'quantshift-equity-check.service';
 
 onShells('rehearsal', (stage) => {
-  const ask = async (...words: readonly string[]) => {
-    const ended = await stage().run(['rehearsal', group, ...words]);
+  const ask = async (...args: readonly string[]) => {
+    const ended = await stage().run(['rehearsal', group, ...args]);
     assert.equal(verdict(ended), 'done');
     return rehearsedIn(ended.stdout.split('\n'));
   };

@@ -67,8 +67,8 @@ onShells('the held channel', (stage) => {
 
   it('renews the lease, but not for a controller that was replaced', async (context) => {
     const held = await serve(context);
-    const words = [group, '1', '1010', bootId, 'ab', '3', '6379', '-', unit];
-    await stage().forced(`understudy-node arm ${words.join(' ')}`, { stdin: '\n\n' });
+    const args = [group, '1', '1010', bootId, 'ab', '3', '6379', '-', unit];
+    await stage().forced(`understudy-node arm ${args.join(' ')}`, { stdin: '\n\n' });
     const renewed = await held.ask(`1 ${probe} --lease 1011 ${bootId} 1`);
     assert.match(renewed, /^lease armed 1011 ab$/m);
     await stage().forced(`understudy-node stop ${group} 2 ${unit}`);

@@ -17,7 +17,7 @@ onShells('a timer', (stage) => {
     await stage().unit(timer, timerState, { Unit: job });
     await stage().unit(job, jobState, files);
   };
-  const order = async (verb: string, ...units: string[]) =>
+  const command = async (verb: string, ...units: string[]) =>
     verdict(await stage().run([verb, group, '1', ...units]));
   const observed = async () => {
     const { stdout } = await stage().run(['observe', group, redis, timer]);
@@ -25,7 +25,7 @@ onShells('a timer', (stage) => {
   };
   const expireLease = async () => {
     const args = ['1001', bootId, 'abc1', '3', '6379', '-', timer];
-    assert.equal(await order('arm', ...args), 'done');
+    assert.equal(await command('arm', ...args), 'done');
     await stage().put('state/role', 'slave\n');
     await stage().put('state/after/100300', `rm ${run}/terms`);
     await stage().run(['watch', group]);
@@ -78,14 +78,14 @@ onShells('a timer', (stage) => {
     await observed();
     await rm(join(stage().folder, 'state/units', timer), { recursive: true });
     assert.equal((await observed())?.state, 'stopping');
-    assert.equal(await order('stop', timer), 'done');
+    assert.equal(await command('stop', timer), 'done');
     assert.equal(await stage().stateOf(job), 'inactive');
   });
 
   it('is stopped before its job, and the stop is not done while that runs', async () => {
     await set('active', 'activating', { 'on-stop': 'echo deactivating >ActiveState' });
-    assert.equal(await order('begin-stop', timer), 'done');
-    assert.equal(await order('stop', timer), `unknown ${job} is still stopping`);
+    assert.equal(await command('begin-stop', timer), 'done');
+    assert.equal(await command('stop', timer), `unknown ${job} is still stopping`);
     assert.deepEqual(await stage().called(), [
       `systemctl stop --no-block -- ${timer} ${job}`,
       `systemctl stop -- ${timer} ${job}`,
@@ -97,7 +97,7 @@ onShells('a timer', (stage) => {
     const stamp = `root/var/lib/systemd/timers/stamp-${timer}`;
     await stage().put(stamp, '');
     await utimes(join(stage().folder, stamp), 1, 1);
-    assert.equal(await order('start', timer), 'done');
+    assert.equal(await command('start', timer), 'done');
     assert.deepEqual(await stage().called(), [`systemctl start -- ${timer}`]);
     assert.notEqual((await stat(join(stage().folder, stamp))).mtimeMs, 1000);
   });
@@ -119,7 +119,7 @@ onShells('a timer', (stage) => {
     it(`${what} starts ${hasStamp ? 'with' : 'without'} a new stamp`, async () => {
       await set('inactive', 'inactive');
       await stage().unit(timer, 'inactive', { Unit: job, Persistent: 'no', ...properties });
-      assert.equal(await order('start', timer), 'done');
+      assert.equal(await command('start', timer), 'done');
       assert.equal(await stage().get(persistence), isChanged ? '[Timer]\nPersistent=true\n' : undefined);
       assert.equal((await stage().get(`root/var/lib/systemd/timers/stamp-${timer}`)) !== undefined, hasStamp);
       const reloads = isChanged ? ['systemctl daemon-reload'] : [];
@@ -129,7 +129,10 @@ onShells('a timer', (stage) => {
   it('is refused if it triggers no service, and the other programs start', async () => {
     await stage().unit(timer, 'inactive', { Unit: 'jobs.target' });
     await stage().unit(bot);
-    assert.equal(await order('start', timer, bot), `refused UnitNotStarted ${timer}: it triggers no service`);
+    assert.equal(
+      await command('start', timer, bot),
+      `refused UnitNotStarted ${timer}: it triggers no service`,
+    );
     assert.deepEqual([await stage().stateOf(timer), await stage().stateOf(bot)], ['inactive', 'active']);
   });
 
@@ -144,7 +147,7 @@ onShells('a timer', (stage) => {
     await expireLease();
     const dropIn = `root/run/systemd/system/${job}.d/zz-understudy-lease-expired.conf`;
     assert.match((await stage().get(dropIn)) ?? '', /^AssertPathExists=!\/$/m);
-    await order('start', timer);
+    await command('start', timer);
     assert.equal(await stage().get(dropIn), undefined);
   });
 });

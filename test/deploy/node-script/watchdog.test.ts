@@ -197,14 +197,14 @@ onShells('the watch', (stage) => {
   });
 
   /** The controller's renewal lasts until 1002. The last sample that the replica passes is taken half a second before its end. */
-  const lastWords = [
+  const lastMessages = [
     ['a short lease', short, 1006, 3, 1005.5 + 5 + 3],
     ['a short lease whose units have 2 s to stop', short, 1006, 2, 1005.5 + 5 + 2],
     ['the lease of a controller that sends no marks', peers, 1006, 3, 1005.5 + 5 + 3],
     ['a long lease, before the renewal has run out', long, 1002, 3, 1001.5 + 7 + 3],
     ['a long lease, after the renewal has run out', long, 1006, 3, 1005.5 + 15 + 3],
   ] as const;
-  for (const [what, marked, last, deadline, expected] of lastWords)
+  for (const [what, marked, last, deadline, expected] of lastMessages)
     it(`counts from the last offset that a replica received, whatever it acknowledges later: ${what}`, async () => {
       await set(replica(acked));
       await stubborn();

@@ -38,13 +38,13 @@ export class PrometheusServer {
     // JSON is YAML.
     writeFileSync(join(folder, 'prometheus.yml'), JSON.stringify(config));
     const place = `127.0.0.1:${await freePort()}`;
-    const words = [
+    const args = [
       '--config.file',
       join(folder, 'prometheus.yml'),
       '--storage.tsdb.path',
       join(folder, 'data'),
     ];
-    const child = spawn(program, [...words, '--web.listen-address', place], { stdio: 'ignore' });
+    const child = spawn(program, [...args, '--web.listen-address', place], { stdio: 'ignore' });
     reapOnExit(child);
     const server = new PrometheusServer(folder, `http://${place}`, child);
     await until('Prometheus to be ready', async () => (await server.#get('/-/ready'))?.ok, {

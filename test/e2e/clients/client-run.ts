@@ -35,7 +35,7 @@ export class ClientRun {
   constructor(library: Library, options: ClientOptions) {
     this.library = library;
     this.key = `client:${options.by}:${library.name}`;
-    const [command = '', ...words] = [...options.behind, ...library.argv];
+    const [command = '', ...args] = [...options.behind, ...library.argv];
     const env = {
       ...process.env,
       BY: options.by,
@@ -45,7 +45,7 @@ export class ClientRun {
       PASSWORD: options.password,
       KEY: this.key,
     };
-    this.#child = spawn(command, words, { env, stdio: ['ignore', 'pipe', 'pipe'] });
+    this.#child = spawn(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
     reapOnExit(this.#child);
     this.#child.on('exit', (code, signal) =>
       this.#faults.push({ text: `it ended (${signal ?? code})`, at: performance.now() }),

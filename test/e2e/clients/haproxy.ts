@@ -27,8 +27,8 @@ export class HaProxy {
   start(): void {
     const file = join(this.#folder, 'haproxy.cfg');
     writeFileSync(file, configuration());
-    const [command = '', ...words] = this.#lab.enter(['haproxy', '-db', '-f', file]);
-    this.#child = spawn(command, words, { stdio: ['ignore', 'ignore', 'inherit'] });
+    const [command = '', ...args] = this.#lab.enter(['haproxy', '-db', '-f', file]);
+    this.#child = spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit'] });
     reapOnExit(this.#child);
   }
 

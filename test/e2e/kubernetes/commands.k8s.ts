@@ -21,10 +21,10 @@ test('the commands that a message names work on a group in a cluster', async () 
   await group.create([1, 2]);
   const status = { epoch: 7, lastRequestedPrimary: 'b', currentPrimary: 'a' };
   await group.patch(`${group.path}/status`, { status });
-  const run = async (...words: string[]) => {
+  const run = async (...args: string[]) => {
     const where = ['--namespace', namespace, '--group', 'pair', '--kubeconfig', server.kubeconfig];
-    const { code, err } = await runCommand([...words, ...where]);
-    assert.equal(code, 0, `${words}: ${err}`);
+    const { code, err } = await runCommand([...args, ...where]);
+    assert.equal(code, 0, `${args}: ${err}`);
     const { metadata, spec } = await group.access.call({ method: 'GET', path: group.path });
     return { annotations: metadata.annotations, spec: spec as { primary: string; paused: boolean } };
   };
@@ -72,8 +72,8 @@ test('node install, as messages print it in a cluster, takes the group and its k
   const command = printed(
     installNode({ commandOptions: ['--namespace', namespace, '--group', 'pair'] }, 'a'),
   );
-  const words = command.split(' ').slice(1);
-  const { code, out, err } = await runCommand([...words, '--kubeconfig', server.kubeconfig]);
+  const args = command.split(' ').slice(1);
+  const { code, out, err } = await runCommand([...args, '--kubeconfig', server.kubeconfig]);
   assert.equal(code, 0, err);
   assert.match(out, /^done so\n/);
 });

@@ -42,8 +42,8 @@ describe('in a cluster', { concurrency: 3 }, () => {
       'the mistake is reported',
       (status) => reasonOf(status, 'Ready') === 'SpecInvalid',
     );
-    const run = (...words: string[]) =>
-      runCommand([...words, '--namespace', stage.namespace, '--kubeconfig', server.kubeconfig]);
+    const run = (...args: string[]) =>
+      runCommand([...args, '--namespace', stage.namespace, '--kubeconfig', server.kubeconfig]);
     assert.equal((await run('undrain', 'b')).code, 0);
     const shown = await run('status');
     assert.equal(shown.code, 1);

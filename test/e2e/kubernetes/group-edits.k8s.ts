@@ -30,8 +30,8 @@ async function on(options: Partial<StageOptions>, play: (led: Led) => Promise<vo
   }
 }
 
-const kubectl = (stage: FailoverStage, ...words: readonly string[]): Promise<string> =>
-  server.kubectl(['--namespace', stage.namespace, ...words]);
+const kubectl = (stage: FailoverStage, ...args: readonly string[]): Promise<string> =>
+  server.kubectl(['--namespace', stage.namespace, ...args]);
 
 /** A spec that the schema of a server without CEL lets through. */
 const bad = { primary: 'nobody' } as const;

@@ -28,7 +28,7 @@ const probeCommands = new Set(
 );
 
 /** These only test whether the user may run them: Redis rejects their arguments. */
-const trials = new Set(CommandTrial.questions.map((words) => words.join(' ')));
+const trials = new Set(CommandTrial.questions.map((args) => args.join(' ')));
 // The guard's trial. SLOWLOG hides its argument; every ACL SETUSER that changes something has more.
 trials.add('acl SETUSER (redacted)');
 // Whether the primary accepts writes. It changes nothing.
@@ -67,12 +67,12 @@ export class RedisWitness {
     const admin = await this.#server.admin();
     try {
       return ((await admin.call('SLOWLOG', 'GET', count)) as Entry[]).map(
-        ([id, at, , words, address, by]) => ({
+        ([id, at, , args, address, by]) => ({
           id,
           at,
           from: address.slice(0, address.lastIndexOf(':')),
           by,
-          command: words.join(' '),
+          command: args.join(' '),
         }),
       );
     } finally {

@@ -55,8 +55,8 @@ function sections({ properties = {} }: Schema, path: string): string[] {
 }
 
 /** Without kubectl's memory of what the server had before. */
-const explain = (...words: string[]): Promise<string> =>
-  server.kubectl(['explain', '--cache-dir=/nonexistent', ...words]);
+const explain = (...args: string[]): Promise<string> =>
+  server.kubectl(['explain', '--cache-dir=/nonexistent', ...args]);
 
 const ready = (status: 'True' | 'False') => ({
   type: 'Ready',

@@ -198,9 +198,9 @@ export class SimStage {
     });
   }
 
-  async kubectl(...words: readonly string[]): Promise<string> {
+  async kubectl(...args: readonly string[]): Promise<string> {
     const reach = ['--kubeconfig', this.#kubeconfig, '--namespace', this.namespace];
-    return (await promisify(execFile)('kubectl', [...reach, ...words], { env: kubectlEnvironment() })).stdout;
+    return (await promisify(execFile)('kubectl', [...reach, ...args], { env: kubectlEnvironment() })).stdout;
   }
 
   get #groups(): string {

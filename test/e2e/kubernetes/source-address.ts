@@ -7,12 +7,12 @@ import { type NetConnectOpts, Socket } from 'node:net';
 const address = process.env.UNDERSTUDY_TEST_ADDRESS;
 const connect: unknown = Socket.prototype.connect;
 
-function connectFrom(this: Socket, ...words: unknown[]): unknown {
-  for (const word of words.flat()) {
+function connectFrom(this: Socket, ...args: unknown[]): unknown {
+  for (const word of args.flat()) {
     const options = word as (NetConnectOpts & { host?: string; localAddress?: string }) | null;
     if (typeof options === 'object' && options?.host === '127.0.0.1') options.localAddress ??= address ?? '';
   }
-  return Reflect.apply(connect as (...all: unknown[]) => unknown, this, words);
+  return Reflect.apply(connect as (...all: unknown[]) => unknown, this, args);
 }
 
 if (address !== undefined) Socket.prototype.connect = connectFrom as typeof Socket.prototype.connect;

@@ -34,8 +34,8 @@ test('the leader runs backup, notify test and doctor, which reports a space afte
   await stage.untilStatus('the warning', (status) => JSON.stringify(status).includes('PasswordWhitespace'));
 
   const where = ['--namespace', stage.namespace, '--kubeconfig', server.kubeconfig, '--json'];
-  const run = async (...words: readonly string[]) => {
-    const { out, err } = await runCommand([...words, ...where]);
+  const run = async (...args: readonly string[]) => {
+    const { out, err } = await runCommand([...args, ...where]);
     assert.equal(JSON.parse(out).runBy, 'controller', out + err);
     return out;
   };

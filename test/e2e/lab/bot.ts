@@ -36,9 +36,9 @@ let isReady = false;
 let underWay: string | undefined;
 
 /** In Redis's protocol, so that no character of a password means anything. */
-function send(socket: Socket, ...words: string[]): void {
-  const sized = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
-  socket.write(`*${words.length}\r\n${sized.join('')}`);
+function send(socket: Socket, ...args: string[]): void {
+  const sized = args.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
+  socket.write(`*${args.length}\r\n${sized.join('')}`);
 }
 
 /** All that is ever answered is a line: `+OK` or `-CODE what is wrong`. */

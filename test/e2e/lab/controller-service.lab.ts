@@ -37,12 +37,12 @@ async function follow(heading: string, text = page): Promise<string> {
   return seen.join('\n');
 }
 
-const understudy = (words: string) =>
-  lab.ssh(controller, `cd ${folder} && understudy --file quantshift.yaml ${words}`);
+const understudy = (args: string) =>
+  lab.ssh(controller, `cd ${folder} && understudy --file quantshift.yaml ${args}`);
 
-const does = async (words: string): Promise<void> => {
-  const { code, stdout, stderr } = await understudy(words);
-  assert.equal(code, 0, `understudy ${words}\n${stdout}${stderr}`);
+const does = async (args: string): Promise<void> => {
+  const { code, stdout, stderr } = await understudy(args);
+  assert.equal(code, 0, `understudy ${args}\n${stdout}${stderr}`);
 };
 
 /** What `status` says; its exit code shows whether all is well. */

@@ -46,7 +46,7 @@ export class Distance {
 
   async close(): Promise<void> {
     for (const child of this.#children.splice(0)) child.kill('SIGKILL');
-    const tryIp = (...words: string[]) => attempt(this.#network.enter(['ip', 'link', ...words]));
+    const tryIp = (...args: string[]) => attempt(this.#network.enter(['ip', 'link', ...args]));
     for (const node of this.#moved.splice(0)) await tryIp('set', port(node), 'master', 'br0');
     for (const device of this.#devices.splice(0)) await tryIp('delete', device);
   }
@@ -78,13 +78,13 @@ export class Distance {
 
   /** Both programs exit at the end of their input, so it stays open. */
   #start(...argv: string[]): void {
-    const [program = '', ...words] = this.#network.enter(argv);
-    const child = spawn(program, words, { stdio: ['pipe', 'ignore', 'ignore'] });
+    const [program = '', ...args] = this.#network.enter(argv);
+    const child = spawn(program, args, { stdio: ['pipe', 'ignore', 'ignore'] });
     reapOnExit(child);
     this.#children.push(child);
   }
 
-  #ip(...words: string[]): Promise<string> {
-    return run(this.#network.enter(['ip', ...words]));
+  #ip(...args: string[]): Promise<string> {
+    return run(this.#network.enter(['ip', ...args]));
   }
 }

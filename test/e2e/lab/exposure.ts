@@ -7,8 +7,8 @@ import { shell } from './shell.ts';
 /** The controller's key runs no shell command on that node, and starts no unit outside the group. */
 export async function checkKeyIsConfined(lab: Lab, controller: string, node: string): Promise<void> {
   const ssh = 'ssh -i /etc/understudy/ssh-key -o UserKnownHostsFile=/etc/understudy/known-hosts';
-  for (const words of ['id', 'understudy-node start quantshift 1 ssh.service'])
-    assert.match(await shell(lab, controller, `${ssh} understudy@${lab.address(node)} ${words}`), /refused/);
+  for (const args of ['id', 'understudy-node start quantshift 1 ssh.service'])
+    assert.match(await shell(lab, controller, `${ssh} understudy@${lab.address(node)} ${args}`), /refused/);
 }
 
 const everythingShown = `cat /proc/[0-9]*/cmdline | tr '\\0' ' '

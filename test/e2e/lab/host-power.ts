@@ -54,7 +54,8 @@ export class HostPower {
     closeSync(log);
     supply.unref();
     await until(`${this.#node.name} starts (see ${this.#paths.console(this.#node)})`, async () => {
-      if (supply.exitCode !== null) throw new Error(`${this.#node.name} did not start: ${this.#lastWords()}`);
+      if (supply.exitCode !== null)
+        throw new Error(`${this.#node.name} did not start: ${this.#lastOutput()}`);
       return this.leader !== undefined;
     });
   }
@@ -109,7 +110,7 @@ export class HostPower {
     await until(`${this.#node.name} is off`, gone, { timeoutMs });
   }
 
-  #lastWords(): string {
+  #lastOutput(): string {
     return readFileSync(this.#paths.console(this.#node), 'utf8').slice(-1_000);
   }
 }

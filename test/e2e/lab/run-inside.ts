@@ -16,8 +16,8 @@ export async function runInsideLab(context: TestContext, file: string): Promise<
   context.after(() => lab.clean());
   await lab.up();
   const { NODE_TEST_CONTEXT: _, ...environment } = process.env;
-  const [program = '', ...words] = lab.enter([process.execPath, '--test', file]);
-  const child = spawn(program, words, {
+  const [program = '', ...args] = lab.enter([process.execPath, '--test', file]);
+  const child = spawn(program, args, {
     stdio: ['ignore', 'inherit', 'inherit'],
     env: { ...environment, UNDERSTUDY_LAB_INSIDE: folder },
   });

@@ -21,40 +21,40 @@ async function on(command: string, input = ''): Promise<string> {
 }
 
 /** As sshd runs the forced command of the controller's key. */
-async function order(words: string, input?: string): Promise<string> {
+async function request(args: string, input?: string): Promise<string> {
   const forced = 'sudo -n /usr/local/lib/understudy/understudy-node --forced';
   const reply = await on(
-    `SSH_ORIGINAL_COMMAND='understudy-node ${words}' runuser -u understudy -- ${forced}`,
+    `SSH_ORIGINAL_COMMAND='understudy-node ${args}' runuser -u understudy -- ${forced}`,
     input,
   );
   assert.match(reply, /\ndone$/);
   return reply;
 }
 const observed = async (name: string): Promise<string | undefined> =>
-  new RegExp(`^${name} (.*)`, 'm').exec(await order(`observe shop redis-server.service ${bot}`))?.[1];
+  new RegExp(`^${name} (.*)`, 'm').exec(await request(`observe shop redis-server.service ${bot}`))?.[1];
 const botState = () => on(`systemctl show -P ActiveState ${bot}`);
 
 async function startWithLease(seconds: number): Promise<void> {
-  await order(`start shop 1 ${bot}`);
+  await request(`start shop 1 ${bot}`);
   const end = Math.ceil(Number(await observed('uptime'))) + seconds;
   const login = `\n${await readFile(lab.passwordFile, 'utf8')}\n`;
-  await order(`arm shop 1 ${end} ${await observed('boot')} abc 2 6379 - ${bot}`, login);
+  await request(`arm shop 1 ${end} ${await observed('boot')} abc 2 6379 - ${bot}`, login);
 }
 
 before(async () => {
   await lab.up();
   assert.equal(await on('readlink -f "$(command -v timeout)"'), '/usr/bin/coreutils');
   assert.match(await on('sudo --version 2>&1'), /^sudo-rs/);
-  const words = `shop understudy redis-server.service /var/lib/redis ${bot}`;
+  const args = `shop understudy redis-server.service /var/lib/redis ${bot}`;
   const key = await readFile(`${lab.privateKeyFile}.pub`, 'utf8');
-  await on(`sh deploy/understudy-node-install ${words}`, key + (await NodeScript.read()).text);
-  await on(`sh deploy/understudy-node-install --guard ${words}`);
+  await on(`sh deploy/understudy-node-install ${args}`, key + (await NodeScript.read()).text);
+  await on(`sh deploy/understudy-node-install --guard ${args}`);
 });
 after(() => lab.clean());
 
 test("the config is read with the rights of Redis's unit", async () => {
   await on('echo user hidden >/root/private && echo include /root/private >>/etc/redis/redis.conf');
-  const reply = await order('role-at-start shop /etc/redis/redis.conf');
+  const reply = await request('role-at-start shop /etc/redis/redis.conf');
   await on("sed -i '$d' /etc/redis/redis.conf");
   assert.deepEqual(reply.match(/(unread|user) .*/g), ['unread - /root/private']);
 });
@@ -72,7 +72,7 @@ for (const tools of ['uutils alone', "GNU's timeout beside it"])
     });
     assert.match(await lab.redis('n27', 'CONFIG', 'GET', 'min-replicas-to-write'), /1000/);
     await until('no orphan is left', async () => (await on('pgrep -P 1 tail || :')) === '', { everyMs: 200 });
-    await order('disarm shop 1');
+    await request('disarm shop 1');
   });
 
 test('the tests of the node script pass', async (t) => {

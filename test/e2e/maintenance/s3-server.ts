@@ -35,13 +35,13 @@ export class S3Server {
       `-${name}=${await freePort()}`,
       `-${name}.grpc=${await freePort()}`,
     ]);
-    const words = [
+    const args = [
       ...['server', `-dir=${folder}`, '-ip=127.0.0.1', '-ip.bind=127.0.0.1', '-filer', '-s3'],
       ...(await Promise.all(ports)).flat(),
       ...[`-s3.port=${port}`, `-s3.port.grpc=${await freePort()}`, `-s3.config=${config}`],
       ...['-volume.max=8'],
     ];
-    const child = spawn(existsSync(unpacked) ? unpacked : 'weed', words, { cwd: folder, stdio: 'ignore' });
+    const child = spawn(existsSync(unpacked) ? unpacked : 'weed', args, { cwd: folder, stdio: 'ignore' });
     reapOnExit(child);
     const endpoint = `http://127.0.0.1:${port}/backups`;
     const server = new S3Server(endpoint, folder, child);

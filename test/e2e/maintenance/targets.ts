@@ -108,15 +108,15 @@ export class Targets {
     };
   }
 
-  async #command<T>(...words: readonly string[]): Promise<T> {
-    const { out, err } = await this.#stage.command(...words, '--json');
+  async #command<T>(...args: readonly string[]): Promise<T> {
+    const { out, err } = await this.#stage.command(...args, '--json');
     const line = out.trim().split('\n').at(-1) ?? '';
     if (line === '') throw new Error(err.slice(-500));
     return JSON.parse(line) as T;
   }
 
-  async #good(...words: readonly string[]): Promise<string> {
-    const { backup, message } = await this.#command<Made>(...words);
+  async #good(...args: readonly string[]): Promise<string> {
+    const { backup, message } = await this.#command<Made>(...args);
     assert.ok(backup, message);
     this.made += 1;
     if (backup.problem === undefined && backup.keys === count) this.verified += 1;

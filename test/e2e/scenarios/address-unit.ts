@@ -21,8 +21,8 @@ put_address
 export async function writeAddressUnit(lab: Lab, node: string): Promise<void> {
   const whole = (await NodeScript.read('understudy-node-install')).text;
   if (!whole.endsWith(lastLine)) throw new Error(`understudy-node-install does not end with ${lastLine}`);
-  const words = [groupName, 'understudy', `address=${[address.interface, address.ip, ...address.also]}`];
+  const args = [groupName, 'understudy', `address=${[address.interface, address.ip, ...address.also]}`];
   const input = whole.slice(0, -lastLine.length) + addressOnly;
-  const { code, stderr } = await lab.console(node, ['sh', '-s', ...words], { input });
+  const { code, stderr } = await lab.console(node, ['sh', '-s', ...args], { input });
   if (code !== 0) throw new Error(`the address unit on ${node}: exit ${code}: ${stderr.trim()}`);
 }

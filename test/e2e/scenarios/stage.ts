@@ -103,8 +103,8 @@ export class Stage extends Installation {
   }
 
   /** Starts the controller with these extra arguments. */
-  startController(...words: readonly string[]): void {
-    this.#controller = new ControllerProcess(['run', '--file', this.groupFile, ...words], {
+  startController(...args: readonly string[]): void {
+    this.#controller = new ControllerProcess(['run', '--file', this.groupFile, ...args], {
       ...this.#launch,
       // As systemd provides it: a folder that outlives a restart.
       env: { RUNTIME_DIRECTORY: this.folder },
@@ -214,8 +214,8 @@ export class Stage extends Installation {
   }
 
   /** Runs an understudy command where the controller is, as its operator does. */
-  async understudy(...words: string[]): Promise<CommandAnswer> {
-    const { code, out, err } = await runCommand(['--file', this.groupFile, ...words, '--json'], this.#launch);
+  async understudy(...args: string[]): Promise<CommandAnswer> {
+    const { code, out, err } = await runCommand(['--file', this.groupFile, ...args, '--json'], this.#launch);
     try {
       return { code, document: JSON.parse(out.trimEnd().split('\n').at(-1) ?? '') };
     } catch {
@@ -223,10 +223,10 @@ export class Stage extends Installation {
     }
   }
 
-  async command<T>(...words: string[]): Promise<T> {
-    const { code, document } = await this.understudy(...words);
+  async command<T>(...args: string[]): Promise<T> {
+    const { code, document } = await this.understudy(...args);
     if (code !== 0)
-      throw new Error(`understudy ${words.join(' ')}: exit ${code}: ${JSON.stringify(document)}`);
+      throw new Error(`understudy ${args.join(' ')}: exit ${code}: ${JSON.stringify(document)}`);
     return document as T;
   }
 

@@ -40,7 +40,7 @@ export async function installInSteps(stage: Stage, { node, how, afterStep }: Ste
     input: shim,
   });
   const key = readFileSync(`${lab.privateKeyFile}.pub`, 'utf8').split(' ', 2).join(' ');
-  const words = [
+  const args = [
     ...[
       groupName,
       'understudy',
@@ -57,7 +57,7 @@ export async function installInSteps(stage: Stage, { node, how, afterStep }: Ste
   let last = '';
   for (const phase of how === 'remove' ? ['--remove'] : ['', '--guard'])
     for (;;) {
-      const command = `INSTALLER=$$ UNDERSTUDY_PATH=${folder} exec sh ${folder}/installer ${phase} ${words}`;
+      const command = `INSTALLER=$$ UNDERSTUDY_PATH=${folder} exec sh ${folder}/installer ${phase} ${args}`;
       const { code, stderr } = await lab.console(node, ['sh', '-c', command], {
         input: `${key}\n${script.text}`,
       });

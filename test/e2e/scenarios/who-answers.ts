@@ -15,8 +15,8 @@ export class WhoAnswers {
   constructor(lab: Lab, ip: string) {
     this.#ip = ip;
     const program = join(import.meta.dirname, 'who-answers.pl');
-    const [command = '', ...words] = lab.enter(['perl', program, 'br0', ip]);
-    this.#child = spawn(command, words, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const [command = '', ...args] = lab.enter(['perl', program, 'br0', ip]);
+    this.#child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     reapOnExit(this.#child);
     if (this.#child.stdout !== null)
       createInterface({ input: this.#child.stdout }).on('line', (line) => {

@@ -32,9 +32,9 @@ test('a switchover and a drill are refused until the standby has the user, its p
   }
 
   group.writeGroup({ ...spec, primary: 'b' });
-  const untilRefused = (words: string) =>
-    group.untilStatus(words, ({ conditions }) =>
-      conditions?.some(({ reason, message }) => reason === 'ClientsLockedOut' && message.includes(words)),
+  const untilRefused = (args: string) =>
+    group.untilStatus(args, ({ conditions }) =>
+      conditions?.some(({ reason, message }) => reason === 'ClientsLockedOut' && message.includes(args)),
     );
   await untilRefused('app is missing on b');
   await setUser(b, 'app on >first-secret ~* +@read');

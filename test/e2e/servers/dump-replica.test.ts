@@ -40,15 +40,15 @@ async function dump(server: RedisServer, afterScan = async (_keys: Buffer[]): Pr
     const client = directClient(options);
     return {
       disconnect: () => client.disconnect(),
-      async callBuffer(command, ...words) {
-        const reply = await client.callBuffer(command, ...words);
+      async callBuffer(command, ...args) {
+        const reply = await client.callBuffer(command, ...args);
         if (command === 'SCAN') await afterScan((reply as [Buffer, Buffer[]])[1]);
         return reply;
       },
     };
   };
-  const order = { runId: (await server.info('run_id')) ?? '', signal: new AbortController().signal };
-  return dumpReplica({ direct, bulk: () => BulkConnection.open(options) }, order);
+  const request = { runId: (await server.info('run_id')) ?? '', signal: new AbortController().signal };
+  return dumpReplica({ direct, bulk: () => BulkConnection.open(options) }, request);
 }
 
 test('the server and the RDB reader load the dump of a disconnected replica, with every type, database and expiry time', async (t) => {

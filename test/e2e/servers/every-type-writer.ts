@@ -105,7 +105,7 @@ export class EveryTypeWriter {
     const accepted = await server.withClient((client) =>
       Promise.allSettled(
         Object.entries(kinds).map(async ([name, { write }]) => {
-          await Promise.all(write(n).map(([command, ...words]) => client.call(command, ...words)));
+          await Promise.all(write(n).map(([command, ...args]) => client.call(command, ...args)));
           this.#acknowledged.get(name)?.push(n);
         }),
       ),

@@ -141,8 +141,8 @@ test(
         await primary.info('run_id'),
         await replica.info('run_id'),
       ];
-      const order = { primaryRunId, replicaRunId, signal: new AbortController().signal };
-      return compareContent(nodeOf(replica), nodeOf(primary), order);
+      const command = { primaryRunId, replicaRunId, signal: new AbortController().signal };
+      return compareContent(nodeOf(replica), nodeOf(primary), command);
     };
     const expiry = Date.now() + 2_000;
     await writeHashes(replica, 'quote', 1, () => expiry);

@@ -7,7 +7,7 @@ import { group, NodeStage } from '../../deploy/node-script/node-stage.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 
 export const userOf = (node: string): string => `understudy-replica-${node}`;
-const exitedInOrder = { SERVICE_RESULT: 'success', EXIT_CODE: 'exited', EXIT_STATUS: '0' };
+const exitedCleanly = { SERVICE_RESULT: 'success', EXIT_CODE: 'exited', EXIT_STATUS: '0' };
 const killed = { SERVICE_RESULT: 'signal', EXIT_CODE: 'killed', EXIT_STATUS: 'KILL' };
 
 /** A pause of 1 s only moves the uptime and runs the file `at-UPTIME`, and the one to `end` stops the loop. One of 4 s lasts until `hold` is gone. */
@@ -59,7 +59,7 @@ export class HookedNode {
   async stop(how: 'clean' | 'killed' = 'clean'): Promise<void> {
     await this.hook('before-redis-stop');
     await this.redis.kill(how === 'clean' ? 'SIGTERM' : 'SIGKILL');
-    await this.hook('after-redis-stop', how === 'clean' ? exitedInOrder : killed);
+    await this.hook('after-redis-stop', how === 'clean' ? exitedCleanly : killed);
   }
 
   async start(more: readonly string[] = []): Promise<void> {

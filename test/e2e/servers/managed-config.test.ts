@@ -74,8 +74,8 @@ function connect(
     { redisPort: machine.redis.port, ...login },
     {
       probe: async () => recorder.noteProbe({ startRecord: 'none' }),
-      send: async (words, stdin) => {
-        assert.equal(verdict(await machine.host.run(['save-start', group, ...words], { stdin })), 'done');
+      send: async (args, stdin) => {
+        assert.equal(verdict(await machine.host.run(['save-start', group, ...args], { stdin })), 'done');
         return { kind: 'done', value: [] };
       },
     },

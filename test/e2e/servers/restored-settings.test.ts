@@ -21,9 +21,9 @@ const config = [
 const spec = { redis: { config: { 'repl-diskless-sync-delay': 0 } } };
 
 async function stateOf(server: RedisServer) {
-  const words = (await server.call('CONFIG', 'GET', '*')) as string[];
+  const reply = (await server.call('CONFIG', 'GET', '*')) as string[];
   const settings = Object.fromEntries(
-    words.flatMap((name, at) => (at % 2 === 0 ? [[name, words[at + 1]]] : [])),
+    reply.flatMap((name, at) => (at % 2 === 0 ? [[name, reply[at + 1]]] : [])),
   );
   return { settings, users: (await server.call('ACL', 'LIST')) as string[] };
 }
@@ -72,8 +72,8 @@ async function uninstall(t: TestContext, redis: RedisServer, resets: readonly st
   await machine.unit('redis.service', 'active', {
     ExecStart: `{ argv[]=/usr/bin/redis-server ${redis.configFile} ; }`,
   });
-  const words = ['--remove', group, 'understudy', 'redis.service', '-', ...resets];
-  const { code, stderr } = await machine.install(words, `redis ${redis.port}`, '\n\n');
+  const args = ['--remove', group, 'understudy', 'redis.service', '-', ...resets];
+  const { code, stderr } = await machine.install(args, `redis ${redis.port}`, '\n\n');
   assert.equal(code, 0, stderr);
 }
 

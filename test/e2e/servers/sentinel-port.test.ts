@@ -74,7 +74,7 @@ const sameKind = [
     'INFO',
     'LIST',
     'TRACKINGINFO',
-  ].map((words) => `CLIENT ${words}`),
+  ].map((args) => `CLIENT ${args}`),
   ...['COMMAND', 'COMMAND COUNT', 'COMMAND DOCS', 'COMMAND LIST', 'INFO', 'HELLO', 'SENTINEL myid'],
 ];
 
@@ -98,9 +98,9 @@ for (const protocol of [2, 3]) {
 test('a primary and a replica have every field that a real Sentinel gives them', async (t) => {
   const clients = ports.map((port) => new Redis({ host, port, protocol: 2, enableReadyCheck: false }));
   for (const client of clients) t.after(() => client.disconnect());
-  for (const words of [['masters'], ['replicas', 'g']]) {
+  for (const args of [['masters'], ['replicas', 'g']]) {
     const lists = (await Promise.all(
-      clients.map((client) => client.call('SENTINEL', ...words)),
+      clients.map((client) => client.call('SENTINEL', ...args)),
     )) as string[][][];
     const [real, own] = lists.map(([fields]) => fields?.filter((_, at) => at % 2 === 0));
     assert.deepEqual(own, real);

@@ -32,11 +32,11 @@ async function pair(t: TestContext, options: RedisServerOptions): Promise<[Hooke
   await until('the first AOF of the replica', async () => {
     return !/aof_rewrite_(in_progress|scheduled):1/.test(String(await b.call('INFO', 'persistence')));
   });
-  const hooked = async (redis: RedisServer, name: string, words: readonly string[]): Promise<HookedNode> => {
+  const hooked = async (redis: RedisServer, name: string, args: readonly string[]): Promise<HookedNode> => {
     const node = await HookedNode.around(t, redis);
     await redis.call('CONFIG', 'SET', 'masteruser', userOf(name));
     await redis.call('CONFIG', 'SET', 'masterauth', markOf(name) + (password || 'understudy-no-password'));
-    const record = ['save-start', group, '1', userOf(name), ...words];
+    const record = ['save-start', group, '1', userOf(name), ...args];
     assert.equal(
       verdict(await node.host.run(record, { stdin: `${marks}\n${login}\n\n${password}\n` })),
       'done',

@@ -129,10 +129,10 @@ const ends: readonly (readonly [string, Silence, number | undefined, number | un
 ];
 
 const inSeconds = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1000);
-const words = (seconds: number | undefined): string => (seconds === undefined ? 'never' : `in ${seconds} s`);
+const textOf = (seconds: number | undefined): string => (seconds === undefined ? 'never' : `in ${seconds} s`);
 
 for (const [what, silence, writes, programs] of ends)
-  test(`when ${what}, its writes end ${words(writes)} and its programs ${words(programs)}`, () => {
+  test(`when ${what}, its writes end ${textOf(writes)} and its programs ${textOf(programs)}`, () => {
     const node = silentNode(silence);
     assert.equal(inSeconds(refusesWritesInMs(node, now)), writes);
     assert.equal(inSeconds(unitsEndedInMs(node, now)), programs);

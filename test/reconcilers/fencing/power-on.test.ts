@@ -24,7 +24,7 @@ const timedOut = unknown('No confirmation within 15 s.');
 const powerOns = ({ meddling }: SimGroup): string[] =>
   meddling.effects.filter((effect) => effect.startsWith('powerOn'));
 
-function answerOrders(group: SimGroup, outcome: Outcome): void {
+function answerCommands(group: SimGroup, outcome: Outcome): void {
   group.fences.a = { ...deviceOf(group, 'a'), powerOff: async () => outcome };
 }
 
@@ -33,7 +33,7 @@ function assertStaysOff(group: SimGroup, powerOnsBefore: readonly string[] = [])
   assert.match(findingOf(group, 'NodeFoundOff')?.message ?? '', /^a was found off.*saved.*pct start a$/);
 }
 
-async function untilOrdered(group: SimGroup): Promise<void> {
+async function untilCommandSent(group: SimGroup): Promise<void> {
   for (let pass = 0; pass < 100 && powerOffs(group).length === 0; pass += 1) {
     group.world.advance(250);
     await group.pass();
@@ -102,7 +102,7 @@ for (const [how, outcome, isOurs] of [
 ] as const)
   test(`a silent machine that goes off after our order ${how} is ${isOurs ? '' : 'not '}powered on`, async () => {
     const group = await fencedGroup({ hasPowerOn: true, leaseSeconds: 0 });
-    answerOrders(group, outcome);
+    answerCommands(group, outcome);
     isolate(group.world, 'a', true);
     await run(group, 10);
     group.world.power('a', false);
@@ -131,7 +131,7 @@ for (const wasOn of [true, false]) {
   test(`if the controller restarts between the order and its answer, ${verdict}`, async () => {
     const group = await fencedGroup({ hasPowerOn: true });
     fail(group);
-    await untilOrdered(group);
+    await untilCommandSent(group);
     group.restart();
     await run(group, 15);
     assert.deepEqual([group.status.currentPrimary, powerOns(group)], ['b', wasOn ? ['powerOn a'] : []]);
@@ -162,7 +162,7 @@ test('a status that does not say who powered the machine off leaves it off', asy
 
 test('a machine that is found off soon after a failed drill stays off', async () => {
   const group = await fencedGroup({ hasPowerOn: true });
-  answerOrders(group, locked);
+  answerCommands(group, locked);
   group.annotations = { [drillAnnotation]: formatDrillRequest({ kind: 'power-off', at: group.world.now }) };
   await run(group, 5);
   assert.equal(group.status.drills?.last?.outcome, 'Failed');
@@ -175,7 +175,7 @@ test('a machine that is found off soon after a failed drill stays off', async ()
 test('nothing is powered on if the standby goes off during an order that finds its machine off', async () => {
   const group = await fencedGroup({ hasPowerOn: true });
   group.world.power('a', false);
-  await untilOrdered(group);
+  await untilCommandSent(group);
   group.world.power('b', false);
   await run(group, 30, 500);
   assert.deepEqual([powerOns(group), findingOf(group, 'WrongNodeSwitchedOff')], [[], undefined]);
@@ -206,7 +206,7 @@ test('a node without a host passes a power-off drill', async () => {
 async function failedOverWithoutProof(fence: Outcome, isMonitored = false): Promise<SimGroup> {
   const group = await fencedGroup(withoutHosts);
   group.edit({ failover: { ...group.spec.failover, fencing: 'BestEffort' } });
-  if (isMonitored) answerOrders(group, fence);
+  if (isMonitored) answerCommands(group, fence);
   else group.fences.a = always(fence);
   isolate(group.world, 'a', true);
   await run(group, 15, 500);

@@ -11,7 +11,7 @@ import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupOptions, NodeOptions } from '../group-of.ts';
 import { crashed, groupOf, machine, primaryView, replicaOf, silentFor, withFences } from '../group-of.ts';
 
-const words = (action: Effect): string => {
+const textOf = (action: Effect): string => {
   const early = action.kind === 'repoint' && action.beforePromotion === true ? ' first' : '';
   return 'node' in action ? `${action.kind} ${action.node}${early}` : action.kind;
 };
@@ -56,7 +56,7 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, readon
 
 for (const [what, fence, options, expected] of cases)
   test(`the steps of a failover when ${what}`, () =>
-    assert.deepEqual(plan(fence, options).actions.map(words), expected));
+    assert.deepEqual(plan(fence, options).actions.map(textOf), expected));
 
 test('a promotion names what it rests on: the data, and that the old primary is out of reach', () => {
   const promotion = (ct100: object) => {
@@ -89,7 +89,7 @@ const preparedAddress = (redis: NodeOptions['redis'], old: UnitState = 'running'
 };
 
 test('an address that a planned move has prepared comes once the old host has removed it, and not with the role', () => {
-  const steps = plan('none', preparedAddress(undefined)).actions.map(words);
+  const steps = plan('none', preparedAddress(undefined)).actions.map(textOf);
   assert.deepEqual(steps, [
     'stopUnits ct101',
     'promote ct101',
@@ -100,13 +100,13 @@ test('an address that a planned move has prepared comes once the old host has re
 });
 
 test('where the old primary was demoted already, it comes with the role: that host removes it by itself', () => {
-  const steps = plan('none', preparedAddress(replicaOf('ct101'))).actions.map(words);
+  const steps = plan('none', preparedAddress(replicaOf('ct101'))).actions.map(textOf);
   assert.deepEqual(steps, ['promote ct101', 'stopUnits ct100', 'repoint ct100', 'persistRole ct101']);
 });
 
 test('where the old host has removed it already, clients of the new one keep their address', () => {
   // The old Redis restarted right after a planned move, with its old role.
   const stale = primaryView({ replicationId: 'id-2', offset: 0 });
-  const steps = plan('none', preparedAddress(stale, 'stopped')).actions.map(words);
+  const steps = plan('none', preparedAddress(stale, 'stopped')).actions.map(textOf);
   assert.deepEqual(steps, ['promote ct101', 'persistRole ct101']);
 });

@@ -9,7 +9,7 @@ import { settledGroup } from '../../support/world/sim-steps.ts';
 import { crashed, type GroupOptions, groupOf, machine, now, primaryView, replicaOf } from '../group-of.ts';
 
 /** An action in a few words: `demote` is a repoint that also sends the node's clients away. */
-const words = (action: Effect): string => {
+const textOf = (action: Effect): string => {
   if (action.kind === 'preserve') return `${action.step} the data of ${action.node}`;
   if (action.kind !== 'repoint') return action.kind;
   const upTo = action.expectedOffset === undefined ? '' : ` at ${action.expectedOffset}`;
@@ -47,7 +47,7 @@ for (const [what, how, options, expected] of moves)
   test(`replicas that move when ${what}: ${expected.join(', ') || 'none'}`, () => {
     const group = groupOf(options);
     const takeover = { from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101'), how };
-    assert.deepEqual(moveFollowers(group, takeover).map(words), expected);
+    assert.deepEqual(moveFollowers(group, takeover).map(textOf), expected);
   });
 
 const copy: HostCopy = { path: '/copy', bytes: 9, epoch: 3, replicationId: 'id-9', offset: 5_000 };
@@ -167,7 +167,7 @@ for (const [what, options, expected, reason] of replicas)
   test(`${expected.join(', ') || 'nothing is done'}${reason === undefined ? '' : ` (${reason})`} when ${what}`, () => {
     const group = groupOf(options);
     const { actions, notFollowing } = makeReplicas(group, nodeOf(group, 'ct100'));
-    assert.deepEqual(actions.map(words), expected);
+    assert.deepEqual(actions.map(textOf), expected);
     assert.equal(notFollowing.ct101?.reason, reason);
     if (reason === 'PreservingData' && options.nodes?.ct102 !== undefined)
       assert.equal(notFollowing.ct102?.reason, reason);

@@ -24,13 +24,15 @@ function groupWith({ proof, powerOn, memory = {}, status = {}, answers = false }
     node.name === 'ct101' ? { ...node, fence } : node,
   );
   const { id = '' } = nodeOf(groupOf({ spec: { nodes } }), 'ct101').powerFence ?? {};
-  const offByOrder = proof === 'PoweredOff';
+  const offByCommand = proof === 'PoweredOff';
   return groupOf({
     spec: { nodes },
     nodes: { ct101: answers ? {} : { ...silentFor(60), memory } },
     status: {
       fences,
-      powerFences: [{ node: 'ct101', id, state: 'Working', ...(offByOrder && { offByOrder }) }],
+      powerFences: [
+        { node: 'ct101', id, state: 'Working', ...(offByCommand && { offByOrder: offByCommand }) },
+      ],
       ...status,
     },
   });

@@ -52,10 +52,10 @@ class StoppingGroup extends SimGroup {
     await runLoop(this, 2);
   }
 
-  assertWaits(words: RegExp): void {
+  assertWaits(pattern: RegExp): void {
     assert.deepEqual([this.status.currentPrimary, this.status.transition], ['a', undefined]);
     const { message = '' } = this.condition('Ready') ?? {};
-    assert.match(message, words);
+    assert.match(message, pattern);
     assert.match(message, /accept-data-of b/);
   }
 

@@ -45,7 +45,7 @@ const swapped: GroupOptions = {
 };
 
 /** The verdict in one line. */
-function words({ settled, change, blocked, remedy }: PrimaryVerdict): string {
+function textOf({ settled, change, blocked, remedy }: PrimaryVerdict): string {
   const verdict = settled ? ['settled'] : [];
   if (change !== undefined) verdict.push(`${change.kind} to ${change.to} (${change.how}, ${change.cause})`);
   if (blocked !== undefined) verdict.push(`blocked: ${blocked.reason}`);
@@ -110,7 +110,7 @@ const cases: readonly (readonly [string, GroupOptions, string])[] = [
 ];
 
 for (const [what, options, expected] of cases)
-  test(`${expected} when ${what}`, () => assert.equal(words(decidePrimary(groupOf(options))), expected));
+  test(`${expected} when ${what}`, () => assert.equal(textOf(decidePrimary(groupOf(options))), expected));
 
 test('a new primary that dies at once is replaced, though it had been primary before', async () => {
   const group = await settledGroup(['a', 'b']);
@@ -146,10 +146,10 @@ test('where a new primary falls silent and the old one is back, a person can go 
     ledger: [{ replicationId: 'own', node: 'ct101', parent: { replicationId: 'id-1', offset: 5_000 } }],
   } satisfies GroupOptions;
   const asked = decidePrimary(groupOf(options));
-  assert.equal(words(asked), 'blocked: PrimaryUnreachable');
+  assert.equal(textOf(asked), 'blocked: PrimaryUnreachable');
   assert.match(asked.blocked?.message ?? '', /power ct101 off and run: understudy confirm-off ct101$/);
   const answered = { ...options, overrides: { confirmedFenced: { node: 'ct101', epoch: 4 } } };
-  assert.equal(words(decidePrimary(groupOf(answered))), 'Failover to ct100 (promote, PrimaryHostDown)');
+  assert.equal(textOf(decidePrimary(groupOf(answered))), 'Failover to ct100 (promote, PrimaryHostDown)');
 });
 
 test('after a person has said that a silent primary is off, status asks whether to go on with a node that never followed it', () => {

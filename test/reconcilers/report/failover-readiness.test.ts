@@ -162,13 +162,13 @@ test('a converged group is ready to fail over', async () => {
   assert.equal(readiness(await converged()).status, 'True');
 });
 
-for (const [what, node, change, reason, words] of faults)
+for (const [what, node, change, reason, pattern] of faults)
   test(`when ${what}, a failover would not succeed, and it is told how to mend that`, async () => {
     const before = await converged();
     const found = readiness(altered(before, node, change));
     assert.equal(found.status, 'False');
     assert.equal(found.reason, reason);
-    assert.match(found.message, words);
+    assert.match(found.message, pattern);
   });
 
 test('the working directory of a Redis that is starting is not taken for its data folder', async () => {

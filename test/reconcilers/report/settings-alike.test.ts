@@ -27,7 +27,7 @@ test('each difference between the nodes is named with the command that helps, an
   const { status } = reconcile(seen);
   assert.equal(found(status)?.status, 'False');
   const message = found(status)?.message ?? '';
-  for (const words of [
+  for (const text of [
     'maxmemory is 50 on b and 100 on a. If its machine has the memory, run on b: redis-cli CONFIG SET maxmemory 100 && redis-cli CONFIG REWRITE\n',
     "run on b: redis-cli CONFIG SET save '3600 1 300 100' &&",
     'databases is 4 on b and 16 on a. Set it to 16 in the redis.conf of b',
@@ -35,7 +35,7 @@ test('each difference between the nodes is named with the command that helps, an
     'The ACL user web is missing on b',
     'run ACL SAVE if Redis has an aclfile',
   ])
-    assert.ok(message.includes(words), `${words}\n${message}`);
+    assert.ok(message.includes(text), `${text}\n${message}`);
   assert.doesNotMatch(message, /appendonly|default/);
   assert.equal(found(status, 'Ready')?.status, 'True');
 });

@@ -1,11 +1,11 @@
-import type { CopiedFile, CopyOrder, HostPort, LeaseOptions } from '../../../controller/ports/host.ts';
+import type { CopiedFile, CopyCommand, HostPort, LeaseOptions } from '../../../controller/ports/host.ts';
 import type { Reply } from '../../../controller/ports/redis-node.ts';
-import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
+import type { HostCommand, Outcome } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 
 /**
  * The base of every double of a host. A command that the double does not play is refused by its name, and optional methods are
- * absent. A new one of `hostOrders` needs nothing here: the worlds in memory do it without a trace.
+ * absent. A new one of `hostCommands` needs nothing here: the worlds in memory do it without a trace.
  */
 export class HostDouble implements HostPort {
   async observe(_lease?: LeaseOptions): Promise<HostView> {
@@ -42,11 +42,11 @@ export class HostDouble implements HostPort {
     return { kind: 'done' };
   }
 
-  async order(order: HostOrder, _epoch: number): Promise<Outcome> {
-    return notPlayed(order);
+  async runCommand(command: HostCommand, _epoch: number): Promise<Outcome> {
+    return notPlayed(command);
   }
 
-  async copyAside(_order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
+  async copyAside(_command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
     return notPlayed('copyAside');
   }
 
@@ -55,8 +55,8 @@ export class HostDouble implements HostPort {
   close(): void {}
 }
 
-const notPlayed = (order: string): Exclude<Outcome, { kind: 'done' }> => ({
+const notPlayed = (command: string): Exclude<Outcome, { kind: 'done' }> => ({
   kind: 'refused',
   reason: 'NotPlayed',
-  message: `this double does not play ${order}`,
+  message: `this double does not play ${command}`,
 });

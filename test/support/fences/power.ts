@@ -7,7 +7,7 @@ export interface Power {
 
 /** A machine that is nothing but its power, and keeps the commands that it got. */
 export class PowerSwitch implements Power {
-  readonly orders: string[] = [];
+  readonly commands: string[] = [];
   #isOn = true;
 
   isOn(): boolean {
@@ -15,12 +15,12 @@ export class PowerSwitch implements Power {
   }
 
   async off(): Promise<void> {
-    this.orders.push('off');
+    this.commands.push('off');
     this.#isOn = false;
   }
 
   async on(): Promise<void> {
-    this.orders.push('on');
+    this.commands.push('on');
     this.#isOn = true;
   }
 }

@@ -1,6 +1,6 @@
-import type { CopiedFile, CopyOrder, LeaseOptions, RoleAtStart } from '../../../controller/ports/host.ts';
+import type { CopiedFile, CopyCommand, LeaseOptions, RoleAtStart } from '../../../controller/ports/host.ts';
 import type { Reply } from '../../../controller/ports/redis-node.ts';
-import { type HostOrder, type Outcome, refused } from '../../../reconcilers/action.ts';
+import { type HostCommand, type Outcome, refused } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import { HostDouble } from '../fakes/host-double.ts';
 import { hostView, redisUnitName } from './host-view.ts';
@@ -13,7 +13,7 @@ import { assignStandby } from './start-hook.ts';
 import { beginStop, crash, isPastGate, isUnknown, type SimUnit } from './unit.ts';
 import { hasWatchdog, makeRoom, notePromise, renew, restartWatchdog } from './watchdog.ts';
 
-export interface HostCommand {
+export interface HostCall {
   readonly verb: string;
   readonly units?: readonly string[];
   readonly epoch: number;
@@ -35,12 +35,12 @@ export abstract class HostCalls extends HostDouble {
   }
 
   /** Calls `carryOut` if and when the command arrives. */
-  protected abstract send(command: HostCommand): Promise<Outcome>;
+  protected abstract send(command: HostCall): Promise<Outcome>;
   protected abstract isReachable(): boolean;
   /** Called before Redis is stopped or killed. */
   protected endingRedis(): void {}
 
-  protected carryOut({ verb, units = [], epoch, apply }: HostCommand): Outcome {
+  protected carryOut({ verb, units = [], epoch, apply }: HostCall): Outcome {
     if (epoch < this.machine.epoch) return refused('EpochTooOld', `${this.machine.epoch} was seen`);
     this.machine.epoch = epoch;
     if (['start', 'stop', 'warm'].includes(verb)) this.machine.suspended = undefined;
@@ -121,31 +121,31 @@ export abstract class HostCalls extends HostDouble {
     return this.send({ verb: 'kill', units, epoch, apply });
   }
 
-  override order(order: HostOrder, epoch: number): Promise<Outcome> {
+  override runCommand(command: HostCommand, epoch: number): Promise<Outcome> {
     const { machine } = this;
     const apply = (): Outcome => {
-      if (['startRedis', 'stopRedis', 'stopReplaced'].includes(order) && !machine.hasRedisUnit)
+      if (['startRedis', 'stopRedis', 'stopReplaced'].includes(command) && !machine.hasRedisUnit)
         return refused('UnknownUnit', `There is no unit ${redisUnitName}.`);
-      if (order === 'assignStandby') assignStandby(this.#stage.server(machine.name), epoch);
-      if (order === 'makeRoom') makeRoom(this.#stage.watchdogNode(machine.name));
-      if (order === 'allowStop') machine.leaving = 'goes';
-      if (order === 'expectAddress') this.#stage.expectAddress(machine.name);
-      if (order === 'startRedis') startProcess(this.#stage.server(machine.name), this.#stage.now);
-      if (order === 'stopReplaced') return this.#stopRedis({ sparesWorking: !machine.stopsRedis });
-      return order === 'stopRedis' ? this.#stopRedis({ sparesWorking: true }) : done;
+      if (command === 'assignStandby') assignStandby(this.#stage.server(machine.name), epoch);
+      if (command === 'makeRoom') makeRoom(this.#stage.watchdogNode(machine.name));
+      if (command === 'allowStop') machine.leaving = 'goes';
+      if (command === 'expectAddress') this.#stage.expectAddress(machine.name);
+      if (command === 'startRedis') startProcess(this.#stage.server(machine.name), this.#stage.now);
+      if (command === 'stopReplaced') return this.#stopRedis({ sparesWorking: !machine.stopsRedis });
+      return command === 'stopRedis' ? this.#stopRedis({ sparesWorking: true }) : done;
     };
-    return this.send({ verb: order, epoch, apply });
+    return this.send({ verb: command, epoch, apply });
   }
 
-  override async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
+  override async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
     let value: CopiedFile | 'underway' = 'underway';
     const apply = (): Outcome => {
-      if (order.path !== snapshotFile) return refused('PreserveImpossible', `There is no ${order.path}.`);
-      const { path, bytes } = this.#stage.beginCopy(this.machine, order);
+      if (command.path !== snapshotFile) return refused('PreserveImpossible', `There is no ${command.path}.`);
+      const { path, bytes } = this.#stage.beginCopy(this.machine, command);
       if (this.machine.copying === undefined) value = { path, bytes };
       return done;
     };
-    const outcome = await this.send({ verb: 'copyAside', epoch: order.epoch, apply });
+    const outcome = await this.send({ verb: 'copyAside', epoch: command.epoch, apply });
     return outcome.kind === 'done' ? { kind: 'done', value } : outcome;
   }
 

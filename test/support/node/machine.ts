@@ -1,4 +1,4 @@
-import type { CopyOrder } from '../../../controller/ports/host.ts';
+import type { CopyCommand } from '../../../controller/ports/host.ts';
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
 import type { Data } from './history.ts';
 import { freshUnit, type SimUnit } from './unit.ts';
@@ -7,7 +7,7 @@ import { freshWatchdog, type WatchdogProcess } from './watchdog-process.ts';
 /** A preserved snapshot, and the command that made it. */
 export interface Copy {
   readonly data: Data;
-  readonly order: CopyOrder;
+  readonly order: CopyCommand;
   readonly file: HostCopy;
 }
 

@@ -31,7 +31,7 @@ export interface CommandWatcher {
   /** CONFIG REWRITE: an fsync on the main thread. */
   rewriting(server: Server): void;
   /** Any command that changes a server. */
-  effect(words: string): void;
+  effect(text: string): void;
 }
 
 const ok: Answer = { value: 'OK' };
@@ -69,21 +69,21 @@ export class RedisCommands {
 
   execute(
     server: Server,
-    [name, ...words]: Command,
+    [name, ...args]: Command,
     { from, by }: { from: ServerConnection; by: string },
   ): Answer {
     if (name === 'look') return { value: this.probe(server) };
-    if (isBusy(server, this.#stage.now)) return this.#busy(server, [name, ...words], by);
+    if (isBusy(server, this.#stage.now)) return this.#busy(server, [name, ...args], by);
     if (server.process === 'loading') return name === 'client' ? ok : loading;
     switch (name) {
       case 'info':
-        return words[0] === 'persistence' ? lastSave(server) : { value: shownPosition(server) };
+        return args[0] === 'persistence' ? lastSave(server) : { value: shownPosition(server) };
       case 'client':
-        return this.#client(server, words, { from, by });
+        return this.#client(server, args, { from, by });
       case 'replicaof':
-        return this.#replicaof(server, words, by);
+        return this.#replicaof(server, args, by);
       case 'config':
-        return this.#config(server, words, { from, by });
+        return this.#config(server, args, { from, by });
       case 'bgsave':
         this.#watcher?.effect(`${by}: ${server.name} BGSAVE`);
         if (server.saving !== undefined) return saveBusy;
@@ -93,13 +93,13 @@ export class RedisCommands {
       case 'script':
         return { error: 'NOTBUSY No scripts in execution right now.' };
       case 'admit': {
-        const [runId = '', ...replicas] = words.map(String);
+        const [runId = '', ...replicas] = args.map(String);
         this.#watcher?.effect(`${by}: ${server.name} admits [${replicas}]`);
         return admit(server, replicas, runId).kind === 'done' ? ok : restarted;
       }
       case 'guard':
-        this.#watcher?.effect(`${by}: ${server.name} guard ${words[0]}`);
-        setGuard(server, words[0] === 'on');
+        this.#watcher?.effect(`${by}: ${server.name} guard ${args[0]}`);
+        setGuard(server, args[0] === 'on');
         return ok;
       case 'acl':
         this.#watcher?.effect(`${by}: ${server.name} ACL`);
@@ -156,21 +156,21 @@ export class RedisCommands {
 
   #client(
     server: Server,
-    [verb, ...words]: readonly (string | number)[],
+    [verb, ...args]: readonly (string | number)[],
     { from, by }: { from: ServerConnection; by: string },
   ): Answer {
     const { now } = this.#stage;
     switch (verb) {
       case 'SETNAME':
-        from.name = String(words[0]);
+        from.name = String(args[0]);
         return ok;
       case 'LIST':
         return { value: listed(server) };
       case 'KILL':
-        return this.#kill(server, words, by);
+        return this.#kill(server, args, by);
       case 'PAUSE':
-        this.#watcher?.effect(`${by}: ${server.name} CLIENT PAUSE ${words[0]}`);
-        server.pausedUntil = Math.max(server.pausedUntil, now + Number(words[0]));
+        this.#watcher?.effect(`${by}: ${server.name} CLIENT PAUSE ${args[0]}`);
+        server.pausedUntil = Math.max(server.pausedUntil, now + Number(args[0]));
         return ok;
       default:
         this.#watcher?.effect(`${by}: ${server.name} CLIENT ${verb}`);

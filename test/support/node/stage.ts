@@ -1,4 +1,4 @@
-import type { CopyOrder } from '../../../controller/ports/host.ts';
+import type { CopyCommand } from '../../../controller/ports/host.ts';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
 import { answersClients, holdBeside } from './held-address.ts';
@@ -280,13 +280,13 @@ export class Stage {
   }
 
   /** The copy goes on without a controller. */
-  beginCopy(machine: Machine, order: CopyOrder): HostCopy {
-    const { epoch, replicationId, offset } = order;
+  beginCopy(machine: Machine, command: CopyCommand): HostCopy {
+    const { epoch, replicationId, offset } = command;
     const data = this.server(machine.name).snapshot;
     this.copiesBegun += 1;
-    const path = `${order.path}.epoch${epoch}.kept.${this.copiesBegun}`;
+    const path = `${command.path}.epoch${epoch}.kept.${this.copiesBegun}`;
     const file = { path, bytes: data.offset, epoch, replicationId, offset };
-    machine.copying = { data, order, file, doneAt: this.now + machine.copiesForMs };
+    machine.copying = { data, order: command, file, doneAt: this.now + machine.copiesForMs };
     this.#endCopy(machine);
     return file;
   }

@@ -40,7 +40,7 @@ export class PostgresServer {
 
   static async start(): Promise<PostgresServer> {
     const folder = await newFolder();
-    const words = [
+    const args = [
       '-D',
       join(folder, 'data'),
       '-U',
@@ -52,7 +52,7 @@ export class PostgresServer {
       'UTF8',
       '--no-locale',
     ];
-    await promisify(execFile)(program('initdb'), words, { cwd: folder, ...nobody });
+    await promisify(execFile)(program('initdb'), args, { cwd: folder, ...nobody });
     const server = new PostgresServer(folder, await freePort());
     await server.launch();
     return server;
@@ -61,8 +61,8 @@ export class PostgresServer {
   /** A hot standby that streams from this server. */
   async startStandby(): Promise<PostgresServer> {
     const folder = await newFolder();
-    const words = ['-D', join(folder, 'data'), '-d', this.socketUrl, '-R', '-c', 'fast', '--no-sync'];
-    await promisify(execFile)(program('pg_basebackup'), words, { cwd: folder, ...nobody });
+    const args = ['-D', join(folder, 'data'), '-d', this.socketUrl, '-R', '-c', 'fast', '--no-sync'];
+    await promisify(execFile)(program('pg_basebackup'), args, { cwd: folder, ...nobody });
     const server = new PostgresServer(folder, await freePort());
     await server.launch();
     return server;
@@ -96,8 +96,8 @@ export class PostgresServer {
   }
 
   async launch(env = process.env): Promise<void> {
-    const words = ['-D', join(this.#folder, 'data'), '-h', '127.0.0.1', '-p', String(this.port)];
-    const child = spawn(program('postgres'), [...words, '-k', this.#folder, '-F'], {
+    const args = ['-D', join(this.#folder, 'data'), '-h', '127.0.0.1', '-p', String(this.port)];
+    const child = spawn(program('postgres'), [...args, '-k', this.#folder, '-F'], {
       cwd: this.#folder,
       env,
       stdio: 'ignore',

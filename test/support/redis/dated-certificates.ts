@@ -67,8 +67,8 @@ export class DatedCertificates {
     const [keyFile, certificateFile] = [`${this.#count}.key`, `${this.#count}.crt`].map((file) =>
       join(this.#folder, file),
     ) as [string, string];
-    const openssl = (...words: string[]) =>
-      execFileSync('openssl', words, { cwd: this.#folder, stdio: 'pipe' });
+    const openssl = (...args: string[]) =>
+      execFileSync('openssl', args, { cwd: this.#folder, stdio: 'pipe' });
     if (renews === undefined) openssl('ecparam', '-genkey', '-noout', '-name', 'prime256v1', '-out', keyFile);
     else copyFileSync(renews.keyFile, keyFile);
     openssl('req', '-new', '-key', keyFile, '-subj', `/CN=${name}`, '-out', 'request');

@@ -62,14 +62,14 @@ export class Sshd {
     ];
     writeFileSync(at('sshd_config'), config.join('\n'));
     const [wrapper = ''] = globSync(join(unpacked, 'usr/lib/*/libnss_wrapper.so'));
-    const [program = '', ...words] = [
+    const [program = '', ...args] = [
       ...asUser,
       ...['env', `LD_LIBRARY_PATH=${dirname(wrapper)}`, `LD_PRELOAD=${wrapper}`],
       ...[`NSS_WRAPPER_PASSWD=${at('passwd')}`, `NSS_WRAPPER_GROUP=${at('group')}`],
       ...[join(unpacked, 'usr/sbin/sshd'), '-D', '-e', '-f', at('sshd_config')],
     ];
     const from = this.log.length;
-    this.#process = spawn(program, words, { stdio: ['ignore', 'ignore', 'pipe'] });
+    this.#process = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
     reapOnExit(this.#process);
     this.#process.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.log += text;

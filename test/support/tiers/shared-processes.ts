@@ -16,7 +16,7 @@ const rows: readonly string[] = [
   'reconcilers/**',
   'properties/{answers,convergence,drain,kept-data,lease,slow-copies,steady-state,switchover}',
   '{architecture,checkers/{excuses,mutation,restarts},crd}/**',
-  'controller/{{loop/{execute,guarded},adapters/leadership,ports}/*,loop/pass/!(own-machine),adapters/redis/!(distant-redis|late-orders|redis-tls)}',
+  'controller/{{loop/{execute,guarded},adapters/leadership,ports}/*,loop/pass/!(own-machine),adapters/redis/!(distant-redis|late-commands|redis-tls)}',
   'controller/adapters/stores/kubernetes/!(http-version|kube-library|password-store|replica|rotated-authority|shards)',
   'controller/{commands/cli/{action-text,edit-group-file,move-verdict,rendering,wrap},serve/sentinel/{glob,groups}}',
   'checkers/simulator/!(*scenarios|requests|simulator)',

@@ -6,7 +6,7 @@ import type { LeaseOptions } from '../../../controller/ports/host.ts';
 import type { RedisNodePort, ReplicationPosition, Reply } from '../../../controller/ports/redis-node.ts';
 import { type Failure, type Outcome, refused } from '../../../reconcilers/action.ts';
 import type { HostView, RedisView } from '../../../reconcilers/facts/observation.ts';
-import { HostCalls, type HostCommand } from '../node/host-calls.ts';
+import { type HostCall, HostCalls } from '../node/host-calls.ts';
 import { done, lost, stillPowered } from '../node/outcomes.ts';
 import { outcomeOf, RedisCalls } from '../node/redis-calls.ts';
 import { RedisCommands, redisPort, shownPosition, turnedAway } from '../node/redis-commands.ts';
@@ -184,7 +184,7 @@ class DirectHost extends HostCalls {
     return this.machine.powered && this.#world.reaches('@host', this.machine.name);
   }
 
-  protected async send(command: HostCommand): Promise<Outcome> {
+  protected async send(command: HostCall): Promise<Outcome> {
     const apply = (): Outcome => effect(this.#meddling, command.verb, this.machine.name, command.apply);
     return this.isReachable() ? this.carryOut({ ...command, apply }) : lost;
   }

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ContentResult } from '../../../../reconcilers/lineage/content.ts';
 import type { BulkReply } from '../../../ports/direct-client.ts';
-import type { ComparisonOrder, GroupNode } from '../../../ports/group-nodes.ts';
+import type { ComparisonRequest, GroupNode } from '../../../ports/group-nodes.ts';
 import { fromPayload, hasOnlyExpiredFields, isSameValue } from '../rdb/stored-value.ts';
 import { LiveKeys } from './live-keys.ts';
 import { relativeSlackMs } from './live-primary.ts';
@@ -13,7 +13,7 @@ import { relativeSlackMs } from './live-primary.ts';
 export async function compareContent(
   replicaNode: Pick<GroupNode, 'direct' | 'bulk'>,
   primaryNode: GroupNode,
-  { replicaRunId, primaryRunId, isPromoted, signal }: ComparisonOrder,
+  { replicaRunId, primaryRunId, isPromoted, signal }: ComparisonRequest,
 ): Promise<ContentResult> {
   const [replica, primary] = [new LiveKeys(replicaNode, signal), new LiveKeys(primaryNode, signal)];
   try {

@@ -1,5 +1,5 @@
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
-import type { GroupNode, SnapshotOrder } from '../../../ports/group-nodes.ts';
+import type { GroupNode, SnapshotRequest } from '../../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { preservedCopy } from '../find-copy.ts';
 import { type Entry, RdbReader } from '../rdb/read-rdb.ts';
@@ -17,7 +17,7 @@ const largestValueBytes = 16 * 1024 * 1024;
  */
 export async function compareSnapshot(
   node: Pick<GroupNode, 'name' | 'direct' | 'bulk'>,
-  { snapshot, nodes, primaryRunId, signal }: SnapshotOrder,
+  { snapshot, nodes, primaryRunId, signal }: SnapshotRequest,
 ): Promise<Omit<SnapshotContent, 'time'>> {
   const reader = new RdbReader(() => true);
   let hasLargeValue = false;

@@ -135,9 +135,9 @@ export class LiveKeys {
     );
   }
 
-  #call(command: string, ...words: (string | number)[]): Promise<unknown> {
+  #call(command: string, ...args: (string | number)[]): Promise<unknown> {
     this.#signal.throwIfAborted();
     this.#direct ??= this.#node.direct?.();
-    return this.#direct?.callBuffer(command, ...words) ?? Promise.reject(new Error('no access to keys'));
+    return this.#direct?.callBuffer(command, ...args) ?? Promise.reject(new Error('no access to keys'));
   }
 }

@@ -2,10 +2,10 @@ import { basename, dirname } from 'node:path';
 import { type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
 import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
 import { isDamagedFiles } from '../../../../reconcilers/facts/replication/kept-copies.ts';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 import { divide, listedCopies } from '../../../ports/files/copy-index.ts';
 import type { FileStore } from '../../../ports/files/file-store.ts';
-import type { PulledSnapshotsPort, PullOrder } from '../../../ports/host.ts';
+import type { PullCommand, PulledSnapshotsPort } from '../../../ports/host.ts';
 import type { RdbStream } from '../../../ports/rdb-stream.ts';
 import { whileOpen } from '../../../ports/while-open.ts';
 import { oneChunk, tapped } from '../chunks.ts';
@@ -24,7 +24,7 @@ interface StoredOptions {
   readonly places: readonly [SnapshotPlace, ...SnapshotPlace[]];
   /** This node's snapshots in status. They are assumed to exist until their store has been listed. */
   readonly recorded: readonly Pick<HostCopy, 'path' | 'bytes' | 'epoch'>[];
-  readonly open: (order: PullOrder, signal: AbortSignal) => Promise<RdbStream>;
+  readonly open: (command: PullCommand, signal: AbortSignal) => Promise<RdbStream>;
   /** Whether to poll the stores. False for a CLI command, which exits before a listing would be of use. */
   readonly isPolling: boolean;
 }
@@ -113,17 +113,17 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     await Promise.allSettled(used.map((place) => this.#at(place, async () => undefined)));
   }
 
-  async pull(order: PullOrder): Promise<Outcome> {
+  async pull(command: PullCommand): Promise<Outcome> {
     if (this.#copying?.state === 'running')
       return refused('HostBusy', 'Another snapshot is still being stored.');
     const [place] = this.#options.places;
     this.#copying = { state: 'running' };
-    this.#at(place, (store) => this.#store(place, store, order)).then(
+    this.#at(place, (store) => this.#store(place, store, command)).then(
       () => {
         this.#copying = undefined;
       },
       (cause) => {
-        this.#copying = { state: 'failed', message: `${place.folder}: ${wordsOf(cause)}` };
+        this.#copying = { state: 'failed', message: `${place.folder}: ${errorText(cause)}` };
       },
     );
     return { kind: 'done' };
@@ -138,7 +138,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     if (place === undefined) return refused('NoSuchCopy', `The spec no longer names the store of ${path}.`);
     return this.#at(place, (store) => removeFrom(store, path)).then(
       () => ({ kind: 'done' }),
-      (cause) => unknown(`${path}: ${wordsOf(cause)}`),
+      (cause) => unknown(`${path}: ${errorText(cause)}`),
     );
   }
 
@@ -188,14 +188,14 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     return this.#ranks.get(dirname(path))?.get(basename(path)) ?? dateIn(basename(path));
   }
 
-  async #store({ folder }: SnapshotPlace, store: FileStore, order: PullOrder): Promise<void> {
-    const [{ epoch, keep }, { signal }] = [order, this.#closed];
+  async #store({ folder }: SnapshotPlace, store: FileStore, command: PullCommand): Promise<void> {
+    const [{ epoch, keep }, { signal }] = [command, this.#closed];
     const name = `${new Date(Date.now()).toISOString().replaceAll(':', '-')}-epoch${epoch}-dump.rdb`;
     const made = { path: `${folder}/${name}`, bytes: 0, epoch, replicationId: '', offset: 0 };
     const { open } = this.#options;
     // Redis forks only once the store is ready for the data.
     async function* content(): AsyncGenerator<Buffer> {
-      const { content: chunks, ...position } = await open(order, signal);
+      const { content: chunks, ...position } = await open(command, signal);
       Object.assign(made, position);
       yield* tapped(chunks, ({ length }) => {
         signal.throwIfAborted();

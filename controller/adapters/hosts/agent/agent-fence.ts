@@ -9,8 +9,8 @@ import type { SecretsPort } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { CappedDeadline, Deadline } from '../../time/deadline.ts';
 import { remoteText } from '../ssh/remote-text.ts';
+import { commandResult } from './command-result.ts';
 import { connectionTrouble } from './connection-trouble.ts';
-import { orderResult } from './order-result.ts';
 import { type AgentRun, findAgent, notInstalled, runAgent } from './run-agent.ts';
 
 export interface AgentFenceOptions extends Pick<SecretsPort, 'inCluster'> {
@@ -77,7 +77,7 @@ export class AgentFence implements FencePort {
       return unknown(`${agent.name} off: not confirmed within ${limitMs / 1_000} s${said && `: ${said}`}.`);
     }
     if (run.kind === 'unstarted') return unusable(this.#failure(call, 'off', run));
-    switch (orderResult(agent.name, run)) {
+    switch (commandResult(agent.name, run)) {
       case 'switchedOff':
         return { kind: 'done', switchedOff: true };
       case 'alreadyOff':

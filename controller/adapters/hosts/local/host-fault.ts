@@ -1,5 +1,5 @@
 import { type Failure, refused, unknown } from '../../../../reconcilers/action.ts';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 
 /** Why the local host did not do something. */
 export type HostFaultCode =
@@ -29,6 +29,6 @@ export class HostFault extends Error {
 }
 
 export function failureOf(cause: unknown): Failure {
-  if (!(cause instanceof HostFault) || cause.code === 'OutcomeUnknown') return unknown(wordsOf(cause));
+  if (!(cause instanceof HostFault) || cause.code === 'OutcomeUnknown') return unknown(errorText(cause));
   return refused(cause.code, cause.message);
 }

@@ -4,9 +4,9 @@ import { copyFile, mkdir, readdir, rename, rm, stat, statfs, writeFile } from 'n
 import { basename, dirname, join } from 'node:path';
 import { plural } from '../../../../crd/text/plural.ts';
 import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 import { copyOfLine, divide, listedCopies } from '../../../ports/files/copy-index.ts';
-import type { CopiedFile, CopyOrder } from '../../../ports/host.ts';
+import type { CopiedFile, CopyCommand } from '../../../ports/host.ts';
 import { flushPath } from '../../files/durable-write.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { HostFault } from './host-fault.ts';
@@ -14,8 +14,8 @@ import { HostFault } from './host-fault.ts';
 /** A copy that takes longer than this (ms) goes on in the background. */
 const patienceMs = 1_000;
 
-export type Position = Pick<CopyOrder, 'replicationId' | 'offset'>;
-type CopyOptions = Pick<CopyOrder, 'epoch' | 'keep'>;
+export type Position = Pick<CopyCommand, 'replicationId' | 'offset'>;
+type CopyOptions = Pick<CopyCommand, 'epoch' | 'keep'>;
 
 interface Source {
   /** Names the snapshot, and appears in messages. */
@@ -33,10 +33,10 @@ export class KeptCopies {
   #failure: string | undefined;
 
   /** Begins a copy. Throws PreserveImpossible when it fails at once. A failed copy leaves no partial file. */
-  async begin(folder: string, order: CopyOrder): Promise<CopiedFile | 'underway'> {
-    const { path, replicationId, offset } = order;
+  async begin(folder: string, command: CopyCommand): Promise<CopiedFile | 'underway'> {
+    const { path, replicationId, offset } = command;
     const write = (target: string) => copyWhole(path, target).then(() => ({ replicationId, offset }));
-    return new Deadline(patienceMs).race(this.start(folder, order, { path, write }), 'underway' as const);
+    return new Deadline(patienceMs).race(this.start(folder, command, { path, write }), 'underway' as const);
   }
 
   /** Throws HostBusy at once if another copy is running. */
@@ -46,7 +46,7 @@ export class KeptCopies {
     this.#failure = undefined;
     this.#running = copyInto(folder, options, source)
       .catch((cause) => {
-        this.#failure = wordsOf(cause);
+        this.#failure = errorText(cause);
         throw cause;
       })
       .finally(() => {
@@ -109,7 +109,7 @@ async function copyInto(folder: string, { epoch, keep }: CopyOptions, source: So
     return { path, bytes };
   } catch (cause) {
     await rm(partial, { force: true }).catch(() => undefined);
-    const message = `${source.path} could not be copied to ${folder}: ${wordsOf(cause)}`;
+    const message = `${source.path} could not be copied to ${folder}: ${errorText(cause)}`;
     throw new HostFault('PreserveImpossible', message, { cause });
   }
 }

@@ -1,11 +1,11 @@
 import { createReadStream, readFileSync, statfsSync, statSync } from 'node:fs';
-import type { HostOrder, Outcome } from '../../../../reconcilers/action.ts';
+import type { HostCommand, Outcome } from '../../../../reconcilers/action.ts';
 import type { Leftover } from '../../../../reconcilers/doctor/patient.ts';
 import type { HostView, UnitView } from '../../../../reconcilers/facts/observation.ts';
-import { attempt, wordsOf } from '../../../ports/error-code.ts';
+import { attempt, errorText } from '../../../ports/error-code.ts';
 import type {
   CopiedFile,
-  CopyOrder,
+  CopyCommand,
   HostPort,
   RehearsalQuestion,
   Rehearsed,
@@ -99,7 +99,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         ...this.#copies.view(folder.preserved),
       };
     } catch (cause) {
-      return { state: 'unusable', detail: wordsOf(cause) };
+      return { state: 'unusable', detail: errorText(cause) };
     }
   }
 
@@ -181,8 +181,8 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
-  async order(order: HostOrder, epoch: number): Promise<Outcome> {
-    switch (order) {
+  async runCommand(command: HostCommand, epoch: number): Promise<Outcome> {
+    switch (command) {
       case 'stopRedis':
       case 'stopReplaced':
         return this.#stopRedis(epoch);
@@ -245,12 +245,12 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     }
   }
 
-  async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
+  async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
     // The lock is released before the copy begins, so that units can start and stop meanwhile.
-    const accepted = await this.#under('redis', order.epoch, async () => undefined);
+    const accepted = await this.#under('redis', command.epoch, async () => undefined);
     if (accepted.kind !== 'done') return accepted;
     try {
-      return { kind: 'done', value: await this.#copies.begin(this.#open().preserved, order) };
+      return { kind: 'done', value: await this.#copies.begin(this.#open().preserved, command) };
     } catch (cause) {
       return failureOf(cause);
     }

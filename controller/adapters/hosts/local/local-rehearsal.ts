@@ -21,10 +21,10 @@ export async function checkIn(place: UnitPlace): Promise<CheckView> {
   if (state !== 'stopped' && state !== 'failed') return { unit, state: 'running' };
   const endedSeconds = ended === undefined ? {} : { endedSeconds: Math.max(0, uptimeSeconds() - ended) };
   if (state === 'stopped') return { unit, state: 'passed', ...endedSeconds };
-  return { unit, state: 'failed', ...endedSeconds, log: lastWords(place.log) };
+  return { unit, state: 'failed', ...endedSeconds, log: logTail(place.log) };
 }
 
-function lastWords(log: string): string {
+function logTail(log: string): string {
   const lines = readFileSync(log, 'utf8').trimEnd().split('\n').slice(-5);
   return stripVTControlCharacters(lines.join(' / ')).slice(-longestLog);
 }

@@ -3,7 +3,7 @@ import { open, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Outcome } from '../../../../reconcilers/action.ts';
 import type { SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
-import type { PulledSnapshotsPort, PullOrder } from '../../../ports/host.ts';
+import type { PullCommand, PulledSnapshotsPort } from '../../../ports/host.ts';
 import type { RdbStream } from '../../../ports/rdb-stream.ts';
 import { failureOf } from './host-fault.ts';
 import { KeptCopies, type Position } from './kept-copies.ts';
@@ -14,7 +14,7 @@ interface PullOptions {
   readonly node: string;
   /** The paths of this node's pulled snapshots in status. Some may be in a previous state directory. */
   readonly recorded: readonly string[];
-  readonly open: (order: PullOrder, signal: AbortSignal) => Promise<RdbStream>;
+  readonly open: (command: PullCommand, signal: AbortSignal) => Promise<RdbStream>;
   /** Default: `statusReserveBytes`. */
   readonly reserveBytes?: number;
 }
@@ -59,11 +59,11 @@ export class PulledSnapshots implements PulledSnapshotsPort {
     }
   }
 
-  async pull(order: PullOrder): Promise<Outcome> {
+  async pull(command: PullCommand): Promise<Outcome> {
     try {
-      const source = { path: 'dump.rdb', write: (target: string) => this.#fetch(order, target) };
+      const source = { path: 'dump.rdb', write: (target: string) => this.#fetch(command, target) };
       // `view` reports a failure.
-      this.#copies.start(this.#folder, order, source).catch(() => undefined);
+      this.#copies.start(this.#folder, command, source).catch(() => undefined);
       this.#emptyView = undefined;
       return { kind: 'done' };
     } catch (cause) {
@@ -85,12 +85,12 @@ export class PulledSnapshots implements PulledSnapshotsPort {
   }
 
   /** The position is the stream's own: a primary takes a new replication ID when its first replica connects. */
-  async #fetch(order: PullOrder, target: string): Promise<Position> {
+  async #fetch(command: PullCommand, target: string): Promise<Position> {
     const { signal } = this.#closed;
     await this.#checkRoom();
     const file = await open(target, 'wx', 0o600);
     try {
-      const { replicationId, offset, content } = await this.#options.open(order, signal);
+      const { replicationId, offset, content } = await this.#options.open(command, signal);
       let unflushed = 0;
       for await (const chunk of content) {
         signal.throwIfAborted();

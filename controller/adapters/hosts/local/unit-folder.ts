@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { unitName } from '../../../../crd/field-formats.ts';
 import { logFile, recordFile, unitFolders } from '../../../../reconcilers/facts/programs/unit-folders.ts';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 import { writeDurably } from '../../files/durable-write.ts';
 import { HostFault } from './host-fault.ts';
 
@@ -43,7 +43,7 @@ export class UnitFolder {
       mkdirSync(this.records, { recursive: true });
       mkdirSync(this.logs, { recursive: true, mode: 0o700 });
     } catch (cause) {
-      throw new HostFault('HostUnusable', `${directory}: ${wordsOf(cause)}`, { cause });
+      throw new HostFault('HostUnusable', `${directory}: ${errorText(cause)}`, { cause });
     }
   }
 
@@ -72,7 +72,7 @@ export function readEpoch(file: string): number {
     text = readFileSync(file, 'utf8').trim();
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return 0;
-    throw new HostFault('HostUnusable', wordsOf(cause), { cause });
+    throw new HostFault('HostUnusable', errorText(cause), { cause });
   }
   const epoch = /^\d+$/.test(text) ? Number(text) : Number.NaN;
   if (Number.isSafeInteger(epoch)) return epoch;
@@ -96,6 +96,6 @@ export async function acceptEpoch(file: string, epoch: number): Promise<void> {
   try {
     await writeDurably(file, `${epoch}\n`);
   } catch (cause) {
-    throw new HostFault('HostUnusable', `${file}: ${wordsOf(cause)}`, { cause });
+    throw new HostFault('HostUnusable', `${file}: ${errorText(cause)}`, { cause });
   }
 }

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { accessSync, closeSync, constants, openSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 import { shippedFile } from '../../../ports/shipped-files.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
 import { holdingFolder } from './folder-lock.ts';
@@ -41,7 +41,7 @@ export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): Start
     text = readFileSync(place.file, 'utf8');
   } catch (cause) {
     const missing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
-    const message = missing ? `There is no unit file ${place.file}.` : `${place.file}: ${wordsOf(cause)}`;
+    const message = missing ? `There is no unit file ${place.file}.` : `${place.file}: ${errorText(cause)}`;
     throw new HostFault(missing ? 'UnknownUnit' : 'UnitInvalid', message, { cause });
   }
   const parsed = parseUnitFile(text, place.file);
@@ -52,13 +52,13 @@ export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): Start
   if (!definition.runsOnce && runs === 'once')
     throw new HostFault('UnitInvalid', `${place.file}: a check needs Type=oneshot, and must end by itself.`);
   const environment = environmentOf(definition, place);
-  const command = expandWords(definition.command, environment);
+  const command = expandArgs(definition.command, environment);
   try {
     accessSync(command[0] ?? '', constants.X_OK);
     if (!statSync(command[0] ?? '').isFile()) throw new Error(`${command[0]} is no file`);
     accessSync(definition.workingDirectory, constants.X_OK);
   } catch (cause) {
-    throw new HostFault('UnitInvalid', `${place.file}: ${wordsOf(cause)}`, { cause });
+    throw new HostFault('UnitInvalid', `${place.file}: ${errorText(cause)}`, { cause });
   }
   return { place, definition, command, environment };
 }
@@ -160,12 +160,12 @@ function environmentOf(unit: UnitDefinition, place: UnitPlace): Readonly<Record<
 }
 
 /** `$NAME` as a word of its own is split at spaces, `${NAME}` is put in as it is, `$$` is a dollar (systemd.service(5)). */
-export function expandWords(
-  words: readonly string[],
+export function expandArgs(
+  args: readonly string[],
   environment: Readonly<Record<string, string>>,
 ): readonly string[] {
   const variable = (name: string): string => environment[name] ?? '';
-  return words.flatMap((word) => {
+  return args.flatMap((word) => {
     const alone = /^\$([A-Za-z_][A-Za-z0-9_]*)$/.exec(word);
     if (alone !== null)
       return variable(alone[1] ?? '')
@@ -185,7 +185,7 @@ function readEnvironmentFile(path: string, optional: boolean): [string, string][
     text = readFileSync(path, 'utf8');
   } catch (cause) {
     if (optional && (cause as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw new HostFault('UnitInvalid', `EnvironmentFile=${path}: ${wordsOf(cause)}`, { cause });
+    throw new HostFault('UnitInvalid', `EnvironmentFile=${path}: ${errorText(cause)}`, { cause });
   }
   return parseEnvironmentFile(text, path);
 }

@@ -18,7 +18,7 @@ export class HeldProgram {
   /** Until the program has answered once in time: the limit for its start, and the answer that is still due. */
   #starting: Starting | undefined;
   #hasRoom = true;
-  #isOrdered = false;
+  #isExecuting = false;
 
   constructor(ssh: NodeSSH) {
     this.#ssh = ssh;
@@ -68,12 +68,12 @@ export class HeldProgram {
    * Sends a command once, and only if the program is already running. undefined: it was not sent. cut: the program exited
    * without an answer, and may have run the command.
    */
-  async order(order: string, deadline: Deadline): Promise<Answer | 'late' | 'cut' | undefined> {
+  async runCommand(command: string, deadline: Deadline): Promise<Answer | 'late' | 'cut' | undefined> {
     const channel = this.#channel;
     if (channel?.isOpen !== true || this.#starting !== undefined) return undefined;
-    this.#isOrdered = true;
-    const answer = await answerOf(channel, order, deadline);
-    this.#isOrdered = false;
+    this.#isExecuting = true;
+    const answer = await answerOf(channel, command, deadline);
+    this.#isExecuting = false;
     if (!this.#hasRoom) channel.close();
     return answer ?? 'cut';
   }
@@ -81,7 +81,7 @@ export class HeldProgram {
   /** Gives up the channel, because the host allows too few sessions. A running command finishes first. */
   makeRoom(): void {
     this.#hasRoom = false;
-    if (!this.#isOrdered) this.#channel?.close();
+    if (!this.#isExecuting) this.#channel?.close();
   }
 
   async #open(command: string, deadline: Deadline): Promise<QuestionChannel | 'late' | undefined> {

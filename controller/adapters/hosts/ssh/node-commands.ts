@@ -1,8 +1,8 @@
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { Deadline } from '../../time/deadline.ts';
 import type { NodeScript, ScriptCall, ScriptMode } from './node-script.ts';
+import { isScriptArg } from './script-args.ts';
 import { failureOf, formerGreeting, greeting, type ScriptReply, scriptReply } from './script-reply.ts';
-import { isScriptWord } from './script-words.ts';
 import type { SshConnection } from './transport/ssh-connection.ts';
 import { loginMs, type Unreached } from './transport/ssh-login.ts';
 import { type Ran, SshSession } from './transport/ssh-session.ts';
@@ -26,13 +26,21 @@ const serve = 'understudy-node serve';
 /** The read-only verbs that it accepts. */
 const probeVerbs = ['observe', 'role-at-start'];
 /** The commands that it also accepts in the current version: those for which clients and programs wait. */
-const orders = ['start', 'stop', 'begin-stop', 'start-redis', 'stop-redis', 'expect-address', 'allow-stop'];
+const commandVerbs = [
+  'start',
+  'stop',
+  'begin-stop',
+  'start-redis',
+  'stop-redis',
+  'expect-address',
+  'allow-stop',
+];
 
 /** How the script runs at the other end of a connection, and whether it answers probes over a held channel. */
 interface ScriptEnd {
   readonly mode: ScriptMode;
   readonly servesProbes: boolean;
-  readonly servesOrders: boolean;
+  readonly servesCommands: boolean;
   /** It is one version older: `node install` was not run again yet. */
   readonly isFormer: boolean;
   readonly foundAt: number;
@@ -65,9 +73,9 @@ export class NodeCommands {
 
   /** Never rejects; returns by the deadline, plus what a slow link or host needs (SshSession). `Unreached`: not sent. */
   async ask(call: ScriptCall, deadline: Deadline): Promise<Asked | Unreached> {
-    const words = [call.verb, ...call.words];
-    if (!words.every(isScriptWord)) {
-      const detail = `${words.find((word) => !isScriptWord(word))} cannot be said to a host`;
+    const args = [call.verb, ...call.args];
+    if (!args.every(isScriptArg)) {
+      const detail = `${args.find((word) => !isScriptArg(word))} cannot be said to a host`;
       return { state: 'unusable', detail };
     }
     const leastMs = deadline.left * leastShare;
@@ -93,7 +101,7 @@ export class NodeCommands {
     if ('state' in end) return end;
     // The greeting has run an installed script. A piped one has yet to pass sudo.
     if (end.mode === 'forced') return undefined;
-    const asked = await this.ask({ verb: 'hello', words: [], limitSeconds: loginMs / 1000 }, deadline);
+    const asked = await this.ask({ verb: 'hello', args: [], limitSeconds: loginMs / 1000 }, deadline);
     if ('state' in asked) return asked;
     const { ran, reply } = asked;
     if (reply.kind === 'done') return undefined;
@@ -118,13 +126,13 @@ export class NodeCommands {
   async #held(
     session: SshSession,
     end: ScriptEnd,
-    { verb, words }: ScriptCall,
+    { verb, args }: ScriptCall,
     deadline: Deadline,
   ): Promise<Ran | undefined> {
     if (!end.servesProbes || session.isAsked) return undefined;
-    const line = [verb, ...words].join(' ');
-    if (end.servesOrders && orders.includes(verb)) {
-      const done = await session.order(line, limitOf(session, deadline));
+    const line = [verb, ...args].join(' ');
+    if (end.servesCommands && commandVerbs.includes(verb)) {
+      const done = await session.runHeld(line, limitOf(session, deadline));
       // The script may have been replaced with an older one, which accepts no commands on this channel.
       if (done?.kind === 'lost') this.#ends.delete(session);
       return done;
@@ -169,12 +177,12 @@ export class NodeCommands {
       return {
         mode: 'forced',
         servesProbes: reply.value.includes('serves looks'),
-        servesOrders: reply.value.includes('serves orders'),
+        servesCommands: reply.value.includes('serves orders'),
         isFormer,
         foundAt,
       };
     if (reply.kind === 'done' || ran.code === notFound)
-      return { mode: 'piped', servesProbes: false, servesOrders: false, isFormer: false, foundAt };
+      return { mode: 'piped', servesProbes: false, servesCommands: false, isFormer: false, foundAt };
     const why = ran.code === 0 ? reply.message : failureOf(ran.code, ran.stderr);
     const installed = ran.stdout.startsWith('understudy-node ') && !ran.stdout.startsWith(`${greeting}\n`);
     const detail = `${this.#connection.name}: ${why}.`;
@@ -188,5 +196,5 @@ const limitOf = (session: SshSession, deadline: Deadline): number =>
 /** Reduces a command's `EPOCH/UNTIL/BOOT` to the epoch, for a script of the previous protocol version. */
 const withoutTime = (call: ScriptCall): ScriptCall => ({
   ...call,
-  words: call.words.map((word) => /^(\d+)\/\S+\/\S+$/.exec(word)?.[1] ?? word),
+  args: call.args.map((word) => /^(\d+)\/\S+\/\S+$/.exec(word)?.[1] ?? word),
 });

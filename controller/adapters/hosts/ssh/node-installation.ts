@@ -1,11 +1,11 @@
 import { shellCommand, shellQuote } from '../../../../reconcilers/facts/shell-word.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { whileOpen } from '../../../ports/while-open.ts';
-import { loginInput, type RedisAccess } from './lease-order.ts';
+import { loginInput, type RedisAccess } from './lease-command.ts';
 import { NodeScript } from './node-script.ts';
 import { remoteText } from './remote-text.ts';
+import { isPlainPath } from './script-args.ts';
 import { failureOf, scriptReply } from './script-reply.ts';
-import { isPlainPath } from './script-words.ts';
 import { openSession } from './transport/open-session.ts';
 import { publicKeyOf } from './transport/private-key.ts';
 import { loginName, type SshLogin, type SshTarget } from './transport/ssh-login.ts';
@@ -64,7 +64,7 @@ export async function installNode(
     NodeScript.read('understudy-node-install'),
     NodeScript.read(),
   ]);
-  const words = [
+  const args = [
     ...(how === 'install' ? [] : [`--${how}`]),
     group,
     user,
@@ -80,7 +80,7 @@ export async function installNode(
   const length = String(Buffer.byteLength(installer));
   const sudo = admin.user === 'root' ? '' : 'sudo -n ';
   const ran = await runOnce(admin, {
-    command: `${sudo}sh -c ${shellQuote(loader)} ${shellCommand(['sh', length, ...words])}`,
+    command: `${sudo}sh -c ${shellQuote(loader)} ${shellCommand(['sh', length, ...args])}`,
     stdin: installer + input,
     limitMs,
   });

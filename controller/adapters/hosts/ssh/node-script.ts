@@ -12,7 +12,7 @@ export type ScriptMode = 'piped' | 'forced';
 
 export interface ScriptCall {
   readonly verb: string;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   /** The input that the verb reads from stdin. */
   readonly input?: string;
   /** The host itself ends the script after this many seconds. */
@@ -53,10 +53,10 @@ export class NodeScript {
 
   /** The command line for sshd, and what goes to its stdin. */
   command(mode: ScriptMode, user: string, call: ScriptCall): { command: string; stdin: string } {
-    const { verb, words, input = '', limitSeconds } = call;
-    if (mode === 'forced') return { command: ['understudy-node', verb, ...words].join(' '), stdin: input };
+    const { verb, args, input = '', limitSeconds } = call;
+    if (mode === 'forced') return { command: ['understudy-node', verb, ...args].join(' '), stdin: input };
     const length = String(Buffer.byteLength(this.text));
-    const script = ['sh', '-c', loader, 'understudy-node', length, verb, ...words];
+    const script = ['sh', '-c', loader, 'understudy-node', length, verb, ...args];
     const shell = shellCommand(['sh', String(limitSeconds), ...script]);
     const sudo = user === 'root' ? '' : 'sudo -n ';
     return { command: `${sudo}sh -c ${shellQuote(limiter)} ${shell}`, stdin: this.text + input };

@@ -3,12 +3,12 @@ import type { HostView, UnitView } from '../../../../reconcilers/facts/observati
 import { leaseTimes } from '../../../../reconcilers/fencing/watchdog-times.ts';
 import type { LeaseOptions } from '../../../ports/host.ts';
 import type { Deadline } from '../../time/deadline.ts';
-import { type LeaseOrder, leaseOrder, type WatchdogOptions } from './lease-order.ts';
+import { type LeaseCommand, leaseCommand, type WatchdogOptions } from './lease-command.ts';
 import type { NodeCommands } from './node-commands.ts';
 import { type NodeProbe, parseProbe } from './node-probe.ts';
 import type { NodeScript } from './node-script.ts';
+import { isEpoch } from './script-args.ts';
 import type { ScriptReply } from './script-reply.ts';
-import { isEpoch } from './script-words.ts';
 import type { Unreached } from './transport/ssh-login.ts';
 
 export interface WitnessOptions {
@@ -92,12 +92,12 @@ export class NodeWitness {
     const isTooOld = leasedUnits.length === 0 && this.#needsUnits && first.probe.isOutdated === true;
     // An older script cannot start a watchdog on a machine that shuts down.
     if (isTooOld || first.probe.leaving !== undefined) return this.#view(first.probe, lease);
-    const order = leaseOrder(renewal.lease, leasedUnits, this.#options.script.version);
-    if (lease.state === 'absent' || lease.optionsHash !== order.optionsHash || !this.#isToldByUs) {
-      const isArmed = await this.#armBy(deadline, renewal, order);
+    const command = leaseCommand(renewal.lease, leasedUnits, this.#options.script.version);
+    if (lease.state === 'absent' || lease.optionsHash !== command.optionsHash || !this.#isToldByUs) {
+      const isArmed = await this.#armBy(deadline, renewal, command);
       // Until a probe reports the new watchdog, assume it is like the last, or the slowest kind if the options changed.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
-      const next = lease.optionsHash === order.optionsHash ? lease : slowest;
+      const next = lease.optionsHash === command.optionsHash ? lease : slowest;
       return this.#view(first.probe, isArmed ? { ...next, state: 'armed' } : next);
     }
     if (first.isRenewed || deadline.left === 0) return this.#view(first.probe, lease);
@@ -125,9 +125,9 @@ export class NodeWitness {
   ): Promise<{ readonly probe: NodeProbe; readonly isRenewed: boolean } | Unreached> {
     const { group, redisUnit, units } = this.#options;
     const names = [redisUnit, ...this.#refused.without(units)];
-    const lease = renewal === undefined ? [] : this.#leaseWords(renewal);
+    const lease = renewal === undefined ? [] : this.#leaseArgs(renewal);
     this.#wakesFence = false;
-    const call = { verb: 'observe', words: [group, ...names, ...lease], limitSeconds: scriptSeconds };
+    const call = { verb: 'observe', args: [group, ...names, ...lease], limitSeconds: scriptSeconds };
     const asking = this.#commands.ask(call, deadline);
     // The race keeps the deadline counting. A slow host may answer after it.
     const asked = (await deadline.race(asking, undefined)) ?? (await asking);
@@ -151,7 +151,7 @@ export class NodeWitness {
     };
   }
 
-  #leaseWords({ requested, askedAt }: Renewal): string[] {
+  #leaseArgs({ requested, askedAt }: Renewal): string[] {
     const lease = this.#time.after(askedAt, requested.seconds);
     if (lease === undefined) return [];
     const isHeld = requested.holdsFence === true && this.#wakesFence;
@@ -167,28 +167,28 @@ export class NodeWitness {
    * Arming needs a session of its own, so it may outlast the probe; a later probe shows the result. That cannot
    * extend a lease, whose end is fixed in the node's time. One runs at a time.
    */
-  async #armBy(deadline: Deadline, renewal: Renewal, order: LeaseOrder): Promise<boolean> {
+  async #armBy(deadline: Deadline, renewal: Renewal, command: LeaseCommand): Promise<boolean> {
     if (this.#arming !== undefined) return false;
-    this.#arming = this.#arm(renewal, order).finally(() => {
+    this.#arming = this.#arm(renewal, command).finally(() => {
       this.#arming = undefined;
     });
     return deadline.race(this.#arming, false);
   }
 
   /** Starts the node's watchdog, or sends it the current options. */
-  async #arm({ requested, askedAt }: Renewal, order: LeaseOrder): Promise<boolean> {
+  async #arm({ requested, askedAt }: Renewal, command: LeaseCommand): Promise<boolean> {
     const time = this.#time.after(askedAt, requested.seconds);
     if (time === undefined) return false;
     const { group } = this.#options;
-    const words = [
+    const args = [
       group,
       String(requested.epoch),
       time.until,
       time.bootId,
-      order.optionsHash,
-      ...order.words,
+      command.optionsHash,
+      ...command.args,
     ];
-    const call = { verb: 'arm', words, input: order.input, limitSeconds: scriptSeconds };
+    const call = { verb: 'arm', args, input: command.input, limitSeconds: scriptSeconds };
     const asked = await this.#commands.ask(call, this.#deadline());
     if ('state' in asked) return false;
     this.#needsUnits = asked.reply.kind === 'refused' && asked.reply.reason === 'InvalidArgument';
@@ -199,7 +199,7 @@ export class NodeWitness {
 
   /** For a group that no longer uses leases: without renewals, the watchdog would stop its units. */
   async #disarm({ epoch }: LeaseOptions): Promise<boolean> {
-    const call = { verb: 'disarm', words: [this.#options.group, String(epoch)], limitSeconds: scriptSeconds };
+    const call = { verb: 'disarm', args: [this.#options.group, String(epoch)], limitSeconds: scriptSeconds };
     const asked = await this.#commands.ask(call, this.#deadline());
     return !('state' in asked) && asked.reply.kind === 'done';
   }

@@ -93,13 +93,13 @@ export class SshFence implements FencePort {
     // A host that is slow to open the channel would otherwise get the command late.
     void sending.race(started.promise, false).then((isInTime) => isInTime || session.close());
     let [isRunning, hasFailed] = [true, false];
-    const ordering = this.#run(call, command, () => started.resolve(true)).finally(() => {
+    const running = this.#run(call, command, () => started.resolve(true)).finally(() => {
       started.resolve(true);
       isRunning = false;
     });
-    const concluded = ordering.then((ordered) => {
-      hasFailed = isFailure(ordered);
-      return call.lastState === 'off' ? done : this.#conclude(call, ordered);
+    const concluded = running.then((result) => {
+      hasFailed = isFailure(result);
+      return call.lastState === 'off' ? done : this.#conclude(call, result);
     });
     const alongside = delay(slowCommandMs, undefined, { ref: false })
       .then(() => this.#poll(call, () => isRunning && session.isOpen))
@@ -176,16 +176,16 @@ export class SshFence implements FencePort {
   }
 
   /** The confirmation decides even if the power-off command failed, since the node may be off already. */
-  async #conclude(call: Call, ordered: Ran): Promise<Outcome> {
+  async #conclude(call: Call, result: Ran): Promise<Outcome> {
     const { command, limitMs } = this.#options;
-    const hasFailed = isFailure(ordered);
+    const hasFailed = isFailure(result);
     const answer = await this.#poll(call, (last) => !hasFailed || (last?.state ?? 'silent') === 'silent');
     if (answer?.state === 'off') return done;
-    const order =
-      ordered.kind === 'ended' && !hasFailed
+    const summary =
+      result.kind === 'ended' && !hasFailed
         ? `${command.join(' ')} succeeded, but was not confirmed within ${limitMs / 1_000} s`
-        : failureOf(command, ordered);
-    const message = `${this.#name}: ${order}${answer === undefined ? '' : `; ${answer.text}`}.`;
+        : failureOf(command, result);
+    const message = `${this.#name}: ${summary}${answer === undefined ? '' : `; ${answer.text}`}.`;
     if (!hasFailed || answer === undefined || answer.state === 'silent') return unknown(message);
     return refused(answer.state === 'on' ? 'FenceNotConfirmed' : 'FenceUnusable', message);
   }

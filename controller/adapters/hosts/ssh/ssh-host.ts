@@ -1,6 +1,6 @@
 import {
-  type HostOrder,
-  hostOrders,
+  type HostCommand,
+  hostCommands,
   type Outcome,
   refused,
   unknown,
@@ -10,7 +10,7 @@ import type { HostView } from '../../../../reconcilers/facts/observation.ts';
 import type {
   ConnectedProgram,
   CopiedFile,
-  CopyOrder,
+  CopyCommand,
   HostPort,
   LeaseOptions,
   RehearsalQuestion,
@@ -26,14 +26,14 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { leftoversIn, roleAtStartIn } from './config-report.ts';
-import type { RedisAccess } from './lease-order.ts';
+import type { RedisAccess } from './lease-command.ts';
 import { NodeCommands } from './node-commands.ts';
 import type { ScriptCall } from './node-script.ts';
 import { signInLines } from './node-sign.ts';
 import { NodeWitness, type WitnessOptions } from './node-witness.ts';
 import { remoteText } from './remote-text.ts';
+import { isEpoch, isPlainPath, isUnitName } from './script-args.ts';
 import { connectedPrograms, rehearsedIn } from './script-reply.ts';
-import { isEpoch, isPlainPath, isUnitName } from './script-words.ts';
 import { StartRecorder } from './start-recorder.ts';
 import { SshConnection } from './transport/ssh-connection.ts';
 import { loginMs, type SshLogin } from './transport/ssh-login.ts';
@@ -53,7 +53,7 @@ interface SavedPassword {
 
 /** Time limits (s) on the host. Units have their own stop timeout, and another command may have to finish first. */
 const limits = {
-  order: 15,
+  command: 15,
   copy: 600,
   examine: 20,
   reach: 2,
@@ -68,7 +68,7 @@ const limits = {
  * sender. It must be less than what a leader's lease has left when the command is sent, so it does not grow with
  * the round trip.
  */
-const orderSeconds = 3;
+const commandSeconds = 3;
 /** Network allowance (ms), added to each of `limits`. */
 const wayMs = 2_500;
 
@@ -88,7 +88,7 @@ export class SshHost implements Required<HostPort> {
     this.#recorder =
       redis &&
       new StartRecorder(redis, {
-        send: (words, input) => this.#ask('save-start', words, limits.record, input),
+        send: (args, input) => this.#ask('save-start', args, limits.record, input),
         probe: () => this.observe(),
       });
     this.#witness = new NodeWitness(this.#commands, options, (probe) => this.#recorder?.noteProbe(probe));
@@ -113,21 +113,26 @@ export class SshHost implements Required<HostPort> {
     return isOlder ? this.stopUnits(units, epoch) : begun;
   }
 
-  async order(order: HostOrder, epoch: number): Promise<Outcome> {
-    const outcome = await this.#overUnits(hostOrders[order], [this.#options.redisUnit], epoch);
+  async runCommand(command: HostCommand, epoch: number): Promise<Outcome> {
+    const outcome = await this.#overUnits(hostCommands[command], [this.#options.redisUnit], epoch);
     const isOlder = outcome.kind === 'refused' && outcome.reason === 'InvalidArgument';
-    return order === 'stopReplaced' && isOlder ? this.order('stopRedis', epoch) : outcome;
+    return command === 'stopReplaced' && isOlder ? this.runCommand('stopRedis', epoch) : outcome;
   }
 
-  async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
-    const { path, epoch, keep, replicationId, offset } = order;
+  async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
+    const { path, epoch, keep, replicationId, offset } = command;
     if (!isPlainPath(path))
       return refused('PreserveImpossible', `${path}: letters, digits and . _ / @ + - only can be copied.`);
-    const words = [String(Math.max(keep, 1)), path];
-    const begun = await this.#order('copy', epoch, [...words, replicationId, String(offset)], limits.order);
+    const args = [String(Math.max(keep, 1)), path];
+    const begun = await this.#sendCommand(
+      'copy',
+      epoch,
+      [...args, replicationId, String(offset)],
+      limits.command,
+    );
     // An older script accepts no replication ID or offset, and answers only when the copy is complete.
     const isOlder = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
-    const reply = isOlder ? await this.#order('copy', epoch, words, limits.copy) : begun;
+    const reply = isOlder ? await this.#sendCommand('copy', epoch, args, limits.copy) : begun;
     if (reply.kind !== 'done') return reply;
     if (reply.value.includes('copying running')) return { kind: 'done', value: 'underway' };
     const copied = reply.value
@@ -138,8 +143,8 @@ export class SshHost implements Required<HostPort> {
   }
 
   async examine(peers: readonly Endpoint[]): Promise<Reply<readonly string[]>> {
-    const words = [this.#options.redisUnit, ...peers.map(({ host, port }) => `${host}:${port}`)];
-    return this.#ask('examine', words, limits.examine);
+    const args = [this.#options.redisUnit, ...peers.map(({ host, port }) => `${host}:${port}`)];
+    return this.#ask('examine', args, limits.examine);
   }
 
   /** An installed script of an older version refuses the verb. */
@@ -169,7 +174,7 @@ export class SshHost implements Required<HostPort> {
   async readCopy(path: string): Promise<AsyncIterable<Buffer>> {
     const call: ScriptCall = {
       verb: 'read-copy',
-      words: [this.#options.group, path],
+      args: [this.#options.group, path],
       limitSeconds: limits.readCopy,
     };
     const channel = await this.#commands.stream(call, new Deadline(loginMs));
@@ -184,7 +189,7 @@ export class SshHost implements Required<HostPort> {
 
   async removeCopy(path: string): Promise<Outcome> {
     if (!isPlainPath(path)) return refused('NoSuchCopy', `${path} is not a preserved snapshot.`);
-    const asked = await this.#ask('remove-copy', [path], limits.order);
+    const asked = await this.#ask('remove-copy', [path], limits.command);
     if (asked.kind === 'done') return { kind: 'done' };
     // The path is valid, so it is the verb that the script does not know.
     return asked.reason === 'InvalidArgument' ? refused('NotSupported', asked.message) : asked;
@@ -193,8 +198,8 @@ export class SshHost implements Required<HostPort> {
   /** undefined also with an older installed script, which refuses the verb. */
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
     if (!isPlainPath(configFile)) return undefined;
-    const words = [this.#options.group, configFile];
-    const call: ScriptCall = { verb: 'role-at-start', words, limitSeconds: limits.role };
+    const args = [this.#options.group, configFile];
+    const call: ScriptCall = { verb: 'role-at-start', args, limitSeconds: limits.role };
     const asked = await this.#commands.ask(call, this.#commands.deadline(limits.role * 1000));
     if ('state' in asked || asked.reply.kind !== 'done') return undefined;
     return roleAtStartIn(asked.reply.value);
@@ -240,7 +245,7 @@ export class SshHost implements Required<HostPort> {
   /** Replaces /etc/understudy/NAME for the controller on that node. Without a password it only checks that it could. */
   async savePassword({ name, port, user = '', password }: SavedPassword): Promise<Reply<readonly string[]>> {
     const input = `${user}\n${password?.reveal() ?? ''}\n`;
-    return this.#ask('save-password', [name, String(port)], limits.order, input);
+    return this.#ask('save-password', [name, String(port)], limits.command, input);
   }
 
   /** Calls the listener only when the connection is lost. The host pushes no events; probes show other changes. */
@@ -257,18 +262,18 @@ export class SshHost implements Required<HostPort> {
     if (bad !== undefined)
       return refused('UnitInvalid', `${JSON.stringify(bad)} is no name of a service or timer.`);
     if (units.length === 0) return { kind: 'done' };
-    const reply = await this.#order(verb, epoch, units, limits.order);
+    const reply = await this.#sendCommand(verb, epoch, units, limits.command);
     return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
 
   /** A command that needs no epoch, and may take a while. */
   async #ask(
     verb: string,
-    words: readonly string[],
+    args: readonly string[],
     limitSeconds: number,
     input = '',
   ): Promise<Reply<readonly string[]>> {
-    const call: ScriptCall = { verb, words: [this.#options.group, ...words], limitSeconds, input };
+    const call: ScriptCall = { verb, args: [this.#options.group, ...args], limitSeconds, input };
     const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + wayMs));
     if ('state' in asked) return unknown(asked.detail);
     const { reply } = asked;
@@ -277,16 +282,16 @@ export class SshHost implements Required<HostPort> {
       : { ...reply, message: `${this.#connection.name}: ${reply.message}` };
   }
 
-  async #order(
+  async #sendCommand(
     verb: string,
     epoch: number,
-    words: readonly string[],
+    args: readonly string[],
     limitSeconds: number,
   ): Promise<Reply<readonly string[]>> {
     if (!isEpoch(epoch)) return refused('EpochTooOld', `${epoch} is no epoch.`);
-    const until = await this.#witness.until(orderSeconds);
+    const until = await this.#witness.until(commandSeconds);
     const under = until === undefined ? String(epoch) : `${epoch}/${until}`;
-    const call: ScriptCall = { verb, words: [this.#options.group, under, ...words], limitSeconds };
+    const call: ScriptCall = { verb, args: [this.#options.group, under, ...args], limitSeconds };
     const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + wayMs));
     const { name } = this.#connection;
     if ('state' in asked)

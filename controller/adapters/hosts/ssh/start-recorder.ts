@@ -2,7 +2,7 @@ import { type Outcome, unknown } from '../../../../reconcilers/action.ts';
 import { fenceNamed } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import type { StartHook, StartRecord } from '../../../ports/host.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
-import { loginInput, type RedisAccess } from './lease-order.ts';
+import { loginInput, type RedisAccess } from './lease-command.ts';
 import type { NodeProbe } from './node-probe.ts';
 
 /** How long (ms) to wait after a host has failed to store its record. */
@@ -10,7 +10,7 @@ const retryMs = 10_000;
 const none = 'none';
 
 interface RecordingHost {
-  send(words: readonly string[], input: string): Promise<Reply<unknown>>;
+  send(args: readonly string[], input: string): Promise<Reply<unknown>>;
   probe(): Promise<unknown>;
 }
 

@@ -51,8 +51,8 @@ export class CommandTrial {
     const errors = answers.map(errorOf);
     // LOADING, BUSY: the server has not checked the command yet.
     if (!errors.every((error) => /^(ERR|NOPERM)\b/.test(error))) return;
-    const commandsWith = (words: RegExp) =>
-      trials.flatMap(([command], at) => (words.test(errors[at] ?? '') ? [command] : []));
+    const commandsWith = (pattern: RegExp) =>
+      trials.flatMap(([command], at) => (pattern.test(errors[at] ?? '') ? [command] : []));
     this.#denied = commandsWith(/^NOPERM/);
     this.#renamed = commandsWith(/^ERR unknown command/);
     this.#settledOver = connection;

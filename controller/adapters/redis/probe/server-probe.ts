@@ -69,7 +69,7 @@ interface ProbeOptions {
 
 interface ShownSettings {
   /** The answers to CONFIG GET. */
-  readonly words: readonly string[];
+  readonly pairs: readonly string[];
   readonly shown: ReadonlyMap<string, string>;
   readonly config: Readonly<Record<string, string>>;
 }
@@ -216,12 +216,12 @@ export class ServerProbe {
 
   /** Settings rarely change, and comparing them is cheaper than building their tables again. */
   #settingsIn(answers: readonly Answer[]): ShownSettings {
-    const words = answers.flatMap(list);
+    const pairs = answers.flatMap(list);
     const known = this.#shown;
-    if (known?.words.length === words.length && known.words.every((word, at) => word === words[at]))
+    if (known?.pairs.length === pairs.length && known.pairs.every((word, at) => word === pairs[at]))
       return known;
     const shown = shownSettings(answers);
-    this.#shown = { words, shown, config: this.#config(shown) };
+    this.#shown = { pairs, shown, config: this.#config(shown) };
     return this.#shown;
   }
 
@@ -243,8 +243,8 @@ function takesSeveralNames([info]: readonly Answer[]): boolean {
 function shownSettings(answers: readonly Answer[]): ReadonlyMap<string, string> {
   const shown = new Map<string, string>();
   for (const answer of answers) {
-    const words = list(answer);
-    for (let at = 0; at + 1 < words.length; at += 2) shown.set(words[at] ?? '', words[at + 1] ?? '');
+    const pairs = list(answer);
+    for (let at = 0; at + 1 < pairs.length; at += 2) shown.set(pairs[at] ?? '', pairs[at + 1] ?? '');
   }
   return shown;
 }

@@ -95,15 +95,15 @@ export function viewOfErrorReply(message: string): NoAnswer {
     case 'WRONGPASS':
       return { state: 'unauthorised', detail: 'it refuses the password or the user' };
     case 'NOPERM':
-      return { state: 'unauthorised', detail: wordsOfErrorReply(message) };
+      return { state: 'unauthorised', detail: explainErrorReply(message) };
   }
   if (/without any password configured|no password is set/.test(message))
     return { state: 'unauthorised', detail: 'it asks for no password although one is configured' };
-  return { state: 'unusable', detail: wordsOfErrorReply(message) };
+  return { state: 'unusable', detail: explainErrorReply(message) };
 }
 
 /** The error reply and the next step. NOPERM names the command that the user may not run. */
-export function wordsOfErrorReply(message: string): string {
+export function explainErrorReply(message: string): string {
   const missing = /^ERR unknown command ['`]([^'`]*)['`]/.exec(message)?.[1];
   if (missing !== undefined)
     return `it has no command '${missing}', which Understudy needs: look for rename-command in its redis.conf`;

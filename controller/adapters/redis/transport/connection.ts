@@ -168,8 +168,8 @@ export class Connection implements Wire {
         request += text;
       },
     };
-    const results = commands.map(([name, ...words]) => {
-      const command = new RedisCommand(name, words, { replyEncoding: 'utf8' });
+    const results = commands.map(([name, ...args]) => {
+      const command = new RedisCommand(name, args, { replyEncoding: 'utf8' });
       this.#redis.sendCommand(command, gathered);
       return command.promise.then(
         (value): Result => [null, value],

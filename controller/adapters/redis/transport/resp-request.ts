@@ -2,8 +2,8 @@ import { buffer } from 'node:stream/consumers';
 import { ByteReader } from './byte-reader.ts';
 
 /** More arguments than any Sentinel command has. A client that exceeds this speaks another protocol. */
-const mostWords = 64;
-const longestWord = 4_096;
+const mostArgs = 64;
+const longestArg = 4_096;
 /** Bounds the memory that a connection can hold with an unfinished request. */
 const longestRequest = 16_384;
 
@@ -19,18 +19,18 @@ export async function* requests(stream: AsyncIterable<Buffer>): AsyncGenerator<r
   for (;;) {
     const line = await reader.line(longestRequest);
     if (!line.startsWith('*')) {
-      const words = line.split(/\s+/).filter((word) => word !== '');
-      if (words.length > 0) yield words;
+      const args = line.split(/\s+/).filter((word) => word !== '');
+      if (args.length > 0) yield args;
       continue;
     }
-    const words: string[] = [];
+    const args: string[] = [];
     let room = longestRequest;
-    for (let missing = sizeIn(line, '*', mostWords); missing > 0; missing -= 1) {
-      const size = sizeIn(await reader.line(longestRequest), '$', Math.min(longestWord, room));
+    for (let missing = sizeIn(line, '*', mostArgs); missing > 0; missing -= 1) {
+      const size = sizeIn(await reader.line(longestRequest), '$', Math.min(longestArg, room));
       room -= size;
-      words.push((await buffer(reader.exactly(size))).toString());
+      args.push((await buffer(reader.exactly(size))).toString());
       await reader.line(longestRequest);
     }
-    if (words.length > 0) yield words;
+    if (args.length > 0) yield args;
   }
 }

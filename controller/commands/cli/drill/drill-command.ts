@@ -68,7 +68,7 @@ export async function drillCommand(
     obstacle,
     follow: (status, step) => {
       const { open, last } = status.drills ?? {};
-      if (open?.request === request) step(words[open.step](open));
+      if (open?.request === request) step(progressTexts[open.step](open));
       if (last?.request !== request) return undefined;
       endedAt ??= performance.now();
       const isKnown = last.writes !== undefined || last.clientProblem !== undefined;
@@ -105,7 +105,7 @@ function planText(kind: DrillKind, { currentPrimary: from = 'the primary', nodes
   }
 }
 
-const words: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
+const progressTexts: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
   Watch: () => 'starting a test client that writes',
   Strike: ({ kind, from }) => {
     if (kind === 'power-off') return `powering ${from} off`;

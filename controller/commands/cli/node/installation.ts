@@ -1,6 +1,6 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { withMembers } from '../../../../reconcilers/facts/members.ts';
-import type { RedisAccess } from '../../../adapters/hosts/ssh/lease-order.ts';
+import type { RedisAccess } from '../../../adapters/hosts/ssh/lease-command.ts';
 import type { Installation } from '../../../adapters/hosts/ssh/node-installation.ts';
 import { readRedisSecrets } from '../../../adapters/secrets/redis-secrets.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
@@ -38,7 +38,7 @@ export async function installationOf(
 
 /** What the spec lets the controller use on a node, beside units and Redis. */
 function moreToUse({ units, address }: FailoverGroup['spec']): string[] {
-  const words = units.flatMap(({ name, standby, check, sameFiles = [], heartbeat }) => {
+  const args = units.flatMap(({ name, standby, check, sameFiles = [], heartbeat }) => {
     const sign = heartbeat?.file?.path ?? heartbeat?.http?.url;
     return [
       ...(standby === 'Warm' ? [`warm=${name}`] : []),
@@ -51,7 +51,7 @@ function moreToUse({ units, address }: FailoverGroup['spec']): string[] {
     address === undefined
       ? []
       : [`address=${[address.interface, address.ip, ...(address.also ?? [])].join()}`];
-  return [...new Set([...words, ...held])];
+  return [...new Set([...args, ...held])];
 }
 
 /** The group's other hosts: the only other machines that may hold the virtual IP. */

@@ -70,9 +70,9 @@ function problemsOf(document: GroupDocument, { results, model }: Rehearsal): str
     ...checks
       .filter(({ state }) => state !== 'passed')
       .map(({ unit, state, log }) => {
-        const words = log === undefined || log.trim() === '' ? '' : ` Its last words: ${log}.`;
+        const logText = log === undefined || log.trim() === '' ? '' : ` Its last words: ${log}.`;
         const spec = document.group.spec.nodes.find(({ name }) => name === node);
-        return `${node}: ${unit} ${state === 'missing' ? 'is not installed' : 'failed'}.${words} ${unitLog({ spec }, unit).message}`;
+        return `${node}: ${unit} ${state === 'missing' ? 'is not installed' : 'failed'}.${logText} ${unitLog({ spec }, unit).message}`;
       }),
   ]);
   return [...problems, ...results.flatMap((result) => differencesTo(model, result))];

@@ -2,7 +2,7 @@ import type { Restore } from '../../../../crd/requests/restore-request.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { isLarge } from '../../../../reconcilers/facts/replication/restoring.ts';
 import { joinBackups } from '../../../adapters/backup/manual-backup.ts';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
@@ -21,7 +21,7 @@ export async function finishUndoBackup(
       ? joinBackups({ group, secrets, say: (step) => terminal.err(`${step}\n`) }, directory)
       : runTask(terminal, access, { kind: 'backup', onlyJoin: true }).then(({ result }) => result);
   const { warnings } = await joined.catch((cause: unknown) => ({
-    warnings: [`The backup for --undo can be restored, but may be in two parts. ${wordsOf(cause)}`],
+    warnings: [`The backup for --undo can be restored, but may be in two parts. ${errorText(cause)}`],
   }));
   for (const warning of warnings)
     terminal.err(`${warning}\nTo join them, run: ${storeCommand(access, directory, 'backup')}\n`);

@@ -2,7 +2,7 @@ import { keysRestoredAnnotation } from '../../../../crd/annotations.ts';
 import { forCount, plural } from '../../../../crd/text/plural.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { restoreKeys } from '../../../adapters/backup/keys/restore-keys.ts';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { besideCopy, type CopyOptions } from '../backup/beside-copy.ts';
@@ -47,7 +47,7 @@ async function outdateComparisons(terminal: Terminal, access: GroupAccess): Prom
     await access.request(keysRestoredAnnotation, () => new Date().toISOString());
   } catch (cause) {
     terminal.err(
-      `Warning: status keeps the counts of its snapshots from before this restore. ${wordsOf(cause)}\n`,
+      `Warning: status keeps the counts of its snapshots from before this restore. ${errorText(cause)}\n`,
     );
   }
 }

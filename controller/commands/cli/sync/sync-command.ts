@@ -70,12 +70,12 @@ async function firstGroup(options: GroupChoice & SyncFlags, say: Say): Promise<s
 
 /** The arguments that select the groups of this command again, not only the one that has carried the request. */
 function sameGroups(
-  { commandOptions: words = [] }: GroupAccess,
+  { commandOptions: args = [] }: GroupAccess,
   { file, group }: GroupChoice,
 ): readonly string[] {
-  if (group !== undefined) return words;
-  if (words[0] === '--file') return ['--file', file];
-  return words.filter((word, at) => word !== '--group' && words[at - 1] !== '--group');
+  if (group !== undefined) return args;
+  if (args[0] === '--file') return ['--file', file];
+  return args.filter((word, at) => word !== '--group' && args[at - 1] !== '--group');
 }
 
 async function fetchNow(

@@ -54,7 +54,7 @@ class Told {
   }
 }
 
-type Call = Pick<ScriptCall, 'verb' | 'words' | 'input'>;
+type Call = Pick<ScriptCall, 'verb' | 'args' | 'input'>;
 
 async function ask(
   { as, identity, sshOptions }: SurveyOptions,
@@ -78,12 +78,12 @@ export async function passwordAt(inspection: SurveyOptions, index: number): Prom
   const place = inspection.places[index] ?? '';
   const told = await ask(inspection, place, await surveyScript(), {
     verb: 'secret',
-    words: [portWord(inspection)],
+    args: [portArg(inspection)],
   });
   return told.one('secret') ?? '';
 }
 
-const portWord = ({ port }: SurveyOptions): string => (port === undefined ? '-' : String(port));
+const portArg = ({ port }: SurveyOptions): string => (port === undefined ? '-' : String(port));
 
 /** The current values of Redis settings on one of the machines. Those that it does not reveal are absent. */
 export async function settingsAt(
@@ -97,7 +97,7 @@ export async function settingsAt(
 
 const redisCall = (inspection: SurveyOptions, salt: string, settings: readonly string[] = []): Call => ({
   verb: 'redis',
-  words: [portWord(inspection), salt, ...settings],
+  args: [portArg(inspection), salt, ...settings],
   input: `${inspection.password ?? ''}\n`,
 });
 
@@ -135,8 +135,8 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
     );
     const unit = host.redis?.unit || 'redis-server.service';
     const [programs, exam] = await Promise.all([
-      ask(inspection, place, node, { verb: 'clients', words: ['adopt', ...ports] }),
-      ask(inspection, place, node, { verb: 'examine', words: ['adopt', unit, ...peers.keys()] }),
+      ask(inspection, place, node, { verb: 'clients', args: ['adopt', ...ports] }),
+      ask(inspection, place, node, { verb: 'examine', args: ['adopt', unit, ...peers.keys()] }),
     ]);
     return {
       cutOffFrom: cutOffFrom(exam.lines, peers),
@@ -146,12 +146,12 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
   const services = programsOf(second);
   if (services.length === 0) return second;
   const third = await extended(second, async (place) => ({
-    timers: (await ask(inspection, place, surveyor, { verb: 'timers', words: services })).named('timer'),
+    timers: (await ask(inspection, place, surveyor, { verb: 'timers', args: services })).named('timer'),
   }));
   const units = programsOf(third);
   if (units.length === 0) return third;
   return extended(third, async (place) => ({
-    units: unitsOf(await ask(inspection, place, surveyor, { verb: 'units', words: units })),
+    units: unitsOf(await ask(inspection, place, surveyor, { verb: 'units', args: units })),
   }));
 }
 
@@ -164,7 +164,7 @@ export async function linksBetween(
   const peerOf = ({ address, redis }: SurveyedHost): string => `${address}:${redis?.port}`;
   const byHost = hosts.map(async (host, at) => {
     const others = hosts.filter((other) => other !== host);
-    const call = { verb: 'round_trips', words: others.map(peerOf) };
+    const call = { verb: 'round_trips', args: others.map(peerOf) };
     const told = await ask(inspection, inspection.places[at] ?? '', surveyor, call);
     return others.map((other): Link => {
       const times = told.all(`round-trip ${peerOf(other)}`).map((micros) => Number(micros) / 1_000);

@@ -6,7 +6,7 @@ import { sourceOf } from '../../../../reconcilers/facts/programs/heartbeat.ts';
 import { hasTrackedCode } from '../../../../reconcilers/facts/programs/loaded-code.ts';
 import { isLoop } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { ReadHeartbeat } from '../../../ports/heartbeat.ts';
 import type { RehearsalQuestion } from '../../../ports/host.ts';
@@ -97,7 +97,7 @@ export class HeartbeatPoller {
     const { name } = unit;
     const askedAt = this.#clock.now();
     const reply = await this.#read(group, unit, primary).catch((cause: unknown) =>
-      unreadable(`${wordsOf(cause)}.`.slice(0, longestProblem)),
+      unreadable(`${errorText(cause)}.`.slice(0, longestProblem)),
     );
     const readAt = this.#clock.now();
     if (reply.kind !== 'done') return { first, view: { unit: name, readAt, problem: reply.message } };

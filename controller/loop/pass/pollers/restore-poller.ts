@@ -3,7 +3,7 @@ import type { Status } from '../../../../crd/status.ts';
 import type { Observation } from '../../../../reconcilers/facts/observation.ts';
 import { jobKey, type RestoreJob } from '../../../../reconcilers/facts/replication/restoring.ts';
 import { type RestoreWork, restoreEnded } from '../../../adapters/restore/restore-work.ts';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
 import type { SerialQueue } from '../../../ports/task.ts';
@@ -69,7 +69,7 @@ export class RestorePoller {
       } catch (cause) {
         const inStore = restore.step === 'Prepare';
         const isRefused = inStore && cause instanceof UnderstudyError && cause.code === 'BadUsage';
-        report({ failure: { kind: isRefused ? 'Refused' : 'Failed', message: wordsOf(cause), inStore } });
+        report({ failure: { kind: isRefused ? 'Refused' : 'Failed', message: errorText(cause), inStore } });
       }
     });
     return {};

@@ -14,7 +14,7 @@ import type { Wall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
 import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
 import { wallNow } from '../../../ports/clock.ts';
-import { wordsOf } from '../../../ports/error-code.ts';
+import { errorText } from '../../../ports/error-code.ts';
 import { type GroupNode, holderOf } from '../../../ports/group-nodes.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
@@ -147,7 +147,7 @@ export class SnapshotPoller {
         of.proof = undefined;
         of.failures += 1;
         of.dueAt = this.#lifetime.clock.now() + backoffMs(of.failures, firstBackoffMs, longestBackoffMs);
-        return { id: keptId(of), problem: wordsOf(cause) };
+        return { id: keptId(of), problem: errorText(cause) };
       });
       this.#running = undefined;
       if (signal.aborted && news?.problem !== undefined) return;

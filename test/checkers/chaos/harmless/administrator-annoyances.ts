@@ -37,10 +37,10 @@ const pause = (mode: 'WRITE' | 'ALL'): Annoyance => ({
 });
 
 /** Redis replies OK, or the annoyance fails. */
-const command = (name: string, verb: string, ...words: string[]): Annoyance => ({
+const command = (name: string, verb: string, ...args: string[]): Annoyance => ({
   name,
   play: async (scene) => {
-    await onPrimaries(scene, verb, ...words);
+    await onPrimaries(scene, verb, ...args);
     await outlastProbes(scene);
   },
 });

@@ -39,11 +39,11 @@ export const call = (
   { stage }: Scene,
   machine: string,
   command: string,
-  ...words: string[]
-): Promise<unknown> => stage.admin(machine, (admin) => admin.call(command, ...words));
+  ...args: string[]
+): Promise<unknown> => stage.admin(machine, (admin) => admin.call(command, ...args));
 
-export const onPrimaries = (scene: Scene, command: string, ...words: string[]): Promise<unknown[]> =>
-  onBothSides(scene, ({ primary }) => call(scene, primary, command, ...words));
+export const onPrimaries = (scene: Scene, command: string, ...args: string[]): Promise<unknown[]> =>
+  onBothSides(scene, ({ primary }) => call(scene, primary, command, ...args));
 
 export function demand(isSo: boolean, what: string): void {
   if (!isSo) throw new Error(`it is not so that ${what}`);

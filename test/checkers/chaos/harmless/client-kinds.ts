@@ -43,12 +43,12 @@ export const clientKinds: readonly ClientKind[] = [
   {
     name: 'bookkeeper',
     paceMs: 100,
-    work: (line, _, receipts) => receipts.book((...words) => line.call(...words)).then(() => true),
+    work: (line, _, receipts) => receipts.book((...args) => line.call(...args)).then(() => true),
   },
   {
     name: 'publisher',
     paceMs: 20,
-    work: (line, _, receipts) => receipts.publish((...words) => line.call(...words)).then(() => true),
+    work: (line, _, receipts) => receipts.publish((...args) => line.call(...args)).then(() => true),
   },
   {
     name: 'blocked worker',

@@ -60,7 +60,7 @@ export class Line {
     return this.#socket.destroyed;
   }
 
-  async call(...words: readonly string[]): Promise<Reply> {
+  async call(...args: readonly string[]): Promise<Reply> {
     if (this.isClosed) throw new Failure(disconnected);
     const { promise, resolve } = Promise.withResolvers<Reply>();
     this.#answer = resolve;
@@ -68,9 +68,7 @@ export class Line {
       resolve(new Failure('no reply'));
       this.close();
     }, patienceMs);
-    this.#socket.write(
-      `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`,
-    );
+    this.#socket.write(`*${args.length}\r\n${args.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`);
     const reply = await promise;
     clearTimeout(timer);
     if (reply instanceof Error) throw reply;

@@ -22,8 +22,8 @@ const gone = (cause: string, victim: string): Harm => error(cause, 15_000, { typ
 const judge = (...harms: Harm[]): string[] => violationsOf({ window, moves: [], harms });
 /** With a requested move at the usual time of a harm. Gives the causes. */
 const judgeMove = (...harms: Harm[]): string[] =>
-  violationsOf({ window, moves: [{ from: 14_000, to: 16_000 }], harms }).map((words) =>
-    words.replace(/:.*/, ''),
+  violationsOf({ window, moves: [{ from: 14_000, to: 16_000 }], harms }).map((text) =>
+    text.replace(/:.*/, ''),
   );
 
 test('one error that the twin did not have is a violation, which names the cause, the client and its route', () => {
@@ -63,7 +63,7 @@ test('each route may lose a connection as often as the same client of the twin, 
 test('a stopped program and a replaced primary are violations', () => {
   const harms = [lost({ victim: 'bot', cause: 'stopped' }), lost({ victim: 'primary', cause: 'replaced' })];
   assert.deepEqual(
-    judge(...harms).map((words) => words.split(':')[0]),
+    judge(...harms).map((text) => text.split(':')[0]),
     ['stopped', 'replaced'],
   );
 });

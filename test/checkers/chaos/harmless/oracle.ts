@@ -81,7 +81,7 @@ export function violationsOf({ window, moves, harms }: Episode): string[] {
   const judged = moves.reduce(withoutCostOf, harms);
   const during = judged.filter((harm) => overlaps(harm, window));
   const outside = judged.filter((harm) => !overlaps(harm, window));
-  return [...unmatched(during), ...unmatched(outside).map((words) => `${words}, outside the annoyance`)];
+  return [...unmatched(during), ...unmatched(outside).map((text) => `${text}, outside the annoyance`)];
 }
 
 function unmatched(harms: readonly Harm[]): string[] {

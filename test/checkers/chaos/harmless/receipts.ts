@@ -1,7 +1,7 @@
 import type { Reply } from './line.ts';
 
 /** Sends one command. */
-export type Call = (command: string, ...words: string[]) => Promise<unknown>;
+export type Call = (command: string, ...args: string[]) => Promise<unknown>;
 
 export const newsChannel = 'news';
 export const missedMessage = 'missed message';

@@ -118,7 +118,7 @@ async function playEpisodes(
     tell(`${clock()}  ${annoyance.name}`);
     const episode = await playEpisode(scene, annoyance);
     played.push(episode);
-    for (const words of [...episode.violations, ...episode.failures]) tell(`${clock()}      ${words}`);
+    for (const text of [...episode.violations, ...episode.failures]) tell(`${clock()}      ${text}`);
     if (episode.failures.length > 0) break;
   }
   return played;

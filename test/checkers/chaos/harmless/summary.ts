@@ -8,9 +8,9 @@ export function summaryOf(results: readonly HarmlessResult[]): {
 } {
   const played = results.flatMap((result) => result.played);
   const work = results.map(({ counts }) => counts);
-  const violations = played.flatMap(({ name, violations }) => violations.map((words) => `${name}: ${words}`));
+  const violations = played.flatMap(({ name, violations }) => violations.map((text) => `${name}: ${text}`));
   const failures = [
-    ...played.flatMap(({ name, failures }) => failures.map((words) => `${name}: ${words}`)),
+    ...played.flatMap(({ name, failures }) => failures.map((text) => `${name}: ${text}`)),
     ...work
       .flatMap(Object.entries)
       .flatMap(([name, count]) => (count > 0 ? [] : [`the ${name} never did its work`])),
@@ -28,8 +28,8 @@ export function summaryOf(results: readonly HarmlessResult[]): {
     lines: [
       '',
       `${played.length} annoyances of ${byName.length} kinds; writes were refused for ${longestRefusalMs} ms at the most`,
-      ...violations.map((words) => `WORSE THAN THE TWIN: ${words}`),
-      ...failures.map((words) => `NOT SHOWN: ${words}`),
+      ...violations.map((text) => `WORSE THAN THE TWIN: ${text}`),
+      ...failures.map((text) => `NOT SHOWN: ${text}`),
     ],
   };
 }

@@ -26,7 +26,7 @@ const writeThroughHandover = ({ stage, workload }: Scene): Promise<unknown> =>
   eventually('WAIT to confirm a write on the new primary', () =>
     stage
       .admin(managed.standby, async (admin) => {
-        await workload.receipts.managed.book((command, ...words) => admin.call(command, ...words));
+        await workload.receipts.managed.book((command, ...args) => admin.call(command, ...args));
         return (await admin.wait(1, 1_000)) === 1;
       })
       .catch(() => false),

@@ -87,7 +87,7 @@ export class Workload {
       const own = subscribers.filter(({ route }) => route.side === side);
       const losses = await this.#stage.admin(primary, (admin) =>
         this.receipts[side].audit(
-          (command, ...words) => admin.call(command, ...words),
+          (command, ...args) => admin.call(command, ...args),
           () => Promise.all(own.map((client) => client.round())),
         ),
       );

@@ -41,8 +41,8 @@ function nodeOf({ host, port }: RedisServer): GroupNode {
 
 async function compared(change: object = {}) {
   const [primaryRunId = '', replicaRunId = ''] = [await a.info('run_id'), await b.info('run_id')];
-  const order = { primaryRunId, replicaRunId, signal: new AbortController().signal, ...change };
-  return compareContent(nodeOf(b), nodeOf(a), order);
+  const command = { primaryRunId, replicaRunId, signal: new AbortController().signal, ...change };
+  return compareContent(nodeOf(b), nodeOf(a), command);
 }
 
 test('equal keys are equal content, whatever their encoding', async () => {
@@ -57,10 +57,10 @@ const differences: readonly (readonly [string, ...string[]])[] = [
   ['a key was moved to another database', 'MOVE', 'key:7', '3'],
   ['a key with a TTL was added', 'SET', 'session', 'x', 'EX', '1000'],
 ];
-for (const [what, command = '', ...words] of differences)
+for (const [what, command = '', ...args] of differences)
   test(`the content differs if ${what} on either side`, async () => {
     for (const server of [a, b]) {
-      await server.call(command, ...words);
+      await server.call(command, ...args);
       assert.equal((await compared()).state, 'different');
       await fill(server);
     }

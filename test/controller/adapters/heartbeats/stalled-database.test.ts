@@ -19,8 +19,8 @@ test('a reader without privileges learns whether a heartbeat could reach its dat
     assert.ok(reply.kind === 'done', JSON.stringify(reply));
     return reply.value;
   };
-  const says = (server: PostgresServer, words: RegExp) =>
-    until(`${words}`, async () => words.test((await read(server)).hindrance ?? ''));
+  const says = (server: PostgresServer, pattern: RegExp) =>
+    until(`${pattern}`, async () => pattern.test((await read(server)).hindrance ?? ''));
 
   await t.test('nothing hinders it on a healthy pair, even if the reader itself may not write', async () => {
     assert.deepEqual(await read(primary, 'careful'), { ageSeconds: 1 });

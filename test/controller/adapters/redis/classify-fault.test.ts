@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  explainErrorReply,
   viewOfConnectError,
   viewOfErrorReply,
-  wordsOfErrorReply,
 } from '../../../../controller/adapters/redis/transport/classify-fault.ts';
 import { redisTrouble } from '../../../../reconcilers/facts/why-silent.ts';
 
@@ -21,7 +21,7 @@ test('a command that redis.conf renames is named, without the words that were se
   // Redis 7, and 6.2.
   for (const name of ["'config'", '`config`']) {
     const message = `ERR unknown command ${name}, with args beginning with: 'GET' 'masterauth' `;
-    assert.equal(wordsOfErrorReply(message), detail);
+    assert.equal(explainErrorReply(message), detail);
     assert.deepEqual(viewOfErrorReply(message), { state: 'unusable', detail });
   }
 });

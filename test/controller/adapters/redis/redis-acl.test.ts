@@ -118,8 +118,8 @@ class Trial {
     if (script.kind !== 'refused' || !script.message.startsWith('NOTBUSY')) said.push(script);
     node.close();
     const admin = await this.pair.primary.admin();
-    for (const words of watchdogCommands) {
-      const verdict = await admin.call('ACL', 'DRYRUN', 'understudy', ...words);
+    for (const args of watchdogCommands) {
+      const verdict = await admin.call('ACL', 'DRYRUN', 'understudy', ...args);
       if (verdict !== 'OK') said.push(verdict);
     }
     admin.disconnect();

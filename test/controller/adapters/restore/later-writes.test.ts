@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { inBlocks } from '../../../../controller/adapters/backup/chunks.ts';
 import { onlyWrites } from '../../../../controller/adapters/restore/later-writes.ts';
 
-const command = (...words: string[]) =>
-  `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+const command = (...args: string[]) =>
+  `*${args.length}\r\n${args.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 const filtered = (stream: string, size: number) => text(onlyWrites(inBlocks([Buffer.from(stream)], size)));
 const writes = [
   command('SELECT', '3'),

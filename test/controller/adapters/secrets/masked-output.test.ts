@@ -65,13 +65,13 @@ for (const [kind, secret] of Object.entries(pastedValues))
       ['hold', ...file, '--group', secret, 'bot'],
       ['hold', ...file, '--', secret],
       // The unknown option keeps a command from running if it accepts the value.
-      ...[...options.values()].map((words) => [...words, secret, '--unknown']),
+      ...[...options.values()].map((args) => [...args, secret, '--unknown']),
     ];
-    for (const words of lines) {
+    for (const args of lines) {
       const fresh = await processTerminal();
-      const output = await outputOf(() => runProgram(words, fresh));
+      const output = await outputOf(() => runProgram(args, fresh));
       assert.notEqual(output, '');
-      assert.doesNotMatch(output, marker, words.join(' '));
+      assert.doesNotMatch(output, marker, args.join(' '));
     }
   });
 

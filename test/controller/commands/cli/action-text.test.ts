@@ -66,9 +66,9 @@ const actions: { readonly [Kind in Action['kind']]: readonly [Extract<Action, { 
 };
 
 test('plan names every action with its node, and no value of a setting', () => {
-  for (const [kind, [action, words]] of Object.entries(actions)) {
+  for (const [kind, [action, message]] of Object.entries(actions)) {
     const text = actionText(action);
-    assert.match(text, words);
+    assert.match(text, message);
     if (kind !== 'record') assert.match(text, /ct100/);
     assert.doesNotMatch(text, /512mb/);
   }

@@ -32,8 +32,8 @@ async function stageWithKeys(
   return { stage, admin, folder: join(backups, 'stage') };
 }
 
-const said = async (stage: GroupStage, ...words: readonly string[]): Promise<Record<string, unknown>> => {
-  const { code, out, err } = await stage.command(...words, '--json');
+const said = async (stage: GroupStage, ...args: readonly string[]): Promise<Record<string, unknown>> => {
+  const { code, out, err } = await stage.command(...args, '--json');
   const document = JSON.parse(out.trim().split('\n').at(-1) ?? '{}') as Record<string, unknown>;
   return { ...document, code, err };
 };

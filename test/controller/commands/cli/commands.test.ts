@@ -18,8 +18,8 @@ test('a running controller carries out what the commands ask for', async (t) => 
   const stage = await GroupStage.start({ unit: true });
   t.after(() => stage.stop());
   const said: Ended[] = [];
-  const command = async (...words: string[]): Promise<Ended> => {
-    const ended = await stage.command(...words);
+  const command = async (...args: string[]): Promise<Ended> => {
+    const ended = await stage.command(...args);
     said.push(ended);
     return ended;
   };

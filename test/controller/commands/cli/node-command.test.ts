@@ -38,7 +38,7 @@ spec:
   units: [{ name: bot.service }]
 `,
   );
-  const node = (...words: readonly string[]) => runCommand(['--file', file('group.yaml'), 'node', ...words]);
+  const node = (...args: readonly string[]) => runCommand(['--file', file('group.yaml'), 'node', ...args]);
   return { server, file, node };
 }
 

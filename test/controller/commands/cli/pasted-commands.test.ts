@@ -18,10 +18,10 @@ for (const name of ['bot@eu\\x2dwest.service', 'two words', `it's "so"`, '$HOME 
   test(`a command with the name ${name} reaches the program unchanged through a shell`, () => {
     const line = operatorCommand({ commandOptions: ['--file', name] }, 'release', name, '--json');
     const script = `understudy() { printf '%s\\n' "$@"; }; ${line}`;
-    const words = execFileSync('sh', ['-c', script], { encoding: 'utf8' }).trimEnd().split('\n');
+    const args = execFileSync('sh', ['-c', script], { encoding: 'utf8' }).trimEnd().split('\n');
     const program = describeProgram({} as Terminal, () => {});
     const release = program.commands.find((one) => one.name() === 'release')?.action(() => {});
-    program.parse(words, { from: 'user' });
+    program.parse(args, { from: 'user' });
     assert.deepEqual([release?.args, program.opts().file, release?.opts().json], [[name], name, true]);
   });
 

@@ -13,7 +13,7 @@ const describe = () =>
 
 /** Why the real program would not take the command; nothing where it would. Nothing is carried out. */
 function usageError(line: string): string | undefined {
-  const words = (line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replace(/^'(.*)'$/, '$1'));
+  const args = (line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replace(/^'(.*)'$/, '$1'));
   const program = describe();
   const disarm = (command: Command): void => {
     if (command.commands.length === 0) command.action(() => {});
@@ -21,7 +21,7 @@ function usageError(line: string): string | undefined {
   };
   disarm(program);
   try {
-    program.parse(words, { from: 'user' });
+    program.parse(args, { from: 'user' });
     return undefined;
   } catch (error) {
     return (error as Error).message;
@@ -57,7 +57,7 @@ test('every command in the golden files and transcripts is one that the program 
   const commands = files
     .filter((file) => file.endsWith('.txt'))
     .flatMap((file) =>
-      [...readFileSync(file, 'utf8').matchAll(printed)].map(([, words = '']) => [words, file] as const),
+      [...readFileSync(file, 'utf8').matchAll(printed)].map(([, args = '']) => [args, file] as const),
     );
   assert.ok(commands.length > 10);
   assertUsable(commands);
@@ -79,8 +79,8 @@ const targets = ['', ' --file /etc/fg.yaml', ' --namespace prod --group quantshi
 test('every command that the reconcilers can print is one that the program takes, for a file and in a cluster', () => {
   const commands = filesIn('reconcilers').flatMap((file) => {
     const calls = sourceOf(file).matchAll(/operatorCommand\(\s*\w+,\s*(['`])(.+?)\1,?\s*\)/g);
-    return [...calls].flatMap(([, , words = '']) =>
-      targets.map((target) => [`${words.replaceAll(/\$\{[^}]*\}/g, 'ct101')}${target}`, file] as const),
+    return [...calls].flatMap(([, , args = '']) =>
+      targets.map((target) => [`${args.replaceAll(/\$\{[^}]*\}/g, 'ct101')}${target}`, file] as const),
     );
   });
   assert.ok(commands.length > 20);
@@ -116,9 +116,9 @@ test('every command that the command line and the scripts on the nodes print is 
       .replaceAll(/^\s*(?:\/?\*|\/\/|#).*$/gm, '')
       .replaceAll(/operatorCommand\(\s*\w+(?:\.\w+)?,\s*(['`])(.+?)\1,?\s*\)/g, '"understudy $2"');
     return [...text.matchAll(printed)].map(
-      ([, words = '']) =>
+      ([, args = '']) =>
         [
-          words
+          args
             .replaceAll(/\$\{[^}]*\}/g, 'ct101')
             .replace(/['),;].*$/, '')
             .trim(),

@@ -9,7 +9,7 @@ let stage: GroupStage;
 let program: Redis;
 
 const password = async () => (await readFile(join(stage.folder, 'password'), 'utf8')).trim();
-const rotate = (...words: readonly string[]) => stage.command('rotate-password', ...words);
+const rotate = (...args: readonly string[]) => stage.command('rotate-password', ...args);
 const connect = (secret: string) =>
   new Redis({ port: stage.pair.primary.port, password: secret, connectionName: 'report' }).on(
     'error',

@@ -24,9 +24,9 @@ async function folderWith(t: TestContext, files: Readonly<Record<string, string>
 test('a bad file is told with its line, by every command, with 2', async (t) => {
   const folder = await folderWith(t, { 'bad.yaml': goodGroup('one').replace('primary: a', 'primary: c') });
   const file = join(folder, 'bad.yaml');
-  for (const words of [['run'], ['status'], ['plan'], ['switchover', 'b'], ['pause'], ['validate']]) {
-    const ended = await runCommand(['--file', file, ...words]);
-    assert.equal(ended.code, 2, words.join(' '));
+  for (const args of [['run'], ['status'], ['plan'], ['switchover', 'b'], ['pause'], ['validate']]) {
+    const ended = await runCommand(['--file', file, ...args]);
+    assert.equal(ended.code, 2, args.join(' '));
     assert.match(ended.err, /bad\.yaml:5:3 spec\.primary: /);
     assert.equal(ended.out, '');
   }
@@ -46,7 +46,7 @@ test('validate says 0 of a good file and gives one document with --json', async 
 });
 
 test('a typing error is bad usage, and the message suggests the right word', async () => {
-  for (const [words, meant] of [
+  for (const [args, meant] of [
     [['switchovr', 'b'], /switchover/],
     [['status', '--jsn'], /--json/],
     [['switchover', 'b', '--timeout', 'soon'], /must be a number/],
@@ -54,8 +54,8 @@ test('a typing error is bad usage, and the message suggests the right word', asy
     [['run', '--log-level', 'loud'], /debug, info/],
     [['--file', '/nowhere/group.yaml', 'status'], /does not exist/],
   ] as const) {
-    const ended = await runCommand(words);
-    assert.equal(ended.code, 2, words.join(' '));
+    const ended = await runCommand(args);
+    assert.equal(ended.code, 2, args.join(' '));
     assert.match(ended.err + ended.out, meant);
   }
 });

@@ -119,9 +119,9 @@ test('a group that is deleted before it could ever be connected to goes at once,
 
 test('the primary of a deleted group takes writes without a replica: nobody is promoted instead of it any more', async () => {
   const store = new GroupsStore();
-  const orders: string[] = [];
-  const ordered = (order: string) => async () => {
-    orders.push(order);
+  const commands: string[] = [];
+  const recording = (command: string) => async () => {
+    commands.push(command);
     return done;
   };
   const primary = {
@@ -136,9 +136,9 @@ test('the primary of a deleted group takes writes without a replica: nobody is p
       const ignored = () => undefined;
       const redis = {
         observe: async () => primary,
-        claim: ordered(`${name} claim`),
-        setConfig: (settings: object) => ordered(`${name} ${JSON.stringify(settings)}`)(),
-        persistConfig: ordered(`${name} rewrite`),
+        claim: recording(`${name} claim`),
+        setConfig: (settings: object) => recording(`${name} ${JSON.stringify(settings)}`)(),
+        persistConfig: recording(`${name} rewrite`),
         onLost: ignored,
         close: ignored,
       };
@@ -149,7 +149,7 @@ test('the primary of a deleted group takes writes without a replica: nobody is p
   await controller.start();
   await until('it is gone', async () => events.some(({ kind }) => kind === 'retired'));
   await controller.stop();
-  assert.deepEqual(orders, ['a claim', 'a {"min-replicas-to-write":"0"}', 'a rewrite']);
+  assert.deepEqual(commands, ['a claim', 'a {"min-replicas-to-write":"0"}', 'a rewrite']);
 });
 
 /** A node whose Redis is unreachable; its host says that one unit is there, in the state that `unitState` has then. */

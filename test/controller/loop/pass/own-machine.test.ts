@@ -23,6 +23,6 @@ test('where every address can be listened on (ip_nonlocal_bind), those of others
   const inside = 'echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind && exec "$0" --input-type=module -e "$1"';
   // A network of its own, so that no setting of this machine changes.
   const own = process.getuid?.() === 0 ? [] : ['--map-root-user'];
-  const words = [...own, '--net', 'sh', '-c', inside, process.execPath, program];
-  assert.equal(execFileSync('unshare', words, { encoding: 'utf8' }), 'false\n');
+  const args = [...own, '--net', 'sh', '-c', inside, process.execPath, program];
+  assert.equal(execFileSync('unshare', args, { encoding: 'utf8' }), 'false\n');
 });

@@ -183,8 +183,8 @@ function recording() {
     { redisPort: 6379 },
     {
       probe: async () => recorder.noteProbe(undefined),
-      send: async (words) => {
-        sent.push(words.join(' '));
+      send: async (args) => {
+        sent.push(args.join(' '));
         return { kind: 'done', value: [] };
       },
     },

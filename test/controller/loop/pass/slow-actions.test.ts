@@ -68,12 +68,12 @@ test("a failover stays open while its stop is suspended, and records the program
 test('a fence that closes the connection to Redis is followed by the promotion in the same pass', async () => {
   const loop = await RunningLoop.start();
   const host = loop.host('a');
-  const order = host.order.bind(host);
-  host.order = async (what, epoch) => {
+  const command = host.runCommand.bind(host);
+  host.runCommand = async (what, epoch) => {
     await loop.sleep(100);
     loop.loseConnection('a');
     await loop.sleep(100);
-    return order(what, epoch);
+    return command(what, epoch);
   };
   loop.group.world.hang('a');
   await loop.run(10_000);
@@ -90,15 +90,15 @@ test('a hung Redis that answers for a moment while it is being fenced does not c
   const { epoch = 0 } = loop.group.status;
   const { world } = loop.group;
   const host = loop.host('a');
-  const order = host.order.bind(host);
-  host.order = async (what, under) => {
-    if (what !== 'stopRedis') return order(what, under);
+  const command = host.runCommand.bind(host);
+  host.runCommand = async (what, under) => {
+    if (what !== 'stopRedis') return command(what, under);
     await loop.sleep(2_500);
     // systemd sends SIGCONT with SIGTERM.
     world.wake('a');
     await loop.sleep(1_000);
     world.hang('a');
-    return order(what, under);
+    return command(what, under);
   };
   world.hang('a');
   await loop.run(20_000);

@@ -25,14 +25,13 @@ describe('with a controller that runs as another user', { skip: whySkipped() }, 
   let controller: ControllerProcess;
   const sink = createServer((_request, response) => response.end('thanks'));
 
-  function runAs(uid: number, ...words: readonly string[]): ControllerProcess {
+  function runAs(uid: number, ...args: readonly string[]): ControllerProcess {
     const env = { PATH: process.env.PATH, HOME: stage.folder };
-    return new ControllerProcess(['--file', stage.file, ...words], {
+    return new ControllerProcess(['--file', stage.file, ...args], {
       spawn: { uid, gid: uid, env, cwd: '/' },
     });
   }
-  const json = async (...words: readonly string[]) =>
-    JSON.parse((await stage.command(...words, '--json')).out);
+  const json = async (...args: readonly string[]) => JSON.parse((await stage.command(...args, '--json')).out);
 
   before(async () => {
     stage = await GroupStage.start();

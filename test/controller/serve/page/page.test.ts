@@ -70,10 +70,10 @@ async function barriers(page: Page): Promise<string[]> {
 const headline = async (page: Page): Promise<string> => (await page.locator('#headline').textContent()) ?? '';
 
 /** Checks every size and colour scheme: the text is there, no script fails, nothing is cut off, and all is accessible. */
-async function assertShown(url: string, state: string, words: RegExp): Promise<void> {
+async function assertShown(url: string, state: string, pattern: RegExp): Promise<void> {
   for (const appearance of appearances) {
     const { page, faults } = await openPage(browser(), url, appearance);
-    await page.locator('.headline', { hasText: words }).waitFor();
+    await page.locator('.headline', { hasText: pattern }).waitFor();
     assert.deepEqual(await barriers(page), [], `${state} ${JSON.stringify(appearance)}`);
     assert.ok(
       await page.evaluate('document.documentElement.scrollWidth <= innerWidth'),

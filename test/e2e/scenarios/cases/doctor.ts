@@ -48,14 +48,14 @@ const untilCleared = (stage: Stage, fault: Fault): Promise<unknown> =>
 /** Runs it as printed. The password that redis-cli asks for is given. */
 async function run(stage: Stage, on: string, command: string): Promise<void> {
   const env = { ...process.env, REDISCLI_AUTH: readFileSync(stage.lab.passwordFile, 'utf8') };
-  const words = command.replaceAll(' --askpass', '');
-  if (on === 'the controller' && words.startsWith('chmod ')) {
-    await promisify(execFile)('sh', ['-c', words]);
+  const args = command.replaceAll(' --askpass', '');
+  if (on === 'the controller' && args.startsWith('chmod ')) {
+    await promisify(execFile)('sh', ['-c', args]);
     return;
   }
   if (on === 'the controller') {
-    const [, ...rest] = words.split(' ');
-    const more = words.includes('node install') ? ['--identity', stage.lab.privateKeyFile] : [];
+    const [, ...rest] = args.split(' ');
+    const more = args.includes('node install') ? ['--identity', stage.lab.privateKeyFile] : [];
     const { code, document } = await stage.understudy(
       ...rest.filter((word) => word !== '--file' && word !== stage.groupFile),
       ...more,
@@ -63,7 +63,7 @@ async function run(stage: Stage, on: string, command: string): Promise<void> {
     assert.equal(code, 0, `${command}: ${JSON.stringify(document)}`);
     return;
   }
-  const { code, stderr } = await stage.lab.console(on, ['sh', '-c', words], { env });
+  const { code, stderr } = await stage.lab.console(on, ['sh', '-c', args], { env });
   assert.equal(code, 0, `on ${on}: ${command}: ${stderr}`);
 }
 

@@ -73,8 +73,8 @@ export const powerLossUnfenced: Scenario = {
     await stage.said('Ready', Reason.FencingMissing);
     await stage.nothingMoves(3_000);
     const { message = '' } = stage.condition('Ready') ?? {};
-    const order = /understudy confirm-off ct100 --file \S+$/;
-    assert.match(message, order, 'it says what to do');
+    const command = /understudy confirm-off ct100 --file \S+$/;
+    assert.match(message, command, 'it says what to do');
     await stage.command('confirm-off', 'ct100');
     return tookOverBy(stage, 'OperatorConfirmed');
   },

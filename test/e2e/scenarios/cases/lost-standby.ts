@@ -16,7 +16,7 @@ export const lostStandby: Scenario<Way> = {
   about: "The standby's Redis crashes, stops, hangs and is cut off: the primary refuses no write.",
   on: everyWay.filter((way) => way !== 'two-machines'),
   async run(stage, { primary, standby }) {
-    const systemctl = (words: string) => () => stage.on(standby, `systemctl ${words} ${redisUnit}`);
+    const systemctl = (args: string) => () => stage.on(standby, `systemctl ${args} ${redisUnit}`);
     const outages = {
       crashes: { begin: () => stage.crash(standby, redisUnit), end: () => stage.replicates(standby) },
       stops: { begin: systemctl('stop'), end: systemctl('start') },

@@ -34,10 +34,10 @@ const openFile = (says: string, path: (stage: Stage) => string): Fault => ({
   says,
   plant: async (stage) => chmodSync(path(stage), 0o644),
 });
-const byCommand = (subject: string, ...words: string[]): Fault => ({
-  what: words.join(' '),
+const byCommand = (subject: string, ...args: string[]): Fault => ({
+  what: args.join(' '),
   subject,
-  plant: (stage) => stage.command(...words),
+  plant: (stage) => stage.command(...args),
 });
 
 const [equity = '', crypto = ''] = units;

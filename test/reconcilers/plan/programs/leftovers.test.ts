@@ -15,13 +15,13 @@ const left: UnitView = { ...stopped, state: 'stopping', result: 'exit-code', end
 const node = (unit: UnitView) => ({ host: machine('stopped', { units: [unit] }) });
 const groupWith = (primary: UnitView, standby: UnitView, spec: { standby?: 'Warm' } = {}) =>
   groupOf({ spec: { units: [{ name, ...spec }] }, nodes: { ct100: node(primary), ct101: node(standby) } });
-const orders = (group: ReturnType<typeof groupOf>): string[] =>
+const commands = (group: ReturnType<typeof groupOf>): string[] =>
   arrangeAround(group, nodeOf(group, 'ct100')).actions.flatMap((action) =>
     'units' in action ? [`${action.kind} ${action.node}`] : [],
   );
 
 test('a program that ended on the primary and left processes gets a start, which kills them', () => {
-  assert.deepEqual(orders(groupWith(left, stopped)), ['startUnits ct100']);
+  assert.deepEqual(commands(groupWith(left, stopped)), ['startUnits ct100']);
 });
 
 test('its end counts as a crash, as without them', () => {
@@ -30,16 +30,16 @@ test('its end counts as a crash, as without them', () => {
 });
 
 test('those of a held program are killed at once', () => {
-  const orders = endUnits(nodeOf(groupWith(left, stopped), 'ct100'), [name], now);
-  assert.deepEqual(orders, [{ kind: 'stopUnits', node: 'ct100', units: [name] }]);
+  const commands = endUnits(nodeOf(groupWith(left, stopped), 'ct100'), [name], now);
+  assert.deepEqual(commands, [{ kind: 'stopUnits', node: 'ct100', units: [name] }]);
 });
 
 test('those on a standby are killed before the program starts on the primary', () => {
-  assert.deepEqual(orders(groupWith(stopped, left)), ['stopUnits ct101', 'startUnits ct100']);
+  assert.deepEqual(commands(groupWith(stopped, left)), ['stopUnits ct101', 'startUnits ct100']);
 });
 
 test('those behind a gate are killed by the next warm start, or by a stop if none is wanted', () => {
   const gated: UnitView = { ...left, gate: 'closed' };
-  assert.deepEqual(orders(groupWith(running, gated, { standby: 'Warm' })), ['warmUp ct101']);
-  assert.deepEqual(orders(groupWith(running, gated)), ['beginStop ct101']);
+  assert.deepEqual(commands(groupWith(running, gated, { standby: 'Warm' })), ['warmUp ct101']);
+  assert.deepEqual(commands(groupWith(running, gated)), ['beginStop ct101']);
 });

@@ -114,7 +114,7 @@ const starts: readonly (readonly [string, GroupOptions, string])[] = [
   ],
 ];
 
-const words = (expected: string): string =>
+const textOf = (expected: string): string =>
   expected.startsWith('waits') || expected.startsWith('nothing')
     ? `not started (${expected})`
     : `started (${expected})`;
@@ -126,7 +126,7 @@ function startOf(options: GroupOptions): ReturnType<typeof startBeside> {
 }
 
 for (const [what, options, expected] of starts)
-  test(`programs are ${words(expected)} on the new primary when ${what}`, () => {
+  test(`programs are ${textOf(expected)} on the new primary when ${what}`, () => {
     const { actions, blocked } = startOf(options);
     const [start] = actions;
     if (start === undefined)

@@ -81,13 +81,13 @@ const cases: readonly (readonly [
   ['both take only the new one', 'only', standby('only'), until(0), [], undefined],
 ];
 
-const words = (action: Effect) => action.kind === 'rotatePassword' && `${action.stage} ${action.node}`;
+const textOf = (action: Effect) => action.kind === 'rotatePassword' && `${action.stage} ${action.node}`;
 
 for (const [what, password, ct101, open, actions, record] of cases)
   test(`${actions.join(', ') || 'no password is touched'} when ${what}`, () => {
     const ct100 = primaryView({ password, replicationLogin: 'right' });
     const status = open === undefined ? {} : { passwordRotation: { ...begun, ...open } };
     const group = groupOf({ spec, status, nodes: { ct100: { redis: ct100 }, ct101: { redis: ct101 } } });
-    assert.deepEqual(rotationActions(group).map(words), actions);
+    assert.deepEqual(rotationActions(group).map(textOf), actions);
     assert.deepEqual(passwordRotation(group), record);
   });

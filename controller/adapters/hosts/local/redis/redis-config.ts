@@ -33,8 +33,8 @@ export async function runReader(name: string, file: string, unit?: RedisUnit): P
     ...(unit?.command[1] === file && { config_directory: unit.workingDirectory }),
   };
   try {
-    const words = ['-c', script, shippedFile('deploy/node'), name, file];
-    const { stdout } = await promisify(execFile)('/bin/sh', words, { env, cwd: '/' });
+    const args = ['-c', script, shippedFile('deploy/node'), name, file];
+    const { stdout } = await promisify(execFile)('/bin/sh', args, { env, cwd: '/' });
     return stdout.split('\n').filter((line) => line !== '');
   } catch {
     return undefined;
@@ -44,6 +44,6 @@ export async function runReader(name: string, file: string, unit?: RedisUnit): P
 /** The command line as lines of a config file, which is how Redis reads it. */
 function optionsOf(file: string, command: readonly string[]): string {
   const isKnown = command[1] === file && !command.some((word) => word.includes('$'));
-  const words = command.map((word) => (word.startsWith('--') ? `\n${word.slice(2)}` : JSON.stringify(word)));
-  return [...words.join(' ').split('\n').slice(1), ...(isKnown ? [] : ['"#unread" -'])].join('\n');
+  const args = command.map((word) => (word.startsWith('--') ? `\n${word.slice(2)}` : JSON.stringify(word)));
+  return [...args.join(' ').split('\n').slice(1), ...(isKnown ? [] : ['"#unread" -'])].join('\n');
 }

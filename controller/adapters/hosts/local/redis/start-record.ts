@@ -97,7 +97,7 @@ export class LocalStartRecord {
     this.announceController(unit);
     rmSync(beside(unit, 'standby'), { force: true });
     await writeDurably(recordFile, JSON.stringify({ ...record, minReplicas, epoch }));
-    const words = [shippedFile('deploy/local-redis.sh'), 'note_file_state', recordFile, ...command];
-    await promisify(execFile)('/bin/sh', words, { cwd, env: { PATH: '/usr/local/bin:/usr/bin:/bin' } });
+    const args = [shippedFile('deploy/local-redis.sh'), 'note_file_state', recordFile, ...command];
+    await promisify(execFile)('/bin/sh', args, { cwd, env: { PATH: '/usr/local/bin:/usr/bin:/bin' } });
   }
 }

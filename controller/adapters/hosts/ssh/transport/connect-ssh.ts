@@ -11,7 +11,7 @@ import type { NewLogins } from '../../../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import type { HostNames } from '../../../redis/transport/host-names.ts';
-import type { RedisAccess, WatchdogOptions } from '../lease-order.ts';
+import type { RedisAccess, WatchdogOptions } from '../lease-command.ts';
 import { NodeCommands } from '../node-commands.ts';
 import { NodeScript } from '../node-script.ts';
 import { SshFence } from '../ssh-fence.ts';

@@ -111,8 +111,8 @@ export class SshSession {
   }
 
   /** As `ask`, for a command. undefined: the held program is not running, and the command was not sent. */
-  order(order: string, limitMs: number): Promise<Ran | undefined> {
-    return this.#hold(limitMs, (deadline) => this.#held.order(order, deadline));
+  runHeld(command: string, limitMs: number): Promise<Ran | undefined> {
+    return this.#hold(limitMs, (deadline) => this.#held.runCommand(command, deadline));
   }
 
   async #hold(

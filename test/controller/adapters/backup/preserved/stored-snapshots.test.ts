@@ -203,11 +203,11 @@ test('a snapshot in an unreachable store stays listed, but allows no resync', as
 test('snapshots keep their order whatever the clock said, also for the next controller', async (t) => {
   const [place, setError] = [await backupTarget(t), wrongWallClock(t)];
   let view: ReturnType<StoredSnapshots['view']> = {};
-  const orders = [];
+  const commands = [];
   for (const [index, errorMs] of [yearMs, 0, -yearMs, 0].entries()) {
     setError(errorMs);
     view = await pulled(snapshotsAt(place, view), String(index + 1), 2);
-    orders.push(view.copies?.map(({ replicationId }) => replicationId?.[0]).join(''));
+    commands.push(view.copies?.map(({ replicationId }) => replicationId?.[0]).join(''));
   }
-  assert.deepEqual(orders, ['1', '21', '32', '43']);
+  assert.deepEqual(commands, ['1', '21', '32', '43']);
 });

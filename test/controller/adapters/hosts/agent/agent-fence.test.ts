@@ -127,10 +127,10 @@ test('closing the fence kills the agent with its children, and starts no other',
   timeout: 30_000,
 }, async (t) => {
   const { fence, read, childExits } = stage(t, { off: hangs });
-  const ordered = fence.powerOff();
+  const poweringOff = fence.powerOff();
   await until('the agent to start', async () => read('pid') !== '');
   fence.close();
-  assert.equal((await ordered).kind, 'unknown');
+  assert.equal((await poweringOff).kind, 'unknown');
   await childExits();
   await fence.isOff();
   assert.equal(read('actions'), 'off\n');

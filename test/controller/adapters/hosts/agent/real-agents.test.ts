@@ -50,7 +50,7 @@ test('fence_pve finds a container on any member, and powers only that one off an
   assert.deepEqual(await fence.isOff(), done);
   assert.deepEqual(await fence.powerOn(), done);
   assert.deepEqual(await fence.isOff(), isOn('fence_pve'));
-  assert.deepEqual([ct100.orders, ct101.orders], [['off', 'on'], []]);
+  assert.deepEqual([ct100.commands, ct101.commands], [['off', 'on'], []]);
 });
 
 test('a container that Proxmox does not know is not off', async (t) => {
@@ -110,7 +110,7 @@ test("the guide's fence_pve works with a trusted certificate", async (t) => {
   assert.deepEqual(await fence.isOff(), isOn('fence_pve'));
   assert.deepEqual(await fence.powerOff(), switchedOff);
   assert.deepEqual(await fence.powerOn(), done);
-  assert.deepEqual([ct100.orders, ct101.orders], [['off', 'on'], []]);
+  assert.deepEqual([ct100.commands, ct101.commands], [['off', 'on'], []]);
 });
 
 test('a certificate for another name, a hung API and a closed port each have their own message', async (t) => {
@@ -143,7 +143,7 @@ test('fence_ipmilan powers a machine off and on, and a wrong password is no answ
   assert.deepEqual(await stranger.powerOff(), refused('FenceUnusable', message));
   assert.deepEqual(await fence.powerOn(), done);
   assert.deepEqual(await fence.isOff(), isOn('fence_ipmilan'));
-  assert.deepEqual(power.orders, ['off', 'on']);
+  assert.deepEqual(power.commands, ['off', 'on']);
 });
 
 test('every installed agent that cuts a fabric, or cannot report the power, is refused', () => {

@@ -174,8 +174,8 @@ test('Redis is started and stopped while a program is still stopping', async (co
   await until('the program runs', async () => (await stage.runs('bot.service')).length === 1);
   const stopped = host.stopUnits(['bot.service'], 1);
   await until('the program is told to stop', async () => (await readdir(stage.directory)).includes('asked'));
-  assert.deepEqual(await host.order('startRedis', 2), { kind: 'done' });
-  assert.deepEqual(await host.order('stopRedis', 2), { kind: 'done' });
+  assert.deepEqual(await host.runCommand('startRedis', 2), { kind: 'done' });
+  assert.deepEqual(await host.runCommand('stopRedis', 2), { kind: 'done' });
   assert.equal((await bot(host))?.state, 'stopping');
   await writeFile(release, '');
   assert.deepEqual(await stopped, { kind: 'done' });

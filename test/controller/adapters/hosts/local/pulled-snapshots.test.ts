@@ -16,7 +16,7 @@ async function storeOf(t: TestContext, content: () => AsyncIterable<Buffer>, res
   return { store, options, ended, folder: join(stateDir, '.preserved/g/b') };
 }
 
-const order = { epoch: 4, keep: 9, runId: 'r', isDisconnected: false };
+const command = { epoch: 4, keep: 9, runId: 'r', isDisconnected: false };
 
 const someData = async function* () {
   yield Buffer.from('data');
@@ -29,10 +29,10 @@ test('a pull returns before the data arrives, and is listed at the position that
     await gate.promise;
     yield Buffer.from('data');
   });
-  assert.deepEqual(await store.pull(order), { kind: 'done' });
+  assert.deepEqual(await store.pull(command), { kind: 'done' });
   assert.partialDeepStrictEqual(store.view(), { copying: { state: 'running' } });
   assert.deepEqual(store.view().copies, []);
-  assert.partialDeepStrictEqual(await store.pull(order), { kind: 'refused', reason: 'HostBusy' });
+  assert.partialDeepStrictEqual(await store.pull(command), { kind: 'refused', reason: 'HostBusy' });
   gate.resolve();
   const [copy] = (await ended()).copies ?? [];
   assert.partialDeepStrictEqual(copy, { bytes: 9, epoch: 4, replicationId: 'a1', offset: 17 });
@@ -44,17 +44,17 @@ test('a stream that breaks leaves no file, and neither does a killed controller 
     yield Buffer.from('half');
     throw new Error('the connection was lost');
   });
-  await store.pull(order);
+  await store.pull(command);
   assert.match((await ended()).copying?.message ?? '', /the connection was lost/);
   await writeFile(join(folder, '.partial-of-another-process'), 'half');
-  await store.pull(order);
+  await store.pull(command);
   await ended();
   assert.deepEqual(await readdir(folder), []);
 });
 
 test('a pull fails rather than take the disk space that status needs', async (t) => {
   const { store, ended, folder } = await storeOf(t, someData, Number.MAX_SAFE_INTEGER);
-  await store.pull(order);
+  await store.pull(command);
   assert.match((await ended()).copying?.message ?? '', /nearly full/);
   assert.deepEqual(await readdir(folder), []);
 });
@@ -62,7 +62,7 @@ test('a pull fails rather than take the disk space that status needs', async (t)
 test('a store that found no snapshot lists the one that it pulls later', async (t) => {
   const { store, ended } = await storeOf(t, someData);
   assert.deepEqual(store.view(), { copies: [] });
-  await store.pull(order);
+  await store.pull(command);
   assert.equal((await ended()).copies?.length, 1);
 });
 
@@ -71,7 +71,7 @@ test('a pull deletes the oldest snapshots beyond the number to keep', async (t) 
   for (const epoch of [1, 2, 3]) {
     const open = async () => ({ replicationId: `id${epoch}`, offset: 1, content: someData() });
     const store = new PulledSnapshots({ ...options, open });
-    await store.pull({ ...order, epoch, keep: 2 });
+    await store.pull({ ...command, epoch, keep: 2 });
     await until('the end of the pull', async () => store.view().copying === undefined);
   }
   const epochs = (await readdir(folder)).flatMap((name) => /epoch(\d)/.exec(name)?.[1] ?? []);
@@ -80,7 +80,7 @@ test('a pull deletes the oldest snapshots beyond the number to keep', async (t) 
 
 test('closing the store abandons its pull', async (t) => {
   const { store, ended, folder } = await storeOf(t, someData);
-  await store.pull(order);
+  await store.pull(command);
   store.close();
   assert.equal((await ended()).copying?.state, 'failed');
   assert.deepEqual(await readdir(folder), []);
@@ -88,7 +88,7 @@ test('closing the store abandons its pull', async (t) => {
 
 test('a snapshot in a previous state directory stays listed until it is dismissed', async (t) => {
   const [previous, current] = [await storeOf(t, someData), await storeOf(t, someData)];
-  await previous.store.pull(order);
+  await previous.store.pull(command);
   const { copies = [] } = await previous.ended();
   const [path = ''] = copies.map((copy) => copy.path);
   assert.equal((await current.store.removeCopy(path)).kind, 'refused');

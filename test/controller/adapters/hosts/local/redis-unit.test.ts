@@ -61,7 +61,7 @@ test('a Redis that has written its title over its environment, and lost its supe
   const { host, socket } = await redis(stage, await freePort());
   await killAndWait(await stage.pidOf('redis.service', 'supervisor'));
   const closed = ended(socket);
-  assert.deepEqual(await host.order('stopRedis', 2), { kind: 'done' });
+  assert.deepEqual(await host.runCommand('stopRedis', 2), { kind: 'done' });
   await closed;
 });
 
@@ -104,7 +104,7 @@ async function supervised(context: TestContext) {
 
 test('a primary starts closed while a controller lives, and a saved closed start does not outlast it', async (context) => {
   const { server, host, fence, crash } = await supervised(context);
-  assert.deepEqual(await host.order('startRedis', 1), { kind: 'done' });
+  assert.deepEqual(await host.runCommand('startRedis', 1), { kind: 'done' });
   await assert.rejects(server.call('SET', 'key', 1), /NOREPLICAS/);
   await host.recordStart({ ...asPrimary, minReplicas: 1002 }, 1);
   await crash();
@@ -118,7 +118,7 @@ test('a primary starts closed while a controller lives, and a saved closed start
 test('a closed primary that no controller probes gets its recorded fence back', async (context) => {
   const { host, fence } = await supervised(context);
   await host.recordStart({ ...guarded, minReplicas: 1 }, 1);
-  await host.order('startRedis', 1);
+  await host.runCommand('startRedis', 1);
   assert.equal(await fence(), '1002');
   await until('it is opened', async () => (await fence()) === '1');
 });
@@ -131,8 +131,8 @@ test('a replaced primary starts closed without a controller, until the next reco
   };
   await host.recordStart(guarded, 1);
   assert.deepEqual(await assignment(), { role: 'primary', epoch: 1 });
-  assert.deepEqual(await host.order('assignStandby', 2), { kind: 'done' });
-  assert.equal((await host.order('assignStandby', 1)).kind, 'refused');
+  assert.deepEqual(await host.runCommand('assignStandby', 2), { kind: 'done' });
+  assert.equal((await host.runCommand('assignStandby', 1)).kind, 'refused');
   await host.recordStart(guarded, 1);
   assert.deepEqual(await assignment(), { role: 'standby', epoch: 2 });
   host.close();

@@ -5,7 +5,7 @@ import {
   parseUnitFile,
   type UnitDefinition,
 } from '../../../../../controller/adapters/hosts/local/unit-file.ts';
-import { expandWords } from '../../../../../controller/adapters/hosts/local/unit-start.ts';
+import { expandArgs } from '../../../../../controller/adapters/hosts/local/unit-start.ts';
 import { parseTimeSpan } from '../../../../../controller/adapters/time/time-span.ts';
 
 const file = '/units/bot@equity.service';
@@ -119,7 +119,7 @@ test('variables are put in as systemd does', () => {
   const environment = { LIST: 'one  two', EMPTY: '' };
   const braced = (name: string) => `\${${name}}`;
   assert.deepEqual(
-    expandWords(['$LIST', `a${braced('LIST')}b`, '$$LIST', 'x$LIST', '$EMPTY', braced('GONE')], environment),
+    expandArgs(['$LIST', `a${braced('LIST')}b`, '$$LIST', 'x$LIST', '$EMPTY', braced('GONE')], environment),
     ['one', 'two', 'aone  twob', '$LIST', 'x$LIST', ''],
   );
 });

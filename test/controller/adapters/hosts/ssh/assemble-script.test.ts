@@ -9,7 +9,7 @@ test('the installer fits into one argument of a Linux command, with room to spar
 
 test('a piped script may be longer than one argument, and gets its words, its input and its own text', () => {
   const text = `${'# A line of padding.\n'.repeat(10_000)}cat; echo "$0 $* \${#UNDERSTUDY_NODE_TEXT}"; exit 7`;
-  const call = { verb: 'start', words: ['a b', "'"], input: 'input\n', limitSeconds: 60 };
+  const call = { verb: 'start', args: ['a b', "'"], input: 'input\n', limitSeconds: 60 };
   const { command, stdin } = new NodeScript(text).command('piped', 'root', call);
   const { stdout, status } = spawnSync('sh', ['-c', command], { input: stdin, encoding: 'utf8' });
   assert.deepEqual([stdout, status], [`input\nunderstudy-node start a b ' ${text.length}\n`, 7]);

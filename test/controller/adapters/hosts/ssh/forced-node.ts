@@ -12,20 +12,20 @@ export interface NodeState {
 }
 
 /** Lines that the script prints after its greeting, verdict included; undefined: as a healthy node does. */
-export type Verb = (words: readonly string[], stdin: string) => string | undefined;
+export type Verb = (args: readonly string[], stdin: string) => string | undefined;
 
 /** Fakes the protocol of a node that has the script installed. `verb` may override an answer. */
 export function forcedNode(state: NodeState, verb: Verb = () => undefined): Answer {
   return async ({ command, channel, stdin }) => {
-    const [program, ...words] = command.split(' ');
+    const [program, ...args] = command.split(' ');
     if (program !== 'understudy-node') return say(channel, '', 1, 'only understudy-node is run here\n');
-    const lines = verb(words, await stdin) ?? healthy(state, words);
+    const lines = verb(args, await stdin) ?? healthy(state, args);
     say(channel, `understudy-node ${state.protocol ?? 2}\n${lines}\n`);
   };
 }
 
-export function healthy(state: NodeState, words: readonly string[]): string {
-  const [verb, , ...rest] = words;
+export function healthy(state: NodeState, args: readonly string[]): string {
+  const [verb, , ...rest] = args;
   if (verb === 'hello') return 'mode forced\ndone';
   if (verb === 'arm') {
     state.lease = `armed ${rest[1]} ${rest[3]}`;

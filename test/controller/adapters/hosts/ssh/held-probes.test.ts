@@ -156,7 +156,7 @@ test('an older script that somebody puts there costs one order at most', async (
 });
 
 /** A command to start a program there, which takes until the test releases it. */
-async function longOrder(context: TestContext) {
+async function longCommand(context: TestContext) {
   const installed = await installedHost(context);
   const { stage, server } = installed;
   const wait =
@@ -171,7 +171,7 @@ async function longOrder(context: TestContext) {
 }
 
 test('an order that takes long delays no look', async (context) => {
-  const { host, starting, release, verbs } = await longOrder(context);
+  const { host, starting, release, verbs } = await longCommand(context);
   assert.equal((await probe(host)).epoch, 3);
   await release();
   assert.deepEqual(await starting, { kind: 'done' });
@@ -179,7 +179,7 @@ test('an order that takes long delays no look', async (context) => {
 });
 
 test('an order whose script was killed is not sent again: it may have been carried out', async (context) => {
-  const { stage, host, starting, release, verbs, pid } = await longOrder(context);
+  const { stage, host, starting, release, verbs, pid } = await longCommand(context);
   await killAndWait(await pid());
   await release();
   assert.equal((await starting).kind, 'unknown');

@@ -135,8 +135,8 @@ export class LabHostStage implements HostStage {
       .join(' ');
     await this.#on(`cat >/run/install`, await file('understudy-node-install'));
     const more = ['check=check.service', `same=${folder}/dump.rdb`, 'same=/none/at/all'];
-    const words = [...flags, this.#group, 'understudy', redisUnit, folder, ...units, ...more];
-    await this.#on(`sh /run/install ${words.join(' ')}`, `${publicKey}\n${await file('understudy-node')}`);
+    const args = [...flags, this.#group, 'understudy', redisUnit, folder, ...units, ...more];
+    await this.#on(`sh /run/install ${args.join(' ')}`, `${publicKey}\n${await file('understudy-node')}`);
   }
 
   async #noted(name: string): Promise<string[]> {

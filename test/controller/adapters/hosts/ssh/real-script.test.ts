@@ -108,8 +108,8 @@ test('the script that is sent along starts, stops, copies and tells', async (con
     [view.epoch, ...view.units.map((unit) => unit.state), view.redisUnit?.state],
     [4, 'running', 'stopped', 'stopped'],
   );
-  assert.deepEqual(await host.order('startRedis', 4), { kind: 'done' });
-  assert.deepEqual(await host.order('stopRedis', 4), { kind: 'done' });
+  assert.deepEqual(await host.runCommand('startRedis', 4), { kind: 'done' });
+  assert.deepEqual(await host.runCommand('stopRedis', 4), { kind: 'done' });
   assert.deepEqual(await host.stopUnits(['bot.service', 'nowhere.service'], 5), { kind: 'done' });
   await writeFile(join(root, 'dump.rdb'), 'kept');
   const data = { replicationId: 'a1b2', offset: 17 };

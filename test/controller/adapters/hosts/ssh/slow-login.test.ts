@@ -21,8 +21,8 @@ function slowNode(startMs: number, serves: boolean): Answer {
     if (arrival.command !== 'understudy-node serve') return started.then(() => node(arrival));
     arrival.channel.on('data', async (line: Buffer) => {
       await started;
-      const [number, ...words] = line.toString().trim().split(' ');
-      arrival.channel.write(`understudy-node 2\n${healthy(state, words)}\nend ${number}\n`);
+      const [number, ...args] = line.toString().trim().split(' ');
+      arrival.channel.write(`understudy-node 2\n${healthy(state, args)}\nend ${number}\n`);
     });
   };
 }

@@ -88,13 +88,13 @@ test('a machine whose key is another is told nothing', async (context) => {
 
 const name = (server: SshServer): string => `root@127.0.0.1:${server.port}`;
 const running = 'pct status 100 says "status: running", not "status: stopped"';
-const ordersAt = (server: SshServer): number => server.commands.filter((one) => one === stop).length;
+const commandsAt = (server: SshServer): number => server.commands.filter((one) => one === stop).length;
 
 test('the node counts as off when the confirmation says so, and not before', async (context) => {
   const server = await startServer(context, { answer: hypervisor(3) });
   assert.deepEqual(await fenceAt(context, server).powerOff(), switchedOff);
   assert.deepEqual(server.commands.slice(0, 5), [ask, stop, ask, ask, ask]);
-  assert.equal(ordersAt(server), 1);
+  assert.equal(commandsAt(server), 1);
 });
 
 test('a machine that is off already is reported as such, and still gets the command', async (context) => {
@@ -115,7 +115,7 @@ test('a first question that hangs or fails holds up no order, and claims no powe
     const server = await startServer(context);
     server.answer = (arrival) => (server.commands.length === 1 ? first : hypervisor(0))(arrival);
     const fence = fenceAt(context, server, server.knownHosts, 60_000, 100);
-    assert.deepEqual([await fence.powerOff(), ordersAt(server)], [{ kind: 'done' }, 1]);
+    assert.deepEqual([await fence.powerOff(), commandsAt(server)], [{ kind: 'done' }, 1]);
   }
 });
 
@@ -187,7 +187,7 @@ test('a connection that died silently after a check does not fail the order', as
   await fence.isOff();
   server.freeze();
   assert.deepEqual(await fence.powerOff(), alreadyOff);
-  assert.deepEqual([ordersAt(server), server.logins], [1, 2]);
+  assert.deepEqual([commandsAt(server), server.logins], [1, 2]);
 });
 
 test('no order is sent after the term has ended during the login', async (context) => {
@@ -236,7 +236,7 @@ test('a kept connection that has died carries no order, and fails no check', asy
   const { logins } = server;
   server.freeze();
   assert.deepEqual([await fence.powerOff(), await fence.isOff()], [alreadyOff, { kind: 'done' }]);
-  assert.deepEqual([ordersAt(server), server.logins], [1, logins + 2]);
+  assert.deepEqual([commandsAt(server), server.logins], [1, logins + 2]);
   assert.deepEqual(await fence.isOff('routine'), { kind: 'done' });
   await untilKept(fence, server);
   server.cut();

@@ -48,8 +48,8 @@ test('a host with nothing installed is sent the script, which its shell runs', a
   assert.deepEqual(await hostAt(context, server.login()).stopUnits(['a\\x2db@c.service'], 4), {
     kind: 'done',
   });
-  const order = server.commands.at(-1) ?? '';
-  assert.match(order, /^sh -c '.*'stop' 'quantshift' '4' 'a\\x2db@c.service'$/);
+  const command = server.commands.at(-1) ?? '';
+  assert.match(command, /^sh -c '.*'stop' 'quantshift' '4' 'a\\x2db@c.service'$/);
 });
 
 test('only who is not root asks sudo', async (context) => {
@@ -202,7 +202,7 @@ test('a host that shows another key gets neither a login nor a command', async (
     view.detail,
     /shows the ssh-ed25519 key SHA256:\S+, but spec\.ssh\.knownHostsFrom has another/,
   );
-  const outcome = await host.order('stopRedis', 1);
+  const outcome = await host.runCommand('stopRedis', 1);
   assert.deepEqual([outcome.kind, 'reason' in outcome && outcome.reason], ['refused', 'HostUnusable']);
   assert.deepEqual([server.logins, server.commands], [0, []]);
 });
@@ -350,9 +350,9 @@ test('a script that arms no watchdog without units is asked once, and again afte
   const state = fresh();
   let isUpdated = false;
   const script = new NodeScript('# another text');
-  const answer = forcedNode(state, (words) => {
-    if (!isUpdated) return words[0] === 'arm' ? 'refused InvalidArgument arm needs more words' : undefined;
-    return words[0] === 'observe' ? `script ${script.version}\n${healthy(state, words)}` : undefined;
+  const answer = forcedNode(state, (args) => {
+    if (!isUpdated) return args[0] === 'arm' ? 'refused InvalidArgument arm needs more words' : undefined;
+    return args[0] === 'observe' ? `script ${script.version}\n${healthy(state, args)}` : undefined;
   });
   const server = await startServer(context, { answer });
   const lease = { redisPort: 6379, peers: [], stopDeadlineSeconds: 3, seconds: 15 };
@@ -421,9 +421,9 @@ test('a controller that was started anew arms the watch anew: the password may b
     await host.observe(options);
     await host.observe(options);
   }
-  const orders = server.commands.filter((command) => command.includes(' arm '));
-  assert.equal(orders.length, 2);
-  assert.equal(orders[0]?.split(' ')[6], orders[1]?.split(' ')[6]);
+  const commands = server.commands.filter((command) => command.includes(' arm '));
+  assert.equal(commands.length, 2);
+  assert.equal(commands[0]?.split(' ')[6], commands[1]?.split(' ')[6]);
 });
 
 test('a secret is in no command line, no view and no message, whatever the host says', async (context) => {
@@ -466,9 +466,9 @@ for (const [which, isOlder] of [
   test(`a program that the node was not set up for costs neither the look nor the lease: ${which}`, async (context) => {
     const state = fresh();
     const refusal = 'refused NotAllowed second.service is no unit of the group quantshift here';
-    const answer = forcedNode(state, (words) => {
-      if (!words.includes('second.service')) return undefined;
-      if (words[0] !== 'observe' || isOlder) return refusal;
+    const answer = forcedNode(state, (args) => {
+      if (!args.includes('second.service')) return undefined;
+      if (args[0] !== 'observe' || isOlder) return refusal;
       const units = ['redis-server.service', 'bot.service', 'second.service'];
       const blocks = units.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
       const facts = [`boot ${bootId}`, 'uptime 1000.00', 'epoch 3', `lease ${state.lease}`];
@@ -495,7 +495,7 @@ for (const [which, isOlder] of [
 
 test('a script that is too old for timers keeps its lease, and the timer counts as running there', async (context) => {
   const refusal = 'refused InvalidArgument a unit is not valid';
-  const answer = forcedNode(fresh(), (words) => (words.includes('report.timer') ? refusal : undefined));
+  const answer = forcedNode(fresh(), (args) => (args.includes('report.timer') ? refusal : undefined));
   const server = await startServer(context, { answer });
   const host = hostAt(context, server.login(), {
     lease: leaseOptions,
@@ -516,27 +516,27 @@ test('a script of the former protocol is looked at, and takes orders that bear n
 });
 
 test('an older script, which makes a copy while it is waited for, still makes one', async (context) => {
-  const answer = forcedNode(fresh(), ([verb, ...words]) => {
+  const answer = forcedNode(fresh(), ([verb, ...args]) => {
     if (verb !== 'copy') return undefined;
     // The group, the epoch, how many to keep, and the path.
-    return words.length === 4
+    return args.length === 4
       ? 'copy 9 /var/lib/understudy/quantshift/preserved/1.rdb\ndone'
       : 'refused InvalidArgument copy needs an epoch, a number and a path';
   });
   const host = hostAt(context, (await startServer(context, { answer })).login());
-  const order = { path: '/var/lib/redis/dump.rdb', epoch: 4, replicationId: 'a1', offset: 1, keep: 3 };
-  assert.deepEqual(await host.copyAside(order), {
+  const command = { path: '/var/lib/redis/dump.rdb', epoch: 4, replicationId: 'a1', offset: 1, keep: 3 };
+  assert.deepEqual(await host.copyAside(command), {
     kind: 'done',
     value: { path: '/var/lib/understudy/quantshift/preserved/1.rdb', bytes: 9 },
   });
 });
 
 test('how long ago the watch stopped programs is told until the machine restarts', async (context) => {
-  const answer = forcedNode(fresh(), (words) => {
+  const answer = forcedNode(fresh(), (args) => {
     const units = ['redis-server.service', 'bot.service', 'second.service'];
     const blocks = units.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
     const facts = [`boot ${bootId}`, 'uptime 1000.00', 'epoch 3', 'lease absent - -'];
-    return words[0] === 'observe'
+    return args[0] === 'observe'
       ? [...facts, 'ended 940.50 bot.service', 'refusal 940.25 970.00', ...blocks, 'done'].join('\n')
       : undefined;
   });

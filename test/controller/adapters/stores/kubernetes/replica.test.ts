@@ -152,9 +152,9 @@ async function startReplica(context: TestContext, ...more: readonly string[]) {
   config.loadFromClusterAndUser(cluster, { name: 'one', token: 'none' });
   await writeFile(kubeconfig, config.exportConfig());
   const place = `127.0.0.1:${await freePort()}`;
-  const words = ['run', '--kubernetes', '--kubeconfig', kubeconfig, '--http', place, ...more];
+  const args = ['run', '--kubernetes', '--kubeconfig', kubeconfig, '--http', place, ...more];
   const command = [process.execPath, '--import', `data:text/javascript,${later}`, mainFile];
-  const { child } = new ControllerProcess(words, { command });
+  const { child } = new ControllerProcess(args, { command });
   context.after(() => child.kill('SIGKILL'));
   const says = (what: string, status: number, text: RegExp) =>
     until(

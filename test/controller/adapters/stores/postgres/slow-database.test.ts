@@ -82,8 +82,8 @@ test('a status that meets the commit of a successor is refused', async (t) => {
 test('a poll that a renewal has overtaken does not look like a restore', async (t) => {
   const { mirror, lease, hold } = await stalling(t);
   const list = mirror.table.list.bind(mirror.table);
-  const late: typeof list = async (...words) => {
-    const rows = await list(...words);
+  const late: typeof list = async (...args) => {
+    const rows = await list(...args);
     await hold('first');
     return rows;
   };

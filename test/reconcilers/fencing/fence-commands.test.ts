@@ -22,7 +22,7 @@ const locked = refused('FenceNotConfirmed', 'CT is locked (backup)');
 const unconfirmed = unknown('No confirmation within 15 s.');
 
 /** The fence of a answers questions, and gives this outcome to a command without acting. */
-function failOrders(group: SimGroup, outcome: typeof locked | typeof unconfirmed): void {
+function failCommands(group: SimGroup, outcome: typeof locked | typeof unconfirmed): void {
   group.fences.a = { ...deviceOf(group, 'a'), powerOff: async () => outcome };
 }
 
@@ -36,7 +36,7 @@ test('the message of a failover says that the node was switched off and stays of
 
 test('a fence that fails delays no promotion, and the messages say why it failed', async () => {
   const group = await fencedGroup();
-  failOrders(group, locked);
+  failCommands(group, locked);
   isolate(group.world, 'a', true);
   await run(group, 8);
   assert.equal(group.status.currentPrimary, 'b');
@@ -50,7 +50,7 @@ test('an order is repeated while the programs wait, also by a new controller, an
     [40, []],
   ] as const) {
     const group = await fencedGroup();
-    failOrders(group, locked);
+    failCommands(group, locked);
     isolate(group.world, 'a', true);
     await run(group, seconds);
     group.restart();
@@ -62,7 +62,7 @@ test('an order is repeated while the programs wait, also by a new controller, an
 
 test('a Redis that restarts between two refused orders is not taken for their victim', async () => {
   const group = await fencedGroup({ leaseSeconds: 0 });
-  failOrders(group, locked);
+  failCommands(group, locked);
   isolate(group.world, 'a', true);
   await run(group, 10);
   endProcess(group.world.get('b'), 'crashed', group.world.now);
@@ -111,7 +111,7 @@ test('a power-on that fails is reported with its reason, and tried again', async
 });
 
 test('an edit of the fence does not forget its unconfirmed order', async () => {
-  const group = await rejoinedUnderOrder();
+  const group = await rejoinedUnderCommand();
   group.edit({ nodes: group.spec.nodes.map((node) => ({ ...node, fence: fenceOf(`new-${node.name}`) })) });
   await run(group, 2);
   assert.equal(group.condition('FailoverReady')?.reason, 'PowerOffPending');
@@ -119,7 +119,7 @@ test('an edit of the fence does not forget its unconfirmed order', async () => {
 
 test('an order that was refused leaves nothing behind when the node is back', async () => {
   const group = await fencedGroup();
-  failOrders(group, locked);
+  failCommands(group, locked);
   isolate(group.world, 'a', true);
   await run(group, 8);
   isolate(group.world, 'a', false);
@@ -127,9 +127,9 @@ test('an order that was refused leaves nothing behind when the node is back', as
   assert.deepEqual(Object.keys(recordOf(group, 'a') ?? {}), ['node', 'id', 'state']);
 });
 
-async function rejoinedUnderOrder(): Promise<SimGroup> {
+async function rejoinedUnderCommand(): Promise<SimGroup> {
   const group = await fencedGroup();
-  failOrders(group, unconfirmed);
+  failCommands(group, unconfirmed);
   isolate(group.world, 'a', true);
   await run(group, 8);
   isolate(group.world, 'a', false);
@@ -138,7 +138,7 @@ async function rejoinedUnderOrder(): Promise<SimGroup> {
 }
 
 test('a node with an unconfirmed order is not called ready, and its late power-off is told as ours', async () => {
-  const group = await rejoinedUnderOrder();
+  const group = await rejoinedUnderCommand();
   group.restart();
   await run(group, 2);
   assert.equal(group.condition('FailoverReady')?.reason, 'PowerOffPending');
@@ -148,7 +148,7 @@ test('a node with an unconfirmed order is not called ready, and its late power-o
 });
 
 test('no switchover goes to a node with an unconfirmed order until that counts as lost', async () => {
-  const group = await rejoinedUnderOrder();
+  const group = await rejoinedUnderCommand();
   group.edit({ primary: 'b' });
   await run(group, 1);
   group.edit({ primary: 'a' });
@@ -161,7 +161,7 @@ test('no switchover goes to a node with an unconfirmed order until that counts a
 
 test('a primary that comes back under an unconfirmed order hands over', async () => {
   const group = await fencedGroup({ leaseSeconds: 0 });
-  failOrders(group, unconfirmed);
+  failCommands(group, unconfirmed);
   isolate(group.world, 'a', true);
   await run(group, 8);
   isolate(group.world, 'a', false);
@@ -214,7 +214,7 @@ test('a drill waits for a machine that takes four minutes to boot', async () => 
 
 test('a drill fails at once when its order does', async () => {
   const group = await fencedGroup({ hasPowerOn: true });
-  failOrders(group, locked);
+  failCommands(group, locked);
   await drill(group, 4);
   assert.match(group.status.drills?.last?.message ?? '', /locked \(backup\)/);
 });

@@ -19,14 +19,14 @@ export interface WatchdogOptions {
 }
 
 /** The arguments and stdin of the script's `arm`, as far as they stay the same between renewals. */
-export interface LeaseOrder {
+export interface LeaseCommand {
   /**
    * A hash of the watchdog's options, which reveals a watchdog that runs with other ones. It excludes the password:
    * anyone who reads the hash could try passwords against it.
    */
   readonly optionsHash: string;
   /** DEADLINE REDISPORT PEERS UNIT… */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly input: string;
 }
 
@@ -46,24 +46,24 @@ export function loginInput({ username = '', password, ca }: RedisAccess): string
   return `${[username, password?.reveal() ?? '', ...(ca === undefined ? [] : [ca])].join('\n')}\n`;
 }
 
-export function leaseOrder(
+export function leaseCommand(
   options: WatchdogOptions,
   units: readonly string[],
   scriptVersion: string,
-): LeaseOrder {
+): LeaseCommand {
   const { seconds, redisPort, peers, username = '', password, ca, stopDeadlineSeconds } = options;
   const addresses = peers.map(({ host, port }) => `${host}:${port}`);
-  const words = [
+  const args = [
     String(stopDeadlineSeconds),
     String(redisPort),
     addresses.length === 0 ? '-' : [...addresses, ...patience(seconds)].join(','),
     ...units,
   ];
   // `seconds` is hashed too: a renewal never shortens a lease, so a shorter one needs a new `arm`.
-  const told = JSON.stringify([scriptVersion, seconds, words, username, password !== undefined, ca ?? null]);
+  const told = JSON.stringify([scriptVersion, seconds, args, username, password !== undefined, ca ?? null]);
   return {
     optionsHash: createHash('sha256').update(told).digest('hex').slice(0, 16),
-    words,
+    args,
     input: loginInput(options),
   };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { isPlainPath, isUnitName } from '../../../controller/adapters/hosts/ssh/script-words.ts';
+import { isPlainPath, isUnitName } from '../../../controller/adapters/hosts/ssh/script-args.ts';
 import { dnsSubdomain } from '../../../crd/field-formats.ts';
 import { bootId, group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
@@ -48,9 +48,9 @@ const badNumbers = ['', '-1', '1.0', '1e3', '08', '0x1', '$(id)', '1 1', '1\n', 
 const badPaths = ['dump.rdb', '/a/../b', '/a/..', '/..', '/a b', '/a;b', '/$(id)', '/a*', '/a\n/b', ''];
 
 onShells('words', (stage) => {
-  const refuses = async (words: readonly string[]) => {
-    const said = verdict(await stage().run(words));
-    assert.match(said, /^refused InvalidArgument /, JSON.stringify(words));
+  const refuses = async (args: readonly string[]) => {
+    const said = verdict(await stage().run(args));
+    assert.match(said, /^refused InvalidArgument /, JSON.stringify(args));
   };
 
   it('that are no units are refused by every verb, and nothing is touched', async () => {
@@ -98,15 +98,15 @@ onShells('words', (stage) => {
   });
 
   it('that are no boot id, terms or peers are refused', async () => {
-    const words = (changed: Readonly<Record<number, string>>) =>
+    const args = (changed: Readonly<Record<number, string>>) =>
       ['arm', group, '1', '9', bootId, 'ab', '3', '6379', 'a:1', unit].map((word, at) => changed[at] ?? word);
-    for (const bad of ['', bootId.slice(1), bootId.replace('0', 'g')]) await refuses(words({ 4: bad }));
-    for (const bad of ['', 'xyz', 'a b']) await refuses(words({ 5: bad }));
-    for (const bad of ['a', '$(id):1', 'a:1;b:2', 'a:1 b:2', '']) await refuses(words({ 8: bad }));
+    for (const bad of ['', bootId.slice(1), bootId.replace('0', 'g')]) await refuses(args({ 4: bad }));
+    for (const bad of ['', 'xyz', 'a b']) await refuses(args({ 5: bad }));
+    for (const bad of ['a', '$(id):1', 'a:1;b:2', 'a:1 b:2', '']) await refuses(args({ 8: bad }));
   });
 
   it('that are too few or no verb are refused', async () => {
-    for (const words of [
+    for (const args of [
       [],
       ['start'],
       ['start', group],
@@ -114,13 +114,13 @@ onShells('words', (stage) => {
       ['eat', group],
       ['x\ndone', group],
     ])
-      await refuses(words);
-    for (const words of [
+      await refuses(args);
+    for (const args of [
       ['copy', group, '1', '2'],
       ['stop-redis', group, '1'],
       ['observe', group],
     ])
-      await refuses(words);
+      await refuses(args);
     await refuses(['observe', group, unit, '--lease', '9']);
     await refuses(['arm', group, '1', '9', bootId, 'ab', '3', '6379']);
   });

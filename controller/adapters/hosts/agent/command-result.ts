@@ -3,7 +3,7 @@
 import type { AgentRun } from './run-agent.ts';
 
 /** `unconfirmed`: it exited with 0, but without the library's success message. `failed`: the command may have been sent. */
-export type OrderResult = 'switchedOff' | 'alreadyOff' | 'unconfirmed' | 'unsent' | 'failed';
+export type CommandResult = 'switchedOff' | 'alreadyOff' | 'unconfirmed' | 'unsent' | 'failed';
 
 /** Errors of the library, each with the agents that raise it only before sending the command. Others also do so after it. */
 const earlyErrors: readonly { readonly error: RegExp; readonly agents: RegExp }[] = [
@@ -18,10 +18,10 @@ const earlyErrors: readonly { readonly error: RegExp; readonly agents: RegExp }[
   },
 ];
 
-export function orderResult(
+export function commandResult(
   agent: string,
   { code, stdout, stderr }: Extract<AgentRun, { kind: 'exited' }>,
-): OrderResult {
+): CommandResult {
   if (code !== 0)
     return earlyErrors.some(({ error, agents }) => agents.test(agent) && error.test(stderr))
       ? 'unsent'

@@ -19,11 +19,11 @@ type PowerOff = EffectOf<'cutPower'> | (EffectOf<'fence'> & { readonly method: '
 export const isPowerOff = (action: Action): action is PowerOff =>
   action.kind === 'cutPower' || (action.kind === 'fence' && action.method === 'outOfBand');
 
-export const withoutOrder = (fence: FenceMemory): FenceMemory =>
+export const withoutPowerOff = (fence: FenceMemory): FenceMemory =>
   withFields(fence, { order: undefined, isSending: undefined, isInDoubt: undefined });
 
 /** Whether our command is why the machine is off. A saved VM is off too, and would resume its programs if powered on. */
-export const hasOrderActed = ({ order, isSending, isInDoubt }: FenceMemory): boolean =>
+export const hasPowerOffActed = ({ order, isSending, isInDoubt }: FenceMemory): boolean =>
   (isSending === true || isInDoubt === true) && order?.wasOn === true /* safeguard: order-found-on */;
 
 /** Records that the machine was still on after the failure. That matters if the outcome of the power-off is lost. */
@@ -40,13 +40,15 @@ export function fencesAfter(group: GroupFacts, planned: readonly Effect[], befor
   return group.nodes.reduce((memory, node) => {
     if (node.powerFence === undefined) return memory;
     const isPlanned = planned.some((action) => isPowerOff(action) && action.node === node.name);
-    const fence = isPlanned ? ordered(node.powerFence, node, group) : unordered(node.powerFence, node, group);
+    const fence = isPlanned
+      ? whenPlanned(node.powerFence, node, group)
+      : whenUnplanned(node.powerFence, node, group);
     const next = withDrill(fence, before, group.status);
     return next === node.powerFence ? memory : withNodeMemory(memory, node.name, { fence: next });
   }, group.memory);
 }
 
-function ordered(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: GroupFacts): FenceMemory {
+function whenPlanned(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: GroupFacts): FenceMemory {
   const open = fence.order?.until === undefined ? fence.order : undefined;
   // An attempt that was refused has hit nobody, so the next one is judged against the nodes as they are now.
   const mayHaveActed = fence.isSending === true || fence.isInDoubt === true || fence.claim !== undefined;
@@ -57,10 +59,10 @@ function ordered(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: Grou
   return withPowerSeen({ ...fence, order }, node);
 }
 
-function unordered(fence: FenceMemory, { spec }: NodeFacts, { now, wall }: GroupFacts): FenceMemory {
+function whenUnplanned(fence: FenceMemory, { spec }: NodeFacts, { now, wall }: GroupFacts): FenceMemory {
   const { order, isSending, isInDoubt } = fence;
   if (order === undefined) return fence;
-  if (isSending !== true && isInDoubt !== true) return withoutOrder(fence);
+  if (isSending !== true && isInDoubt !== true) return withoutPowerOff(fence);
   if (order.until !== undefined) return fence;
   const timeoutMs = fenceLimitMs(spec?.fence ?? {});
   return { ...fence, order: { ...order, until: stampSecond(wall, now + timeoutMs + lateMs) } };
@@ -78,7 +80,7 @@ function withDrill(fence: FenceMemory, { drills: before }: Status, { drills }: S
 const [shortestPauseMs, longestPauseMs] = [2_000, 10_000];
 
 /** How long (ms) a planned action must wait because the same power-off command has just returned. */
-export function orderPauseMs(memory: Memory, action: Effect, { now, wall }: Clocks): number {
+export function powerOffBackoffMs(memory: Memory, action: Effect, { now, wall }: Clocks): number {
   const { endedAt, order } = (isPowerOff(action) ? nodeMemory(memory, action.node).fence : undefined) ?? {};
   if (endedAt === undefined) return 0;
   const ageMs = order === undefined ? 0 : endedAt - instantOf(wall, order.time);
@@ -90,7 +92,7 @@ function withFence(memory: Memory, node: string, change: Partial<FenceMemory>): 
   return fence === undefined ? memory : withNodeMemory(memory, node, { fence: { ...fence, ...change } });
 }
 
-export const noteOrderSent = (memory: Memory, node: string): Memory =>
+export const notePowerOffSent = (memory: Memory, node: string): Memory =>
   withFence(withNodeMemory(memory, node, { switchedOnAt: undefined }), node, { isSending: true });
 
 /** A node that is off without our command counts as powered off by an operator. */
@@ -116,7 +118,8 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
   if (outcome.kind === 'refused' && outcome.reason === Reason.NotLeading) return ended;
   if (outcome.kind === 'done') {
     // If an earlier attempt powered the machine off, this one finds it off already.
-    const wasOn = hasOrderActed({ ...fence, isSending: false }) || (outcome.switchedOff ?? fence.order.wasOn);
+    const wasOn =
+      hasPowerOffActed({ ...fence, isSending: false }) || (outcome.switchedOff ?? fence.order.wasOn);
     return withFence(ended, node, { claim, isInDoubt: true, order: withFields(fence.order, { wasOn }) });
   }
   return withFence(ended, node, {

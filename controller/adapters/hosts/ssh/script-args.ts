@@ -14,4 +14,4 @@ export const isPlainPath = (path: string): boolean =>
   /^\/[A-Za-z0-9_./@+-]+$/.test(path) && !path.split('/').includes('..');
 
 /** Valid for any argument of the script: a forced command is split at spaces, and has no quoting. */
-export const isScriptWord = (word: string): boolean => /^[A-Za-z0-9_.:@/\\,=+%-]+$/.test(word);
+export const isScriptArg = (word: string): boolean => /^[A-Za-z0-9_.:@/\\,=+%-]+$/.test(word);

@@ -6,7 +6,7 @@ import { group, type NodeStage, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
 const unit = 'understudy-address-10.92.3.30.service';
-const words = `${group} eth0 10.92.3.30/32 fd00::30/128`;
+const args = `${group} eth0 10.92.3.30/32 fd00::30/128`;
 const holder = 'root/usr/local/lib/understudy/understudy-address';
 
 async function install(stage: NodeStage): Promise<void> {
@@ -27,9 +27,9 @@ onShells("the clients' address", (stage) => {
     assert.equal(verdict(await stage().run(['start', group, '1', unit])), 'done');
     assert.equal(await stage().stateOf(unit), 'active');
     assert.deepEqual((await stage().called()).slice(0, 5), [
-      `reset ${words}`,
+      `reset ${args}`,
       `systemctl kill -- ${unit}`,
-      `remove ${words}`,
+      `remove ${args}`,
       `systemctl stop --no-block -- ${unit}`,
       'ended',
     ]);
@@ -41,7 +41,7 @@ onShells("the clients' address", (stage) => {
     await install(stage());
     await stage().put(`root/run/understudy/${group}/leaving`, '1000\n');
     assert.equal(verdict(await stage().run(['stop', group, '1', unit, 'bot.service'])), 'done');
-    assert.ok((await stage().called()).includes(`remove ${words}`));
+    assert.ok((await stage().called()).includes(`remove ${args}`));
     assert.equal(await stage().stateOf('bot.service'), 'inactive');
   });
 
@@ -50,7 +50,7 @@ onShells("the clients' address", (stage) => {
     await install(stage());
     assert.equal(verdict(await stage().run(['start', group, '1', unit])), 'done');
     assert.deepEqual((await stage().called()).sort(), [
-      `add ${words}`,
+      `add ${args}`,
       `systemctl start --no-block -- ${unit}`,
     ]);
   });
@@ -59,7 +59,7 @@ onShells("the clients' address", (stage) => {
     await stage().unit(unit, 'inactive', { 'on-start': 'exit 1' });
     await install(stage());
     assert.match(verdict(await stage().run(['start', group, '1', unit])), /^refused UnitNotStarted /);
-    assert.deepEqual((await stage().called()).slice(-2), [`remove ${words}`, `systemctl start -- ${unit}`]);
+    assert.deepEqual((await stage().called()).slice(-2), [`remove ${args}`, `systemctl start -- ${unit}`]);
   });
 
   it('that cannot be set here is said to be so, with what systemd says', async () => {
