@@ -32,7 +32,7 @@ import { blackoutNow } from './facts/time/blackout.ts';
 import { absentMs } from './facts/time/observed-time.ts';
 import { fenceNow } from './fencing/fence-answers.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
-import { lastRenewalNow, leaseToldNow, mayLackWatchdogNow } from './fencing/lease.ts';
+import { lastRenewalNow, leaseSentNow, mayLackWatchdogNow } from './fencing/lease.ts';
 import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
 import { hasExited } from './fencing/unreplicated-writes.ts';
 import { filledFrom } from './fields.ts';
@@ -119,7 +119,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     redisSilentAt: silentAt(node, begunAt),
     loadingSince: loadingSince(node, begunAt),
     busySince: busySince(node, begunAt),
-    toldOfWorkAt: toldOfWorkAt(node, begunAt),
+    reportedBusyAt: reportedBusyAt(node, begunAt),
     scriptStays: data === undefined ? before.scriptStays : undefined,
     restartingAt: restartingAt(node, now),
     fence: fenceNow(group, node),
@@ -133,7 +133,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     hostSilentSince: isHostHeard ? undefined : (before.hostSilentSince ?? now),
     lastRenewal: isHostHeard ? undefined : lastRenewalNow(group, node),
     hostAnswers: host.state === 'answers',
-    leaseTold: leaseToldNow(group, node),
+    leaseSent: leaseSentNow(group, node),
     mayLackWatchdog: mayLackWatchdogNow(node),
     hostHeardAt: says === undefined ? before.hostHeardAt : begunAt,
     redisProcess: processNow(before.redisProcess, says, begunAt),
@@ -232,9 +232,9 @@ function busySince({ memory, redis }: NodeFacts, begunAt: number): number | unde
   return memory.busySince ?? Math.max(memory.redisDownSince ?? begunAt, begunAt - busyAfterMs);
 }
 
-function toldOfWorkAt({ memory, redis, data }: NodeFacts, begunAt: number): number | undefined {
+function reportedBusyAt({ memory, redis, data }: NodeFacts, begunAt: number): number | undefined {
   if (redis.state === 'loading' || redis.state === 'busy') return begunAt;
-  return data === undefined ? memory.toldOfWorkAt : undefined;
+  return data === undefined ? memory.reportedBusyAt : undefined;
 }
 
 /** Redis counts as unreachable from its last reply, but a long pause between two probes is left out. */

@@ -63,7 +63,7 @@ const messages: Readonly<Record<string, string>> = {
 // After any other error the parser misreads the rest of the text, and further errors would only confuse.
 const standAlone: readonly string[] = ['DUPLICATE_KEY', 'BAD_ALIAS', 'TAG_RESOLVE_FAILED', 'BAD_DQ_ESCAPE'];
 
-function worthTelling(errors: readonly YAMLError[]): readonly YAMLError[] {
+function worthReporting(errors: readonly YAMLError[]): readonly YAMLError[] {
   const sorted = [...errors].sort((a, b) => a.pos[0] - b.pos[0]);
   const fatal = sorted.findIndex(({ code }) => !standAlone.includes(code));
   return fatal < 0 ? sorted : sorted.slice(0, fatal + 1);
@@ -201,7 +201,7 @@ export function readYaml(text: string): YamlReading {
   const alias = unresolvedAlias(first);
   if (alias !== undefined && errors.every(({ pos }) => pos[0] >= alias.offset)) return faultAt(text, alias);
   if (errors.length > 0)
-    return { ok: false, faults: worthTelling(errors).map((error) => describe(error, counter)) };
+    return { ok: false, faults: worthReporting(errors).map((error) => describe(error, counter)) };
   if (second !== undefined) {
     const offset = second.contents?.range?.[0] ?? second.range[0];
     return fault('a second document: put each group into a file of its own', positionAt(counter, offset));

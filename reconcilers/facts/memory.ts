@@ -199,7 +199,7 @@ interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory,
   /** Since when (ms) a script has blocked its Redis. */
   readonly busySince?: number | undefined;
   /** When (ms) its Redis last replied LOADING or BUSY. Cleared once it serves clients again. */
-  readonly toldOfWorkAt?: number | undefined;
+  readonly reportedBusyAt?: number | undefined;
   /** When (ms) a probe last found its Redis unreachable. Cleared once it is a primary, or has a link to one again. */
   readonly redisSilentAt?: number | undefined;
   /** When (ms) the last probe began that its Redis answered. */
@@ -354,7 +354,7 @@ interface FencingMemory {
   /** Its Redis has restarted since its host last answered. If the whole machine has, no watchdog runs there. */
   readonly mayLackWatchdog?: boolean | undefined;
   /** The length (s) of the lease that a probe last sent to its watchdog. */
-  readonly leaseTold?: number | undefined;
+  readonly leaseSent?: number | undefined;
   readonly lastRenewal?: LastRenewal | undefined;
   /** For a primary that refuses writes alone: when (ms) it last had no acknowledgement. Cleared after a while. */
   readonly quietAt?: number | undefined;

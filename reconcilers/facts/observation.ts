@@ -265,7 +265,7 @@ export interface UnitView {
   /** `node install` did not name the unit on this node: the controller can see it there, but not start or stop it. */
   readonly notSetUp?: boolean;
   /** Type=notify: it counts as running only once it has said that it is ready. */
-  readonly tellsReady?: boolean;
+  readonly notifiesReady?: boolean;
   /** Type=oneshot: it runs once and ends, so nothing can keep it running. */
   readonly runsOnce?: boolean;
   /** The drop-in that lets it start only with a permit was deleted or overridden. */

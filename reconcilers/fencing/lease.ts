@@ -105,8 +105,8 @@ function mayBeReplacedPrimary(
 }
 
 /** The length (s) of the lease that runs from the last probe that the host answered. undefined: that probe renewed none. */
-export function leaseToldNow(group: GroupFacts, { name, host, memory }: NodeFacts): number | undefined {
-  if (memory.hostAnswers !== true || host.state !== 'answers') return memory.leaseTold;
+export function leaseSentNow(group: GroupFacts, { name, host, memory }: NodeFacts): number | undefined {
+  if (memory.hostAnswers !== true || host.state !== 'answers') return memory.leaseSent;
   return mayBeReplacedPrimary(group, name, memory) ? undefined : leaseSecondsOf(group.spec);
 }
 
@@ -155,9 +155,9 @@ function watchdogOf(node: NodeFacts): Watchdog {
 /** Until when (ms) the watchdog may extend the lease because of a replica that it last heard at `heardAt`. */
 function goesOnUntil(node: NodeFacts, heardAt: number): number {
   const watchdog = watchdogOf(node);
-  const { hostHeardAt, leaseTold } = node.memory;
+  const { hostHeardAt, leaseSent } = node.memory;
   // The lease lasts at least from the last probe that renewed it. Nothing is known of one that another process renewed.
-  const endsAt = hostHeardAt === undefined || leaseTold === undefined ? 0 : hostHeardAt + leaseTold * 1000;
+  const endsAt = hostHeardAt === undefined || leaseSent === undefined ? 0 : hostHeardAt + leaseSent * 1000;
   const slackMs = watchdog.killAfterSeconds === undefined ? 0 : leaseTimes.slackMs;
   return heardAt + replicaPatienceMs({ ...watchdog, endsAt }, heardAt) + slackMs;
 }

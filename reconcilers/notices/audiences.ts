@@ -9,7 +9,7 @@ export interface Alerts {
 }
 
 /**
- * The context as if the group had only webhooks, or none. `told` (the notified sinks) shows an entry's audience: before the
+ * The context as if the group had only webhooks, or none. `notified` (the notified sinks) shows an entry's audience: before the
  * first notification it is empty for webhooks, and absent for people. An earlier release's entry may belong to both.
  */
 function narrowed(context: Context, isWebhook: boolean): Context {
@@ -19,8 +19,8 @@ function narrowed(context: Context, isWebhook: boolean): Context {
   const troubles = (status.notices?.troubles ?? []).flatMap((trouble) => {
     if (trouble.told === undefined) return isWebhook ? [] : [trouble];
     if (trouble.told.length === 0) return isWebhook ? [trouble] : [];
-    const told = trouble.told.filter(isOwn);
-    return told.length === 0 ? [] : [{ ...trouble, told }];
+    const notified = trouble.told.filter(isOwn);
+    return notified.length === 0 ? [] : [{ ...trouble, told: notified }];
   });
   return {
     ...context,

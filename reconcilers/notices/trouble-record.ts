@@ -130,12 +130,15 @@ function lasting(
   const trouble = sent === undefined ? known : isChanged ? differing(known, context) : unchanged;
   const downSince = subject === 'units' && severity === 'critical' ? context.programsDownSince : undefined;
   const due = recipients.filter(({ name, kinds, afterMs }) => {
-    const isTold = told.includes(name);
-    const since = isTold || sent === undefined ? trouble.reasonSince : trouble.since;
+    const isNotified = told.includes(name);
+    const since = isNotified || sent === undefined ? trouble.reasonSince : trouble.since;
     const usualMs = graceMs ?? (severity === 'critical' ? criticalGraceMs : afterMs);
     const waitMs = Math.max(usualMs, isHeld(known, findings, name, context) ? heldMs : 0);
-    const isWanted = isTold ? isChanged : kinds.includes(kind) && !known.summarised?.includes(name);
-    const from = Math.min(instantOf(wall, since), instantOf(wall, (isTold ? undefined : downSince) ?? since));
+    const isWanted = isNotified ? isChanged : kinds.includes(kind) && !known.summarised?.includes(name);
+    const from = Math.min(
+      instantOf(wall, since),
+      instantOf(wall, (isNotified ? undefined : downSince) ?? since),
+    );
     return isWanted && now - from >= waitMs;
   });
   if (due.length === 0) return { trouble };

@@ -65,7 +65,7 @@ const moveOf = ({ spec }: GroupFacts, from: NodeFacts, to: NodeFacts): Effect =>
  * start faster than a file is written.
  */
 function haveSlowStart({ host }: NodeFacts): boolean {
-  return host.state === 'answers' && host.units.some(({ tellsReady }) => tellsReady === true);
+  return host.state === 'answers' && host.units.some(({ notifiesReady }) => notifiesReady === true);
 }
 
 function whyWait(group: GroupFacts, to: NodeFacts): Finding | undefined {

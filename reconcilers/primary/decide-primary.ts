@@ -82,7 +82,7 @@ const blocking = ({ retryInMs, ...blocked }: Finding): Answer =>
 function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
   const { name, host } = node;
   const isSilent = analysis.reason === Reason.PrimaryHostDown && !dropsConnections(node.redis);
-  const why = isSilent ? whyHostTellsNothing(host) : undefined;
+  const why = isSilent ? whyNoHostEvidence(host) : undefined;
   if (why !== undefined) {
     const message = `Redis on ${name} does not answer, and its replicas have lost contact. ${why}`;
     return { ...analysis, message };
@@ -99,7 +99,7 @@ function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): A
   };
 }
 
-function whyHostTellsNothing(host: HostView): string | undefined {
+function whyNoHostEvidence(host: HostView): string | undefined {
   if (host.state === 'unusable') return `Its host answers, but cannot be used: ${host.detail}`;
   if (host.state === 'none') return 'It has no ssh in the spec, so its machine was not checked.';
   return host.state === 'answers'

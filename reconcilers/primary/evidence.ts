@@ -79,7 +79,7 @@ function portSince({ redis, memory }: NodeFacts, now: number): number {
   if (redis.state === 'loading') return loadingSince;
   if (redis.state === 'busy') return busySince;
   if (dropsConnections(redis)) return memory.drops?.since ?? now;
-  return Math.max(down, memory.toldOfWorkAt ?? Number.NEGATIVE_INFINITY);
+  return Math.max(down, memory.reportedBusyAt ?? Number.NEGATIVE_INFINITY);
 }
 
 function hostEvidence({ host, memory }: NodeFacts): Evidence['host'] {

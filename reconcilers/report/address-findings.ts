@@ -51,19 +51,19 @@ const setUp = ({ address }: FailoverGroupSpec): string =>
 /** Finds hosts that still use an earlier spec.address. The primary's is updated last, when the others are ready. */
 export const isSetUpOtherwise: Check<{ readonly group: GroupFacts }> = ({ group }) => {
   const { spec, nodes, status } = group;
-  const untold = nodes.filter(
+  const outdated = nodes.filter(
     ({ host }) =>
       host.state === 'answers' && host.addressSetUp !== undefined && host.addressSetUp !== setUp(spec),
   );
-  if (untold.length === 0) return undefined;
+  if (outdated.length === 0) return undefined;
   const isPrimary = ({ name }: NodeFacts): number => Number(name === status.currentPrimary);
-  const inOrder = untold.toSorted((one, two) => isPrimary(one) - isPrimary(two));
+  const inOrder = outdated.toSorted((one, two) => isPrimary(one) - isPrimary(two));
   const setup = setupOf(group);
   const commands = setup
     ? [say`To tell the nodes, run: ${setup}`]
     : inOrder.map(({ name }) => say`To tell ${name}, run: ${installNode(group, name)}`);
   const names = inOrder.map(({ name }) => name).join(' and ');
-  const advice = say`spec.address has changed, and ${names} ${forCount(untold.length, 'does', 'do')} not know it yet. Once the primary's host knows it, clients no longer reach Redis at the old address. In this order:\n${joined([...howToListen(group), ...commands], '\n')}`;
+  const advice = say`spec.address has changed, and ${names} ${forCount(outdated.length, 'does', 'do')} not know it yet. Once the primary's host knows it, clients no longer reach Redis at the old address. In this order:\n${joined([...howToListen(group), ...commands], '\n')}`;
   return { reason: Reason.AddressNotServed, ...advice };
 };
 

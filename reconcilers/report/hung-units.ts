@@ -114,7 +114,7 @@ function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: Hu
     move: 'Restarts did not help, so the primary moves to another node as soon as one is ready.',
     stay: 'Restarts did not help. The primary stays, because nothing shows that another node would do better.',
     wait: `The controller ${(record?.restarts ?? 0) === 0 ? 'restarts it' : 'does more'} if that lasts.`,
-    tell: `Restarts did not help${record?.moved === true ? ', nor did a switchover' : ''}, so the controller does nothing more.`,
+    emit: `Restarts did not help${record?.moved === true ? ', nor did a switchover' : ''}, so the controller does nothing more.`,
   };
   const step = whyIdle === undefined ? (steps[next] ?? '') : `Nobody restarts it: ${whyIdle}.`;
   return { reason: Reason.ProgramHung, subject: name, ...say`${fact} ${step} ${unitLog(primary, name)}` };

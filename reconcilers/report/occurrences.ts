@@ -232,8 +232,8 @@ function recountNews(known: TransitionRecord, last: TransitionRecord): News | un
   const texts = lossTexts(last);
   if (texts.join() === lossTexts(known).join()) return undefined;
   // PINGs and expiring keys raise the count with every probe, until the old primary is demoted.
-  const isTold = known.lostBytesExact === true && (known.lostBytes ?? 0) > 0;
-  if (isTold && last.preserved === known.preserved) return undefined;
+  const isReported = known.lostBytesExact === true && (known.lostBytes ?? 0) > 0;
+  if (isReported && last.preserved === known.preserved) return undefined;
   const from = last.from ?? 'the old primary';
   const common = { kind: 'PrimaryChanged', subject: `epoch-${last.epoch}` } as const;
   const isFirstLoss = last.lostBytesKnown === true && !known.lostBytes && (last.lostBytes ?? 0) > 0;

@@ -188,7 +188,7 @@ function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   const leaseSeconds = leaseSecondsOf(group.spec);
   const last = state === 'absent' ? 0 : (recorded?.lease?.seconds ?? 0);
   // Until a probe has announced a shorter lease to the node, the longer one lasts there.
-  const announced = memory.leaseTold === leaseSeconds ? leaseSeconds : Math.max(leaseSeconds, last);
+  const announced = memory.leaseSent === leaseSeconds ? leaseSeconds : Math.max(leaseSeconds, last);
   const refusal = refusesAll === true ? { refusesAll } : {};
   const kill = killAfterSeconds === undefined ? {} : { killAfterSeconds };
   const runId = data?.runId ?? recorded?.lease?.runId;

@@ -50,7 +50,7 @@ export function isLongGone({ spec, data, memory }: NodeFacts, group: GroupFacts)
   if (spec === undefined) return true;
   return (
     data === undefined &&
-    observedMs(group, memory.toldOfWorkAt ?? memory.redisDownSince ?? group.now) > blockedMs
+    observedMs(group, memory.reportedBusyAt ?? memory.redisDownSince ?? group.now) > blockedMs
   );
 }
 

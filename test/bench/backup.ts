@@ -33,12 +33,12 @@ const apart = (pid: number | undefined, cores: string): void =>
   void execFileSync('taskset', ['-a', '-c', '-p', cores, String(pid)], { stdio: 'ignore' });
 
 /** How long writes at the primary take while the whole data is backed up from its standby, and before and after that. */
-export async function benchBackup(gigabytes: number, tell: (line: string) => void): Promise<BackupBench> {
+export async function benchBackup(gigabytes: number, report: (line: string) => void): Promise<BackupBench> {
   putRedisOnPath();
   const stage = await GroupStage.start();
   try {
     const { primary, replica } = stage.pair;
-    tell(`writing ${gigabytes} GB`);
+    report(`writing ${gigabytes} GB`);
     await fill(primary, Math.round((gigabytes * 1e9) / keyBytes), keyBytes);
     await stage.runController();
     apart(primary.pid, '0');
@@ -47,9 +47,9 @@ export async function benchBackup(gigabytes: number, tell: (line: string) => voi
     apart(stage.controllerPid, '1');
     const measure = meter(primary);
     const seconds = 15;
-    tell(`${seconds} s without a backup`);
+    report(`${seconds} s without a backup`);
     const before = await measure(() => delay(seconds * 1_000));
-    tell('a backup');
+    report('a backup');
     let backupSeconds = 0;
     const during = await measure(async () => {
       const began = performance.now();
@@ -57,7 +57,7 @@ export async function benchBackup(gigabytes: number, tell: (line: string) => voi
       if (problem !== undefined) throw new Error(`the backup is no good one: ${problem} (${keys} keys)`);
       backupSeconds = Math.round((performance.now() - began) / 100) / 10;
     });
-    tell(`${seconds} s without a backup`);
+    report(`${seconds} s without a backup`);
     const after = await measure(() => delay(seconds * 1_000));
     const without = [...before, ...after];
     const ratioOfP99 = Math.round((percentile(during, 99) / percentile(without, 99)) * 100) / 100;

@@ -192,7 +192,7 @@ function program(): Command {
     .option('--runs <number>', 'how many patches', positiveInteger, 20)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { runs: number; json?: boolean }) => {
-      const result = await benchPatches(flags.runs, tell);
+      const result = await benchPatches(flags.runs, report);
       print(result, flags);
       if (!result.ok) process.exitCode = 1;
     });
@@ -228,11 +228,11 @@ function program(): Command {
         atRest,
         growth,
         failAtOnce: flags.fail,
-        progress: tell,
+        progress: report,
         contest,
       });
       print(result, flags);
-      result.missed.forEach(tell);
+      result.missed.forEach(report);
       if (!result.ok) process.exitCode = aboveTheMark;
     });
   bench
@@ -261,7 +261,7 @@ function program(): Command {
     .option('--gigabytes <number>', 'how much data', positiveInteger, 1)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { gigabytes: number; json?: boolean }) => {
-      const result = await benchBackup(flags.gigabytes, tell);
+      const result = await benchBackup(flags.gigabytes, report);
       print(result, flags);
       if (!result.ok) process.exitCode = aboveTheMark;
     });
@@ -283,7 +283,10 @@ function program(): Command {
     .option('--runs <number>', 'runs per size', positiveInteger, 3)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { megabytes: string[]; runs: number; json?: boolean }) =>
-      print(await benchSnapshot({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, tell), flags),
+      print(
+        await benchSnapshot({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, report),
+        flags,
+      ),
     );
   bench
     .command('sftp')
@@ -301,7 +304,7 @@ function program(): Command {
     .option('--switchovers <number>', 'how many', positiveInteger, 100)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { switchovers: number; json?: boolean }) => {
-      const result = await benchSoak(flags.switchovers, tell);
+      const result = await benchSoak(flags.switchovers, report);
       print(result, flags);
       if (!result.ok) process.exitCode = 1;
     });
@@ -311,7 +314,7 @@ function program(): Command {
     .option('--minutes <number>', 'how long it runs; the first quarter is the warm-up', positiveInteger, 60)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { minutes: number; json?: boolean }) => {
-      const result = await benchAge(flags.minutes, tell);
+      const result = await benchAge(flags.minutes, report);
       print(result, flags);
       if (!result.ok) process.exitCode = aboveTheMark;
     });
@@ -328,8 +331,8 @@ function program(): Command {
   return bench;
 }
 
-const tell = (line: string): void => void process.stderr.write(`${line}\n`);
-const contest = new Contest(tell);
+const report = (line: string): void => void process.stderr.write(`${line}\n`);
+const contest = new Contest(report);
 
 function print(figures: object, { json }: { json?: boolean }): void {
   const result = { ...figures, failures: contest.failures };

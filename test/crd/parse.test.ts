@@ -25,9 +25,9 @@ describe('a bad group is refused with line, path and what would be right', () =>
   for (const bad of badGroups) {
     test(bad.what, () => {
       const problems = problemsOf(spoilt(bad));
-      const told = problems.map(({ line, path }) => [line, path]);
+      const reported = problems.map(({ line, path }) => [line, path]);
       assert.deepEqual(
-        told,
+        reported,
         bad.problems.map(([line, path]) => [line, path]),
         problems.map(formatProblem).join('\n'),
       );
@@ -123,8 +123,8 @@ test('a shared anchor is understood, and what is wrong in it is told where it st
 
 test('line ends of Windows and a byte order mark change no line', () => {
   const text = `\uFEFF${goodGroup.replace('port: 6379}\n      ssh: {host: 10.92.3.28', 'port: 0}\n      ssh: {host: 10.92.3.28').replaceAll('\n', '\r\n')}`;
-  const told = problemsOf(text).map(({ line, column, path }) => [line, column, path]);
-  assert.deepEqual(told, [[16, 33, 'spec.nodes[1].redis.port']]);
+  const reported = problemsOf(text).map(({ line, column, path }) => [line, column, path]);
+  assert.deepEqual(reported, [[16, 33, 'spec.nodes[1].redis.port']]);
 });
 
 test('numbers and booleans among the Redis settings become the texts that Redis knows', () => {

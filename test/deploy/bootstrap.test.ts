@@ -48,9 +48,9 @@ const packages = { openssl: 'openssl', busybox: 'busybox', 'lua5.1': 'lua5.1', k
 for (const [need, name] of Object.entries(packages)) {
   test(`a machine without ${need} gets the package ${name}, and is told so`, async (context) => {
     const machine = bareMachine(context);
-    const told = await bootstrap(machine.env, need);
+    const result = await bootstrap(machine.env, need);
     assert.match(machine.asked(), new RegExp(`^install .*${name}$`, 'm'));
-    assert.match(told, new RegExp(`installing ${need} with apt-get`));
+    assert.match(result, new RegExp(`installing ${need} with apt-get`));
   });
 
   test(`a machine with ${need} is left alone`, async (context) => {

@@ -62,7 +62,7 @@ describe('the image', needs, () => {
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   /** Starts it, and stops it once it prints the expected text. Returns its exit code and output. */
-  async function startedAndTold(
+  async function startAndStop(
     args: readonly string[],
     user = image.config.User,
   ): Promise<{ code: number | null; said: string }> {
@@ -91,21 +91,21 @@ describe('the image', needs, () => {
   });
 
   test('ends with 0 at SIGTERM, as process 1, looking after a file', async () => {
-    const { code, said } = await startedAndTold(['run', '--file', '/srv/group.yaml']);
+    const { code, said } = await startAndStop(['run', '--file', '/srv/group.yaml']);
     assert.equal(code, 0, said);
     assert.match(said, /"stopped"/);
   });
 
   test('ends with 0 at SIGTERM, as process 1, in a cluster whose API server does not answer', async () => {
     const args = ['run', '--kubernetes', '--kubeconfig', '/srv/kubeconfig', '--http', '0.0.0.0:0'];
-    const { code, said } = await startedAndTold(args);
+    const { code, said } = await startAndStop(args);
     assert.equal(code, 0, said);
     assert.match(said, /"stopped"/);
   });
 
   test('runs under an arbitrary uid in group 0, as OpenShift starts it', async () => {
     const args = ['run', '--kubernetes', '--kubeconfig', '/srv/kubeconfig', '--http', '0.0.0.0:0'];
-    const { code, said } = await startedAndTold(args, '1000640000:0');
+    const { code, said } = await startAndStop(args, '1000640000:0');
     assert.equal(code, 0, said);
     assert.match(said, /"stopped"/);
   });

@@ -52,12 +52,12 @@ export function handOverDiagram(): string {
         queue.push(step.state);
       }
     }
-  const lines = [...edges].map(([edge, labels]) => `  ${edge}: ${told(labels)}`);
+  const lines = [...edges].map(([edge, labels]) => `  ${edge}: ${labelText(labels)}`);
   return ['```mermaid', 'stateDiagram-v2', '  [*] --> pause', ...lines, '```'].join('\n');
 }
 
 /** Where every kind of `done` leads to one state, its kinds are not listed. */
-function told(labels: ReadonlySet<string>): string {
+function labelText(labels: ReadonlySet<string>): string {
   const isAny = ['done', 'done, primary', 'done, replica'].every((one) => labels.has(one));
   const named = isAny ? ['done', ...[...labels].filter((one) => !one.startsWith('done'))] : [...labels];
   return named.join(' / ');

@@ -44,9 +44,9 @@ test('a heartbeat does not age while the controller is absent, and a real hang i
     story.group.suspend(15_000);
     await story.minutes(5 / 60);
   }
-  assert.deepEqual(story.told, []);
+  assert.deepEqual(story.reported, []);
   await story.minutes(1.5);
-  assert.deepEqual(story.told, [`restart ${first}`]);
+  assert.deepEqual(story.reported, [`restart ${first}`]);
 });
 
 test("a heartbeat's source is not blamed for the controller's absence", async () => {

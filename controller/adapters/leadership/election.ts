@@ -17,7 +17,7 @@ export interface ElectionOptions<Fault> {
   /** Unique to this process: after a restart the process is another contender. */
   readonly identity: string;
   readonly times: ElectionTimes;
-  readonly tell: (event: ElectionEvent<Fault>) => void;
+  readonly emit: (event: ElectionEvent<Fault>) => void;
 }
 
 export type ElectionEvent<Fault> =
@@ -117,7 +117,7 @@ export class Election<Fault> {
 
   /** One attempt to acquire the lease, or to renew it if it still has the version in `last`. */
   async #try(timeoutMs: number, last?: SeenLease): Promise<Held | 'taken' | 'failed'> {
-    const { identity, tell } = this.#options;
+    const { identity, emit } = this.#options;
     try {
       const before = last ?? (await this.#lease.read(timeoutMs));
       if (before !== undefined) this.#observe(before);
@@ -125,7 +125,7 @@ export class Election<Fault> {
       const holder = (before ?? this.#seen)?.record.holderIdentity ?? '';
       const own = holder === identity;
       if (!own && this.#expiresInMs() > 0) {
-        this.#tellFollowing(holder);
+        this.#emitFollowing(holder);
         return 'taken';
       }
       // Counted from before the write is sent, so that our lease ends before the other contenders think so.
@@ -136,7 +136,7 @@ export class Election<Fault> {
       return { seen: written, since };
     } catch (cause) {
       if (!this.#lease.isFault(cause)) throw cause;
-      tell({ kind: 'fault', fault: cause });
+      emit({ kind: 'fault', fault: cause });
       return 'failed';
     }
   }
@@ -153,7 +153,7 @@ export class Election<Fault> {
   }
 
   async #lead(acquired: Held, signal: AbortSignal, lead: Lead): Promise<void> {
-    const { tell } = this.#options;
+    const { emit } = this.#options;
     const end = new AbortController();
     const resigned = new AbortController();
     let held = acquired;
@@ -168,7 +168,7 @@ export class Election<Fault> {
       leftMs: () => (end.signal.aborted ? 0 : Math.max(0, this.#times.leaseMs - held.since.elapsedMs)),
     };
     this.#following = '';
-    tell({ kind: 'leading' });
+    emit({ kind: 'leading' });
     const leading = lead(term).finally(() => end.abort());
     // `leading` is awaited below. Without this line, an earlier failure would be an unhandled rejection.
     leading.catch(() => undefined);
@@ -181,7 +181,7 @@ export class Election<Fault> {
     end.abort();
     await leading;
     if (why === undefined) await this.#release(held.seen, successor).catch(() => undefined);
-    else tell({ kind: 'lost', why });
+    else emit({ kind: 'lost', why });
   }
 
   /** Renews the lease until `signal` is aborted or the lease is lost. Resolves with why it was lost, if so. */
@@ -220,7 +220,7 @@ export class Election<Fault> {
       return await this.#try(timeoutMs, last);
     } catch (cause) {
       if (!this.#lease.isFault(cause)) throw cause;
-      this.#options.tell({ kind: 'fault', fault: cause });
+      this.#options.emit({ kind: 'fault', fault: cause });
       return 'failed';
     }
   }
@@ -247,10 +247,10 @@ export class Election<Fault> {
     this.#seen = lease;
   }
 
-  #tellFollowing(leader: string): void {
+  #emitFollowing(leader: string): void {
     if (this.#following === leader) return;
     this.#following = leader;
-    this.#options.tell({ kind: 'following', leader });
+    this.#options.emit({ kind: 'following', leader });
   }
 }
 

@@ -110,7 +110,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
       certificateFindings(options, secrets),
     ],
     probeMs: options.probeMs,
-    tell: (event) => {
+    emit: (event) => {
       // Routing is updated first, since clients wait for it.
       directory.note(event);
       events.note(event);

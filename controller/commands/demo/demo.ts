@@ -68,10 +68,10 @@ async function converge({ session, narrator, ...options }: DemoOptions): Promise
   for (const node of nodeNames) {
     await startUnit(stage.units(node), redisUnit);
     closeAdmin(await connectAdmin(stage.address[node], { timeoutMs, signal: options.interrupted }));
-    narrator.tell(`${node}: redis-server started on port ${stage.address[node].port}`);
+    narrator.report(`${node}: redis-server started on port ${stage.address[node].port}`);
   }
   await delay(options.pauseMs, undefined, { signal: options.interrupted });
-  narrator.tell('understudy run --file group.yaml');
+  narrator.report('understudy run --file group.yaml');
   const ended = AbortSignal.any([options.interrupted, session.startController()]);
   const play = { stage, status, ended };
   await untilStatus(
@@ -79,7 +79,7 @@ async function converge({ session, narrator, ...options }: DemoOptions): Promise
     'ct100 is primary and the group is Ready',
     (seen) => seen.currentPrimary === 'ct100' && isReady(seen),
   );
-  narrator.tell(`web UI: ${stage.page.url}`);
+  narrator.report(`web UI: ${stage.page.url}`);
   await untilBotsWorkOn(play, 'ct100');
   return ended;
 }

@@ -4,7 +4,7 @@ import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { allWorkOn, readBotRuns } from './bot-record.ts';
 import { botNames, type NodeName, type Stage } from './stage.ts';
 import type { StatusProbe, StatusWatch } from './status-watch.ts';
-import type { ToldTimes } from './step-result.ts';
+import type { ReportedTimes } from './step-result.ts';
 import type { Window } from './traffic/gap.ts';
 import { monotonicMs } from './traffic/monotonic.ts';
 import type { Traffic } from './traffic/traffic.ts';
@@ -34,7 +34,7 @@ export interface Step {
 export interface Played {
   readonly name: string;
   readonly window: Window;
-  readonly told: ToldTimes;
+  readonly told: ReportedTimes;
 }
 
 export async function playStep(play: Play, step: Step): Promise<Played> {
@@ -51,13 +51,13 @@ export async function playStep(play: Play, step: Step): Promise<Played> {
   return {
     name: step.name,
     window: { from, to: monotonicMs() },
-    told: changed ? toldTimes(status.latest) : {},
+    told: changed ? reportedTimes(status.latest) : {},
   };
 }
 
 export const isReady = (status: Status): boolean => isTrue(status, 'Ready');
 
-function toldTimes({ lastTransition: last }: Status): ToldTimes {
+function reportedTimes({ lastTransition: last }: Status): ReportedTimes {
   const [detect, promote, units] = [last?.detectSeconds, last?.promoteSeconds, last?.unitsSeconds];
   return {
     ...(detect === undefined ? {} : { detectMs: detect * 1_000 }),

@@ -23,10 +23,10 @@ export interface StepResult {
   /** The location of the preserved snapshot, as node:path. Rejoin only. */
   readonly preserved?: string;
   /** The timings that the controller reports in status.lastTransition. */
-  readonly told: ToldTimes;
+  readonly told: ReportedTimes;
 }
 
-export interface ToldTimes {
+export interface ReportedTimes {
   readonly detectMs?: number;
   readonly promoteMs?: number;
   readonly unitsMs?: number;

@@ -23,7 +23,7 @@ export const switchover: Step = {
   says: 'A planned move. The demo changes spec.primary in group.yaml from ct100 to ct101 while four clients keep writing. No confirmed write may be lost, and no bot may run twice.',
   act: (play) =>
     move(play, 'Switchover', 'ct101', () => {
-      play.narrator.tell('group.yaml: primary: ct101');
+      play.narrator.report('group.yaml: primary: ct101');
       return editPrimary(play.stage, 'ct100', 'ct101');
     }),
 };
@@ -49,7 +49,7 @@ export const rejoin: Step = {
       'the preserved snapshot is recorded',
       ({ lastTransition }) => lastTransition?.preserved !== undefined,
     );
-    play.narrator.tell('ct101 is a replica of ct100, and its own writes are preserved');
+    play.narrator.report('ct101 is a replica of ct100, and its own writes are preserved');
   },
 };
 
@@ -58,7 +58,7 @@ export const failback: Step = {
   says: '`understudy failback` moves the primary back to the node in spec.primary. With failback.policy: Manual, that happens only on request.',
   act: (play) =>
     move(play, 'Failback', 'ct101', () => {
-      play.narrator.tell('understudy failback --file group.yaml');
+      play.narrator.report('understudy failback --file group.yaml');
       return understudy('failback', '--file', play.stage.groupFile);
     }),
 };
@@ -77,7 +77,7 @@ export const hang: Step = {
     const run = latestRun();
     if (run === undefined) throw new Error(`${bot} does not run on ct101`);
     process.kill(run.pid, 'SIGSTOP');
-    play.narrator.tell(`SIGSTOP to ${bot} (pid ${run.pid}); this takes about 20 s`);
+    play.narrator.report(`SIGSTOP to ${bot} (pid ${run.pid}); this takes about 20 s`);
     const isRestarted = ({ hungUnits }: Status) => hungUnits?.some(({ restarts }) => restarts > 0) === true;
     await untilStatus(play, `${bot} is restarted`, isRestarted);
     // Status records the restart before it happens, and the old process may write once more while it stops.
@@ -122,10 +122,10 @@ async function crash(play: Play, primary: NodeName, standby: NodeName): Promise<
     await untilDurable(play, victim);
     process.kill(replicaPid, 'SIGSTOP');
     await until(play, `${standby} is frozen`, () => isFrozen(replicaPid));
-    narrator.tell(`${standby} frozen; ${fenceSetting} ${fenceValues.off} on ${primary}`);
+    narrator.report(`${standby} frozen; ${fenceSetting} ${fenceValues.off} on ${primary}`);
     await writeAlone(play, victim);
     process.kill(victimPid, 'SIGKILL');
-    narrator.tell(`SIGKILL to redis-server on ${primary} (pid ${victimPid})`);
+    narrator.report(`SIGKILL to redis-server on ${primary} (pid ${victimPid})`);
   } finally {
     process.kill(replicaPid, 'SIGCONT');
     closeAdmin(victim);

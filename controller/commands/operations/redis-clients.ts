@@ -53,11 +53,11 @@ export const refusedClients = (nodes: readonly GroupNode[]): Promise<readonly Re
   clientsOf(nodes, async (client) => {
     const entries = (await client.callBuffer('ACL', 'LOG')) as readonly (readonly unknown[])[];
     return entries.flatMap((entry): Seen[] => {
-      const told = new Map(entry.map((name, at) => [String(name), String(entry[at + 1])]));
-      const fields = fieldsOf(told.get('client-info') ?? '');
-      if (told.get('reason') !== 'auth') return [];
+      const values = new Map(entry.map((name, at) => [String(name), String(entry[at + 1])]));
+      const fields = fieldsOf(values.get('client-info') ?? '');
+      if (values.get('reason') !== 'auth') return [];
       return [
-        { fields: { ...fields, user: told.get('username') ?? '' }, age: Number(told.get('age-seconds')) },
+        { fields: { ...fields, user: values.get('username') ?? '' }, age: Number(values.get('age-seconds')) },
       ];
     });
   });

@@ -18,7 +18,7 @@ export interface ActionDependencies extends Reach {
   readonly slow?: SlowActions;
   /** Absent: an action that failed is repeated in the next pass. */
   readonly failing?: FailingActions;
-  readonly tell: (event: ActionEvent) => void;
+  readonly emit: (event: ActionEvent) => void;
 }
 
 interface Acting extends ActionDependencies {
@@ -59,7 +59,7 @@ export async function carryOut(
   stored: StoredGroup,
   decision: Decision,
 ): Promise<{ remembered: Memory; failed: readonly Action[] }> {
-  const { clock, tell, probedAt, slow } = dependencies;
+  const { clock, emit, probedAt, slow } = dependencies;
   const { epoch } = decision;
   const reach = { ...dependencies, nodes: slow?.suspendable(dependencies.nodes) ?? dependencies.nodes };
   let remembered = decision.memory;
@@ -91,7 +91,7 @@ export async function carryOut(
     // safeguard: skip-dependents
     rest = outcome.kind === 'done' ? later : withoutDependents(later, [action]);
     const leftOut = later.filter((one) => !rest.includes(one));
-    if (leftOut.length > 0) tell({ kind: 'leftOut', actions: leftOut, after: action, outcome });
+    if (leftOut.length > 0) emit({ kind: 'leftOut', actions: leftOut, after: action, outcome });
   }
   return { remembered, failed };
 }
@@ -111,13 +111,13 @@ async function begin(
 
 /** Reports the outcome of an action, and records it in memory. */
 export function concluded(
-  { clock, tell, failing }: ActionDependencies,
+  { clock, emit, failing }: ActionDependencies,
   memory: Memory,
   { action, epoch, begunAt, outcome }: Finished,
 ): Memory {
   const endedAt = clock.now();
   failing?.note(action, outcome, endedAt);
-  tell({ kind: 'acted', action, epoch, outcome, milliseconds: endedAt - begunAt });
+  emit({ kind: 'acted', action, epoch, outcome, milliseconds: endedAt - begunAt });
   return noteOutcome(memory, action, outcome, { endedAt, epoch });
 }
 
@@ -129,7 +129,7 @@ async function act(
 ): Promise<Outcome> {
   const { epoch } = course;
   if (action.kind !== 'record') {
-    const promoted = (node: string) => dependencies.tell({ kind: 'promoted', node, epoch });
+    const promoted = (node: string) => dependencies.emit({ kind: 'promoted', node, epoch });
     return executeAction({ ...dependencies, promoted }, action, course);
   }
   const write = dependencies.store.writeStatus(stored.key, action.status, stored.version);

@@ -58,7 +58,7 @@ export interface ControllerOptions extends Connecting {
   readonly podsOf?: (group: StoredGroup) => Observation['pods'];
   readonly namesOf?: ((group: StoredGroup) => Pick<Observation, 'nameOwners' | 'findings'>) | undefined;
   readonly specSource?: SpecSource | undefined;
-  readonly tell: (event: ControllerEvent) => void;
+  readonly emit: (event: ControllerEvent) => void;
 }
 
 export type ControllerEvent =
@@ -128,10 +128,10 @@ export class Controller {
       ...options,
       timers: this.#timers,
       onNews: (key) => this.#queue.add(key),
-      onSnapshot: (key, news) => options.tell({ kind: 'snapshot', key, ...news }),
+      onSnapshot: (key, news) => options.emit({ kind: 'snapshot', key, ...news }),
       onLost: (key, node) => {
         this.#queue.setFailing(key, true);
-        options.tell({ kind: 'lost', key, node });
+        options.emit({ kind: 'lost', key, node });
       },
     });
     this.#retirement = new Retirement(options, this.#groups, this.#owners);
@@ -184,14 +184,14 @@ export class Controller {
     try {
       await this.#pass(key);
     } catch (cause) {
-      const { store, tell, probeMs } = this.#options;
-      tell({ kind: 'fault', key, cause, findings: store.get(key)?.status.findings });
+      const { store, emit, probeMs } = this.#options;
+      emit({ kind: 'fault', key, cause, findings: store.get(key)?.status.findings });
       // The probes of a connected group renew its leases.
       this.#queue.addAfter(key, this.#groups.get(key) === undefined ? longestBackoffMs : probeMs);
     }
     // Also after a failed pass: that is when doctor is needed.
     if (this.#tasks !== undefined)
-      await this.#tasks.sync(key).catch((cause) => this.#options.tell({ kind: 'fault', key, cause }));
+      await this.#tasks.sync(key).catch((cause) => this.#options.emit({ kind: 'fault', key, cause }));
   }
 
   async #pass(key: string): Promise<void> {
@@ -212,9 +212,9 @@ export class Controller {
     await ownership.poll([...held.nodes.values()]);
     if (!ownership.isWaiting) return this.#queue.add(key);
     const finding = this.#owners.finding(stored);
-    this.#options.tell({ kind: 'waiting', key });
+    this.#options.emit({ kind: 'waiting', key });
     if (finding !== undefined) {
-      this.#options.tell({
+      this.#options.emit({
         kind: 'fault',
         key,
         cause: new UnderstudyError('AlreadyRunning', finding.message),
@@ -229,10 +229,10 @@ export class Controller {
   }
 
   async #manage(key: string, stored: StoredGroup): Promise<void> {
-    const { store, clock, commandTimeoutMs, tell, notifier } = this.#options;
+    const { store, clock, commandTimeoutMs, emit, notifier } = this.#options;
     const { held, group, problem } = await this.#groups.reach(key, stored);
     if (stored.problem !== held.problem && stored.problem !== undefined)
-      tell({ kind: 'problem', key, message: stored.problem });
+      emit({ kind: 'problem', key, message: stored.problem });
     // safeguard: manage-despite-problem
     held.problem = stored.problem;
     held.passes += 1;
@@ -257,7 +257,7 @@ export class Controller {
         programs.rehearsals.begun(event.action.node);
       if (event.kind === 'acted' && event.action.kind === 'record')
         notifier?.recorded(key, event.outcome.kind === 'done');
-      tell({ ...event, key, pass, isSkipped });
+      emit({ ...event, key, pass, isSkipped });
       this.#recorderOf(key).note(event, clock.now());
     };
     const reach = { nodes, observer, slow, failing, store, clock, commandTimeoutMs };
@@ -287,8 +287,8 @@ export class Controller {
         return decided.decision;
       },
       mayAct: (observation: Observation) => this.#owners.mayAct(stored, nodes, observation),
-      demoting: (node: string) => tell({ kind: 'demoting', key, node }),
-      tell: note,
+      demoting: (node: string) => emit({ kind: 'demoting', key, node }),
+      emit: note,
     };
     const { memory, result, lookAgainInMs } = await reconcilePass(
       dependencies,
@@ -321,10 +321,10 @@ export class Controller {
   }
 
   #recorderOf(key: string): TimelineRecorder {
-    const { identity, tell } = this.#options;
+    const { identity, emit } = this.#options;
     const recorder =
       this.#recorders.get(key) ??
-      new TimelineRecorder(identity, (event) => tell({ kind: 'event', key, event }));
+      new TimelineRecorder(identity, (event) => emit({ kind: 'event', key, event }));
     this.#recorders.set(key, recorder);
     return recorder;
   }
@@ -360,7 +360,7 @@ export class Controller {
 
   /** Claims the group, so that it cannot be deleted unnoticed. That must come before we leave anything on its nodes. */
   async #claimed(key: string): Promise<StoredGroup | 'notClaimed' | undefined> {
-    const { store, tell } = this.#options;
+    const { store, emit } = this.#options;
     if (store.get(key) === undefined) return undefined;
     const outcome = await store.claim(key);
     if (outcome.kind === 'done') {
@@ -368,7 +368,7 @@ export class Controller {
       return store.get(key);
     }
     if (this.#unclaimed.get(key) !== outcome.message)
-      tell({ kind: 'notClaimed', key, message: outcome.message });
+      emit({ kind: 'notClaimed', key, message: outcome.message });
     this.#unclaimed.set(key, outcome.message);
     this.#queue.addAfter(key, longestBackoffMs / 10);
     return 'notClaimed';
@@ -376,13 +376,13 @@ export class Controller {
 
   /** The group is gone, or never had a valid document. In the second case its status gets the reason, if it has a status. */
   async #forget(key: string): Promise<void> {
-    const { store, clock, tell } = this.#options;
+    const { store, clock, emit } = this.#options;
     const rejected = store.rejected(key);
     if (rejected === undefined) {
       if (store.handOver === undefined) await this.#retirement.leave(key);
       this.#release(key);
       this.#queue.forget(key);
-      tell({ kind: 'gone', key });
+      emit({ kind: 'gone', key });
       store.handOver?.(key);
       return;
     }
@@ -390,14 +390,14 @@ export class Controller {
     // Without a valid document the nodes are unknown, so a watchdog from an earlier document stays there.
     if (rejected.retiring === true) return this.#vanish(key, []);
     const wall = this.#trackerOf(key).read(status);
-    const told = unconnectedStatus(
+    const updated = unconnectedStatus(
       status,
       { reason: Reason.SpecInvalid, message: problem },
       { generation, now: clock.now(), wall },
     );
-    if (!isWorthWriting(status, told, wall)) return;
-    tell({ kind: 'problem', key, message: problem });
-    const outcome = await store.writeStatus(key, told, version);
+    if (!isWorthWriting(status, updated, wall)) return;
+    emit({ kind: 'problem', key, message: problem });
+    const outcome = await store.writeStatus(key, updated, version);
     if (outcome.kind !== 'done') this.#queue.addAfter(key, longestBackoffMs / 10);
   }
 
@@ -413,7 +413,7 @@ export class Controller {
       return;
     }
     this.#release(key);
-    this.#options.tell({ kind: 'retired', key, unreached });
+    this.#options.emit({ kind: 'retired', key, unreached });
   }
 
   #release(key: string): void {

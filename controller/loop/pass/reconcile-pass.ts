@@ -38,7 +38,7 @@ export interface PassDependencies extends ActionDependencies {
   readonly isElected?: boolean | undefined;
   readonly wall: Wall;
   /** Called for every step, for logs and tests. */
-  readonly tell: (event: PassEvent) => void;
+  readonly emit: (event: PassEvent) => void;
 }
 
 export type PassEvent =
@@ -58,7 +58,7 @@ export async function reconcilePass(
   stored: StoredGroup,
   memory: Memory,
 ): Promise<PassResult> {
-  const { clock, observer, nodes, tell, slow } = dependencies;
+  const { clock, observer, nodes, emit, slow } = dependencies;
   const finished = (await slow?.resume(epochOf(stored.status))) ?? [];
   // End the pass here: a finished `record` action may have changed the status that it began with.
   if (finished.length > 0)
@@ -104,7 +104,7 @@ export async function reconcilePass(
   const decision = withoutSecrets(decided, situation, dependencies.masker);
   const probedAt = situation.now;
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));
-  tell({ kind: 'decided', decision, situation });
+  emit({ kind: 'decided', decision, situation });
   redirectClients(nodes, situation, decision);
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
   // The record comes first, so a new group's servers get their guard and their mark at once.

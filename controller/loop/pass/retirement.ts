@@ -15,7 +15,7 @@ const longestRetirementMs = 60_000;
 const longestReleaseMs = 5_000;
 
 interface Options extends Pick<Connecting, 'store' | 'clock'> {
-  readonly tell: (event: { kind: 'settingsLeft'; key: string; message: string }) => void;
+  readonly emit: (event: { kind: 'settingsLeft'; key: string; message: string }) => void;
 }
 
 /** Releases the nodes of groups that were deleted, and of paused groups whose controller exits. */
@@ -94,9 +94,9 @@ export class Retirement {
   }
 
   async #release(key: string, held: ConnectedGroup): Promise<void> {
-    const { clock, tell } = this.#options;
+    const { clock, emit } = this.#options;
     for (const message of await releaseNodes({ ...held, memory: emptyMemory }, 'deleted', clock.now()))
-      tell({ kind: 'settingsLeft', key, message });
+      emit({ kind: 'settingsLeft', key, message });
   }
 
   hasBegun(key: string): boolean {

@@ -8,12 +8,12 @@ interface TaskOptions extends Pick<Connecting, 'clock' | 'secrets'> {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly performTask?: PerformTask | undefined;
   readonly specSource?: SpecSource | undefined;
-  readonly tell: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
+  readonly emit: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
 }
 
 /** Gives tasks the controller's secrets, and lets manual backups take turns with scheduled ones. */
 export function taskRunnerFor(
-  { store, clock, secrets, performTask, specSource, tell }: TaskOptions,
+  { store, clock, secrets, performTask, specSource, emit }: TaskOptions,
   groups: ConnectedGroups,
   onEnd: (key: string) => void,
 ): TaskRunner | undefined {
@@ -23,7 +23,7 @@ export function taskRunnerFor(
     clock,
     onEnd,
     signalOf: (key) => groups.signalOf(key),
-    onFault: (key, cause) => tell({ kind: 'fault', key, cause }),
+    onFault: (key, cause) => emit({ kind: 'fault', key, cause }),
     perform: (task, { key, group, status, commandOptions }, control) => {
       if (task.kind === 'sync' && specSource !== undefined) return specSource.sync(task);
       // Doctor shows the record, so a complete pass runs beside it.

@@ -39,7 +39,7 @@ interface Entry {
   /** Otherwise its last probe, and the status that it had then. */
   probed?: { readonly probe: RedisProbe; readonly status: Status } | undefined;
   /** The primary that was last announced to listeners. */
-  told?: string | undefined;
+  announced?: string | undefined;
   lastMove?: Pick<TransitionRecord, 'from' | 'completionTime'>;
   /** The replicas that listeners know to be down. */
   down: readonly string[];
@@ -227,9 +227,9 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     const entry = this.#entry(key);
     const status = this.#options.store.get(key)?.status;
     // After a restart, clients still use the primary that the previous process gave them, even if it is down now.
-    const from = entry.told ?? status?.transition?.from ?? status?.currentPrimary;
+    const from = entry.announced ?? status?.transition?.from ?? status?.currentPrimary;
     const to = group.primary;
-    entry.told = to ?? from;
+    entry.announced = to ?? from;
     this.#changed.emit(key);
     if (from !== undefined && to !== undefined && from !== to) {
       entry.lastMove = { from, completionTime: new Date().toISOString() };
@@ -238,12 +238,12 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     if (changedReplicas(group, entry).length === 0) return;
     // A change of primary takes replicas away for a moment only.
     if (from !== to && to !== undefined) entry.replicaTimer?.refresh();
-    entry.replicaTimer ??= setTimeout(() => this.#tellReplicas(key, entry), settleMs).unref();
+    entry.replicaTimer ??= setTimeout(() => this.#emitReplicas(key, entry), settleMs).unref();
   }
 
-  #tellReplicas(key: string, entry: Entry): void {
+  #emitReplicas(key: string, entry: Entry): void {
     entry.replicaTimer = undefined;
-    const [group, primary] = [this.#listed(key), entry.told];
+    const [group, primary] = [this.#listed(key), entry.announced];
     if (group === undefined || primary === undefined) return;
     for (const { name: node, hasData } of changedReplicas(group, entry)) {
       entry.down = hasData ? entry.down.filter((name) => name !== node) : [...entry.down, node];
@@ -252,7 +252,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 }
 
-const changedReplicas = ({ readers }: Routes, { told, down }: Entry): Routes['readers'] =>
+const changedReplicas = ({ readers }: Routes, { announced, down }: Entry): Routes['readers'] =>
   readers.filter(
-    ({ name, hasData, isAnnounced }) => name !== told && isAnnounced && hasData === down.includes(name),
+    ({ name, hasData, isAnnounced }) => name !== announced && isAnnounced && hasData === down.includes(name),
   );

@@ -22,7 +22,7 @@ interface PublisherOptions {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
   /** Emits a Kubernetes Event, once for as long as its cause lasts. */
-  readonly tell: (key: string, news: KubeEvent) => void;
+  readonly emit: (key: string, news: KubeEvent) => void;
   readonly onFault?: (fault: ApiFault) => void;
   readonly onWrite?: (write: Write) => void;
   /** Absent: names are resolved as this machine does it. */
@@ -70,7 +70,7 @@ export class EndpointPublisher {
       mirror: this.#mirror,
       hosts: this.#hosts,
       queue: new PQueue({ concurrency: places }),
-      tell: options.tell,
+      emit: options.emit,
       onWrite: (write) => options.onWrite?.(write),
     };
   }

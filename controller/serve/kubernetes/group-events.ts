@@ -8,7 +8,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 type Groups = Pick<KubernetesStore, 'uid'>;
 
-interface Told {
+interface Reported {
   uid: string;
   /** The last reported problem that keeps the document from being used. */
   problem: string;
@@ -26,7 +26,7 @@ const details: readonly string[] = [
 export class GroupEvents {
   readonly #recorder: Pick<EventRecorder, 'record'>;
   readonly #groups: Groups;
-  readonly #told = new Map<string, Told>();
+  readonly #reported = new Map<string, Reported>();
 
   constructor(recorder: Pick<EventRecorder, 'record'>, groups: Groups) {
     this.#recorder = recorder;
@@ -35,12 +35,12 @@ export class GroupEvents {
 
   note(event: ControllerEvent): void {
     const news = newsIn(event, this.#of(event.key));
-    if (news !== undefined) this.tell(event.key, news);
-    if (event.kind === 'gone' || event.kind === 'retired') this.#told.delete(event.key);
+    if (news !== undefined) this.emit(event.key, news);
+    if (event.kind === 'gone' || event.kind === 'retired') this.#reported.delete(event.key);
   }
 
   /** Records an Event. The caller must avoid duplicates. */
-  tell(key: string, news: KubeEvent): void {
+  emit(key: string, news: KubeEvent): void {
     const { uid } = this.#of(key);
     const [namespace, name] = key.split('/');
     // An Event needs the uid, and a group that was never seen in the cluster has none.
@@ -49,34 +49,34 @@ export class GroupEvents {
   }
 
   /** A group that is gone from the store keeps its last uid here. */
-  #of(key: string): Told {
-    const told = this.#told.get(key) ?? { uid: '', problem: '' };
-    this.#told.set(key, told);
-    told.uid = this.#groups.uid(key) ?? told.uid;
-    return told;
+  #of(key: string): Reported {
+    const reported = this.#reported.get(key) ?? { uid: '', problem: '' };
+    this.#reported.set(key, reported);
+    reported.uid = this.#groups.uid(key) ?? reported.uid;
+    return reported;
   }
 }
 
-function newsIn(event: ControllerEvent, told: Told): KubeEvent | undefined {
+function newsIn(event: ControllerEvent, reported: Reported): KubeEvent | undefined {
   switch (event.kind) {
     case 'event': {
       const { severity, reason, message } = event.event;
       if (reason === Reason.SpecInvalid || reason === Reason.Unconnected)
-        return problemNews(reason, message, told);
+        return problemNews(reason, message, reported);
       return details.includes(reason)
         ? undefined
         : { type: severity === 'info' ? 'Normal' : 'Warning', reason, message };
     }
     case 'decided':
-      if (event.situation.problem === undefined) told.problem = '';
+      if (event.situation.problem === undefined) reported.problem = '';
       return undefined;
     case 'problem':
-      return problemNews(Reason.SpecInvalid, event.message, told);
+      return problemNews(Reason.SpecInvalid, event.message, reported);
     case 'notClaimed':
-      return problemNews(Reason.StoreUnavailable, event.message, told);
+      return problemNews(Reason.StoreUnavailable, event.message, reported);
     case 'fault':
       return event.cause instanceof UnderstudyError
-        ? problemNews(Reason.Unconnected, event.cause.message, told)
+        ? problemNews(Reason.Unconnected, event.cause.message, reported)
         : undefined;
     case 'retired':
       return event.unreached.length === 0 ? undefined : leftBehind(event.key, event.unreached);
@@ -85,9 +85,9 @@ function newsIn(event: ControllerEvent, told: Told): KubeEvent | undefined {
   }
 }
 
-function problemNews(reason: Reason, message: string, told: Told): KubeEvent | undefined {
-  if (told.problem === message) return undefined;
-  told.problem = message;
+function problemNews(reason: Reason, message: string, reported: Reported): KubeEvent | undefined {
+  if (reported.problem === message) return undefined;
+  reported.problem = message;
   return { type: 'Warning', reason, message };
 }
 

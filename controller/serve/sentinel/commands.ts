@@ -51,8 +51,8 @@ const hello: Answer = async (desk, client, [version, ...more]) => {
     return error('NOPROTO unsupported protocol version');
   const at = more.findIndex((word) => word.toUpperCase() === 'AUTH');
   if (at >= 0) {
-    const told = await logIn(desk, client, more.slice(at + 1, at + 3));
-    if (told !== ok) return told;
+    const reply = await logIn(desk, client, more.slice(at + 1, at + 3));
+    if (reply !== ok) return reply;
   }
   if (await isLockedOut(desk, client))
     return error('NOAUTH HELLO must be called with the client already authenticated.');
@@ -111,10 +111,10 @@ const info: Answer = async ({ directory, version, peers }) => {
 const patience: Patience = { briefMs: 800, longestMs: 8_000 };
 
 const about =
-  (tell: (desk: SentinelDesk, group: ListedGroup) => Reply | Promise<Reply>): Answer =>
+  (respond: (desk: SentinelDesk, group: ListedGroup) => Reply | Promise<Reply>): Answer =>
   (desk, _client, [name = '']) => {
     const group = desk.directory.find(name);
-    return group === undefined ? unlisted(desk.directory, noGroup) : tell(desk, group);
+    return group === undefined ? unlisted(desk.directory, noGroup) : respond(desk, group);
   };
 
 const primaryAddress: Answer = async ({ directory }, _client, [name = '']) => {

@@ -220,7 +220,7 @@ export function isLoop(run: UnitRun | undefined): boolean {
  * Example: a program loads for 15 s and then crashes because a package is missing. Its next trial lasts longer than 15 s.
  */
 export function provedAt(run: UnitRun, unit: UnitView, trialSeconds: number): number {
-  if (unit.tellsReady === true) return 0;
+  if (unit.notifiesReady === true) return 0;
   const learned = Math.min(1.25 * (run.lastedMs ?? 0), longestTrialMs);
   return run.upSince + Math.max(trialSeconds * 1000, learned);
 }

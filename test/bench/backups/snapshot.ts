@@ -25,7 +25,7 @@ end`;
 /** Preserving and comparing at each size, and failovers with and without a running comparison, in turn. */
 export async function benchSnapshot(
   { megabytes, runs }: { readonly megabytes: readonly number[]; readonly runs: number },
-  tell: (line: string) => void,
+  report: (line: string) => void,
 ): Promise<{ rows: Row[] }> {
   putRedisOnPath();
   const rows: Row[] = [];
@@ -33,7 +33,7 @@ export async function benchSnapshot(
     // Without hosts, the snapshot passes through the controller too.
     const stage = new RedisStage({ server: { config: ['rdbcompression no'] } });
     try {
-      rows.push(await measure(stage, size, runs, tell));
+      rows.push(await measure(stage, size, runs, report));
     } finally {
       await stage.stop();
     }
@@ -45,7 +45,7 @@ async function measure(
   stage: RedisStage,
   megabytes: number,
   runs: number,
-  tell: (line: string) => void,
+  report: (line: string) => void,
 ): Promise<Row> {
   await stage.startServers({ inSync: true });
   const { a, b } = stage;
@@ -65,7 +65,7 @@ async function measure(
   const comparisonSeconds: number[] = [];
   const failoverMs = { comparing: [] as number[], idle: [] as number[] };
   for (let run = 1; run <= runs; run += 1) {
-    tell(`${megabytes} MB, run ${run} of ${runs}`);
+    report(`${megabytes} MB, run ${run} of ${runs}`);
     const poller = await diverge(stage, run);
     failoverMs.comparing.push(await failOver(a, poller));
     assert.ok(
@@ -78,7 +78,7 @@ async function measure(
     await untilSettled(stage, a);
     comparisonSeconds.push(Math.round((performance.now() - began) / 100) / 10);
     failoverMs.idle.push(await failOver(b, await RolePoller.start(a)));
-    tell(JSON.stringify({ peakMb: peakMb(pid), comparisonSeconds, failoverMs }));
+    report(JSON.stringify({ peakMb: peakMb(pid), comparisonSeconds, failoverMs }));
     if (run === runs) break;
     await startEmpty(stage, b);
     await untilSettled(stage, b);

@@ -45,10 +45,10 @@ const serverNames = ['apiserver_request_total'];
 const ours = new Set(['failovergroups', 'services', 'endpointslices', 'events', 'secrets', 'leases']);
 
 export async function figuresOf(https: readonly string[], server: ApiServer): Promise<Figures> {
-  const told = samplesOf((await Promise.all(https.map(controllerFigures))).join('\n'), clientNames);
+  const reported = samplesOf((await Promise.all(https.map(controllerFigures))).join('\n'), clientNames);
   const at = performance.now();
   const requests = samplesOf(await serverFigures(server), serverNames);
-  const named = (name: string): Sample[] => told.filter((sample) => sample.name === name);
+  const named = (name: string): Sample[] => reported.filter((sample) => sample.name === name);
   const client = counts(
     named('understudy_api_requests_total').map(({ labels, value }) => ({
       verb: labels.method ?? '',

@@ -55,7 +55,7 @@ function killAll(world: WorldProcess, pairs: readonly number[]): Promise<number[
     () => reject(new Error(`only ${promoted.size} of ${pairs.length} were promoted`)),
     patienceMs,
   );
-  world.tell({ kind: 'kill', pairs });
+  world.send({ kind: 'kill', pairs });
   return promise.finally(() => {
     clearTimeout(timer);
     world.news.off('message', take);

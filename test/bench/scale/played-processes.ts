@@ -15,7 +15,7 @@ export class WorldProcess {
     this.#child.on('message', (message: FromWorld) => this.news.emit('message', message));
   }
 
-  tell(message: ToWorld): void {
+  send(message: ToWorld): void {
     this.#child.send(message);
   }
 
@@ -25,7 +25,7 @@ export class WorldProcess {
     kind: K,
   ): Promise<Extract<FromWorld, { kind: K }>> {
     const answer = this.next(kind);
-    this.tell(message);
+    this.send(message);
     return answer;
   }
 
@@ -54,7 +54,7 @@ export class ControllerUnderLoad extends ControllerProcess {
     super([], { command, logFile, spawn: { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] } });
   }
 
-  tell(message: ToController): void {
+  send(message: ToController): void {
     this.child.send(message);
   }
 }

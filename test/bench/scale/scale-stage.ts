@@ -92,7 +92,7 @@ export class ScaleStage {
     this.#log = join(options.profiles ?? server.folder, `controller-${options.groups}.log`);
     this.#controllers = Array.from({ length: options.shards }, () => new ControllerUnderLoad(this.#log));
     this.#world.news.on('message', (message) => {
-      if (message.kind === 'died') for (const controller of this.#controllers) controller.tell(message);
+      if (message.kind === 'died') for (const controller of this.#controllers) controller.send(message);
     });
   }
 
@@ -149,7 +149,7 @@ export class ScaleStage {
     for (const [shard, controller] of this.#controllers.entries()) {
       const http = `127.0.0.1:${await freePort()}`;
       this.#https.push(http);
-      controller.tell({ kind: 'start', ...options, http, ...(shards > 1 && { selector: `shard=${shard}` }) });
+      controller.send({ kind: 'start', ...options, http, ...(shards > 1 && { selector: `shard=${shard}` }) });
     }
     this.#scraping = setInterval(() => {
       for (const http of this.#https) void controllerFigures(http).catch(() => undefined);
@@ -160,9 +160,9 @@ export class ScaleStage {
   async #profiled<T>(name: string, work: () => Promise<T>): Promise<T> {
     const { profiles, groups } = this.#options;
     if (profiles === undefined) return work();
-    this.#controllers[0]?.tell({ kind: 'profile' });
+    this.#controllers[0]?.send({ kind: 'profile' });
     const result = await work();
-    this.#controllers[0]?.tell({ kind: 'profile', file: join(profiles, `${name}-${groups}.cpuprofile`) });
+    this.#controllers[0]?.send({ kind: 'profile', file: join(profiles, `${name}-${groups}.cpuprofile`) });
     return result;
   }
 

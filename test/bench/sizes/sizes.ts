@@ -68,14 +68,14 @@ async function measure(
   { only = measures }: Options,
   contest: Contest,
 ): Promise<Row> {
-  const tell = (line: string): void => contest.progress(`${data.megabytes} MB of ${data.shape}: ${line}`);
+  const report = (line: string): void => contest.progress(`${data.megabytes} MB of ${data.shape}: ${line}`);
   const step = <T>(contender: string, what: string, work: () => Promise<T>): Promise<T | undefined> => {
-    tell(what);
+    report(what);
     return contest.attempt(contender, work, 2 * patiently.timeoutMs);
   };
   await stage.startServers({ inSync: true });
   const { a, b } = stage;
-  tell('writing the data');
+  report('writing the data');
   await writeDataSet(a, data);
   await a.fill(1);
   const writer = { writers: 1, restMs: 2, client: { backoffMs: [25] } };

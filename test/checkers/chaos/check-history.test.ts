@@ -178,8 +178,8 @@ test('a run fails when its losses cannot be attributed to a planned move or to a
     );
   assert.match(checkHistory(history('a', 3)).problems.join(), /1 of 1 lost writes may have been lost by/);
   // What the switchover made the primary had it: the failover lost it.
-  const told = checkHistory(history('b', 3));
-  assert.deepEqual([told.problems, told.unattributed, told.losses[0]?.epoch], [[], 0, 3]);
+  const reported = checkHistory(history('b', 3));
+  assert.deepEqual([reported.problems, reported.unattributed, reported.losses[0]?.epoch], [[], 0, 3]);
   assert.equal(checkHistory(history('b', 2)).unattributed, 1);
 });
 
@@ -226,14 +226,14 @@ test('what was taken before a planned move is kept where that moved it to, whoev
 });
 
 test('a copy that no status named does not count, and is reported', () => {
-  const untold = [{ node: 'a', path: '/untold', epoch: 2, holds: new Set([keyOf(lastOfOld)]) }];
+  const unreported = [{ node: 'a', path: '/untold', epoch: 2, holds: new Set([keyOf(lastOfOld)]) }];
   const counted = { lostBytes: bytes, lostBytesExact: true };
-  const { problems } = checkHistory(failover(counted, { copies: [], untold }));
+  const { problems } = checkHistory(failover(counted, { copies: [], untold: unreported }));
   assert.match(
     problems.join(),
     /in no copy of a.*1 lost writes are in a copy alone that no status named: \/untold/,
   );
-  assert.deepEqual(checkHistory(failover(counted, { untold })).problems, []);
+  assert.deepEqual(checkHistory(failover(counted, { untold: unreported })).problems, []);
 });
 
 test('a write that a hung primary answered after the failover is laid to that, not to the next planned move', () => {

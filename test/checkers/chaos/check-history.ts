@@ -110,7 +110,7 @@ function judge(
       ...counts.problems,
       ...confirmedProblems({ lostBy, strays }, history, ledger),
       ...strayProblems(strays, history),
-      ...untoldProblems(lost, history),
+      ...unreportedProblems(lost, history),
       ...(unexplained.length === 0
         ? []
         : [`${unexplained.length} writes are lost without a change of primary: ${sample(unexplained)}`]),
@@ -196,10 +196,10 @@ function strayProblems(strays: readonly WriteRecord[], history: History): string
 }
 
 /** Beside the problem that they are in no copy: somebody who knew of it could have them back. */
-function untoldProblems(lost: readonly WriteRecord[], { copies, untold }: History): string[] {
-  const isTold = (key: string): boolean => copies.some(({ holds }) => holds.has(key));
+function unreportedProblems(lost: readonly WriteRecord[], { copies, untold }: History): string[] {
+  const isReported = (key: string): boolean => copies.some(({ holds }) => holds.has(key));
   return untold.flatMap(({ path, holds }) => {
-    const alone = lost.filter((write) => holds.has(keyOf(write)) && !isTold(keyOf(write)));
+    const alone = lost.filter((write) => holds.has(keyOf(write)) && !isReported(keyOf(write)));
     return alone.length === 0
       ? []
       : [`${alone.length} lost writes are in a copy alone that no status named: ${path}`];

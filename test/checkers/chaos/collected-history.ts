@@ -27,7 +27,7 @@ export async function historyOf(
     transitions: inOrder([...keeper.transitions.values()]),
     probes: keeper.probes,
     copies,
-    untold: await untoldCopies(stage, copies, missing),
+    untold: await unreportedCopies(stage, copies, missing),
     botRuns: stage.botRuns(),
     faults: done,
     spoilt: done.flatMap(({ spoiltAt: at, node, from }) =>
@@ -39,23 +39,24 @@ export async function historyOf(
   };
 }
 
-async function untoldCopies(
+async function unreportedCopies(
   stage: ChaosStage,
-  told: readonly KeptData[],
+  reported: readonly KeptData[],
   missing: ReadonlySet<string>,
 ): Promise<KeptData[]> {
-  const untold: KeptData[] = [];
+  const unreported: KeptData[] = [];
   for (const node of stage.nodes) {
     const folder = stage.preserved(node);
     for (const name of await readdir(stage.fileOf(node, folder)).catch(() => [])) {
       const path = join(folder, name);
-      if (!name.endsWith('.rdb') || told.some((copy) => copy.node === node && copy.path === path)) continue;
+      if (!name.endsWith('.rdb') || reported.some((copy) => copy.node === node && copy.path === path))
+        continue;
       // One that its maker did not live to finish is none.
       const holds = await keysHeld([...missing], stage.fileOf(node, path)).catch(() => new Set<string>());
-      untold.push({ node, path, epoch: Number(/epoch(\d+)/.exec(name)?.[1] ?? 0), holds });
+      unreported.push({ node, path, epoch: Number(/epoch(\d+)/.exec(name)?.[1] ?? 0), holds });
     }
   }
-  return untold;
+  return unreported;
 }
 
 /** Saves the history beside the other recordings, for later investigation. */

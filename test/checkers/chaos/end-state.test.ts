@@ -41,7 +41,7 @@ test('one primary, all others in sync with it, bots and writers at it: nothing i
   assert.deepEqual(astrayAtTheEnd(end()), []);
 });
 
-const cases: readonly (readonly [what: string, view: EndView, told: RegExp])[] = [
+const cases: readonly (readonly [what: string, view: EndView, expected: RegExp])[] = [
   ['two that lead', withReplica({ info: { role: 'master' } }), /^a and b lead/],
   ['nobody that leads', end({ nodes: [replica] }), /^nobody lead/],
   ['a replica that does not answer', withReplica({ info: {} }), /^b does not follow a .*silent/],
@@ -97,9 +97,9 @@ const cases: readonly (readonly [what: string, view: EndView, told: RegExp])[] =
   ],
 ];
 
-for (const [what, view, told] of cases)
+for (const [what, view, expected] of cases)
   test(`${what} is found`, () => {
     const found = astrayAtTheEnd(view);
     assert.equal(found.length, 1, found.join('; '));
-    assert.match(found.join(), told);
+    assert.match(found.join(), expected);
   });

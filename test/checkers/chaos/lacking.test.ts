@@ -56,13 +56,13 @@ test('a run that had faults, changes and writes enough for its length lacks noth
 });
 
 test('a run that had too little of anything for its length is not well, in words', () => {
-  const told = (result: ChaosResult, minutes: number): string => lackingOf(result, minutes).join('; ');
-  assert.match(told(had({ faults: 0 }), 1), /only 0 faults .* 0 writes .* 0 changes of primary/);
-  assert.match(told(had(ofOne), 10), /only 15 faults took place: 80 are the least in 10 minutes/);
-  assert.match(told(had({ ...ofTen, ackedWrites: 0 }), 10), /^only 0 writes were acknowledged/);
-  assert.match(told(had({ ...ofTen, switchovers: 4 }), 10), /^only 4 planned moves took place: 5 are/);
-  assert.match(told(had({ ...ofTen, failovers: 0 }), 10), /^only 0 failovers took place/);
-  assert.match(told(had({ ...ofOne, switchovers: 0 }), 1), /^only 0 changes of primary/);
+  const reported = (result: ChaosResult, minutes: number): string => lackingOf(result, minutes).join('; ');
+  assert.match(reported(had({ faults: 0 }), 1), /only 0 faults .* 0 writes .* 0 changes of primary/);
+  assert.match(reported(had(ofOne), 10), /only 15 faults took place: 80 are the least in 10 minutes/);
+  assert.match(reported(had({ ...ofTen, ackedWrites: 0 }), 10), /^only 0 writes were acknowledged/);
+  assert.match(reported(had({ ...ofTen, switchovers: 4 }), 10), /^only 4 planned moves took place: 5 are/);
+  assert.match(reported(had({ ...ofTen, failovers: 0 }), 10), /^only 0 failovers took place/);
+  assert.match(reported(had({ ...ofOne, switchovers: 0 }), 1), /^only 0 changes of primary/);
 });
 
 test('a fault that struck nobody does not count', () => {

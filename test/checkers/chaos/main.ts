@@ -24,7 +24,7 @@ ${localOnly.join('; ')}.
 
 ${harmlessUsage}`;
 
-const tell = (line: string): void => void process.stderr.write(`${line}\n`);
+const report = (line: string): void => void process.stderr.write(`${line}\n`);
 
 function interruption(): AbortSignal {
   const controller = new AbortController();
@@ -62,7 +62,7 @@ async function main(): Promise<number> {
   });
   const interrupted = interruption();
   if (values.harmless === true)
-    return harmlessCommand(values, { seed, minutes, tell, interrupted }).catch((error: unknown) => {
+    return harmlessCommand(values, { seed, minutes, report, interrupted }).catch((error: unknown) => {
       if (!interrupted.aborted) throw error;
       console.log(JSON.stringify({ ok: false, seed, error: String(error) }));
       return 130;
@@ -75,24 +75,24 @@ async function main(): Promise<number> {
     ...(lab ? missedKinds(result.faults) : []),
   ];
   const again = `npm run chaos -- --seed ${seed} --minutes ${minutes}${lab ? ' --lab' : ''}`;
-  tell(again);
+  report(again);
   try {
     const result = await runChaos(
-      { seed, minutes, lab, tell, interrupted },
+      { seed, minutes, lab, report, interrupted },
       (one) => values.keep === true || problemsOf(one).length > 0,
     );
     const lacking = problemsOf(result);
     const ok = lacking.length === 0;
     const summary = summaryOf(result, { seed, minutes, lacking });
-    for (const line of summary.lines) tell(line);
+    for (const line of summary.lines) report(line);
     const { nodeScript } = result;
-    if (nodeScript !== undefined) tell(`node script: ${inspect(nodeScript, { breakLength: 200 })}`);
-    if (!ok) tell(`Everything that was recorded is in ${result.folder}. To see it again: ${again}`);
+    if (nodeScript !== undefined) report(`node script: ${inspect(nodeScript, { breakLength: 200 })}`);
+    if (!ok) report(`Everything that was recorded is in ${result.folder}. To see it again: ${again}`);
     console.log(JSON.stringify(values.json ? Object.assign({}, summary.json, { nodeScript }) : { ok }));
     if (ok) return 0;
     return result.convergence.converged && result.astray.length === 0 ? 2 : 3;
   } catch (error) {
-    tell(interrupted.aborted ? 'interrupted' : inspect(error));
+    report(interrupted.aborted ? 'interrupted' : inspect(error));
     console.log(JSON.stringify({ ok: false, seed, error: String(error) }));
     return interrupted.aborted ? 130 : 1;
   }

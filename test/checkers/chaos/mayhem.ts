@@ -38,7 +38,7 @@ export interface MayhemOptions {
   readonly stage: ChaosStage;
   readonly controller: ChaosController;
   readonly status: StatusWatch;
-  readonly tell: (text: string) => void;
+  readonly report: (text: string) => void;
 }
 
 /** How long (ms) a fault that takes data away waits for a group that has all its data twice. */
@@ -90,7 +90,7 @@ export class Mayhem {
       to: Number.POSITIVE_INFINITY,
     };
     this.done.push(done);
-    this.#options.tell(done.words);
+    this.#options.report(done.words);
     const before = status.latest;
     const spoilt = (): void => {
       done.spoiltAt = monotonicMs();

@@ -27,7 +27,7 @@ export interface ChaosOptions {
   readonly minutes: number;
   /** The nodes run on lab hosts instead of local ones. */
   readonly lab: boolean;
-  readonly tell: (line: string) => void;
+  readonly report: (line: string) => void;
   readonly interrupted: AbortSignal;
 }
 
@@ -56,7 +56,7 @@ interface Play {
   readonly status: StatusWatch;
   readonly keeper: RecordKeeper;
   readonly operator: Operator;
-  readonly tell: (text: string) => void;
+  readonly report: (text: string) => void;
 }
 
 const startMs = 30_000;
@@ -70,7 +70,7 @@ export async function runChaos(
   const began = monotonicMs();
   const wallOffsetMs = Date.now() - began;
   const stage = new (options.lab ? LabStage : LocalStage)(groupOptions(options.seed));
-  options.tell(`${stage.nodes.length} nodes in ${stage.folder}`);
+  options.report(`${stage.nodes.length} nodes in ${stage.folder}`);
   const clock = (): string => `${((monotonicMs() - began) / 1_000).toFixed(1).padStart(6)} s`;
   const status = new StatusWatch(stage.statusFile);
   const play: Play = {
@@ -79,7 +79,7 @@ export async function runChaos(
     controller: new ChaosController(stage),
     keeper: new RecordKeeper(stage),
     operator: new Operator(stage),
-    tell: (text) => options.tell(`${clock()}  ${text}`),
+    report: (text) => options.report(`${clock()}  ${text}`),
   };
   let keep = true;
   try {
@@ -123,12 +123,12 @@ async function rage(
   play: Play,
   { seed, minutes, lab, interrupted }: ChaosOptions,
 ): Promise<{ mayhem: Mayhem; writers: Writers }> {
-  const { stage, controller, status, tell } = play;
+  const { stage, controller, status, report } = play;
   follow(play);
   controller.start();
   await status.until(allWell(stage.nodes.length), AbortSignal.timeout(startMs));
   const writers = Writers.start(stage);
-  const mayhem = new Mayhem({ stage, controller, status, tell });
+  const mayhem = new Mayhem({ stage, controller, status, report });
   const over = new AbortController();
   const snapshots = keepSnapshots(stage, over.signal);
   try {
@@ -141,12 +141,12 @@ async function rage(
     await mayhem.end();
     await snapshots;
   }
-  tell('no more faults');
+  report('no more faults');
   return { mayhem, writers };
 }
 
-function follow({ status, keeper, operator, tell }: Play): void {
-  let told = 0;
+function follow({ status, keeper, operator, report }: Play): void {
+  let reportedEpoch = 0;
   let begun = 0;
   status.onChange((seen) => {
     keeper.note(seen);
@@ -155,12 +155,12 @@ function follow({ status, keeper, operator, tell }: Play): void {
     if (transition !== undefined && transition.epoch > begun) {
       begun = transition.epoch;
       const { epoch, kind, from, to, cause } = transition;
-      tell(`    epoch ${epoch} begins: ${kind} ${from ?? ''}→${to}, ${cause}`);
+      report(`    epoch ${epoch} begins: ${kind} ${from ?? ''}→${to}, ${cause}`);
     }
     const last = seen.lastTransition;
-    if (last === undefined || last.epoch <= told) return;
-    told = last.epoch;
-    tell(`    epoch ${last.epoch} is done: ${last.kind} ${last.from ?? ''}→${last.to}`);
+    if (last === undefined || last.epoch <= reportedEpoch) return;
+    reportedEpoch = last.epoch;
+    report(`    epoch ${last.epoch} is done: ${last.kind} ${last.from ?? ''}→${last.to}`);
   });
 }
 

@@ -12,7 +12,7 @@ export function summaryOf(
   const { faults: tried, answers, convergence, lastStatus, astray, verdict, nodes, began } = result;
   const excuses = excusesOf(result);
   const secondsOf = (ms: number): number => Math.round((ms - began) / 10) / 100;
-  const { losses, strays, problems: _told, ...figures } = verdict;
+  const { losses, strays, problems: _problems, ...figures } = verdict;
   const faults = tried.filter(({ failure }) => failure === undefined);
   const isConverged = convergence.converged && astray.length === 0;
   const json = {

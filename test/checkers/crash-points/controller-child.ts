@@ -37,12 +37,12 @@ function run(folder: string): void {
     },
     probe: (witness, ask) => probes.answer(witness, ask),
   };
-  const tell = (event: Parameters<Parameters<typeof openController>[1]>[0]): void => {
+  const emit = (event: Parameters<Parameters<typeof openController>[1]>[0]): void => {
     const pass = passOf(event);
     if (pass !== undefined) report({ kind: 'pass', pass });
   };
   const seams = seamsThrough(between);
-  const { controller, close } = openController(folder, tell, {
+  const { controller, close } = openController(folder, emit, {
     ...seams,
     store: (store) => seams.store(gate.before(store)),
   });

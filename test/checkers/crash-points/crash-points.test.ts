@@ -14,7 +14,7 @@ test('a controller that is killed after any effect of a switchover or a failover
     disturbances: ['killed'],
     undone: false,
     jobs: 3,
-    tell: () => undefined,
+    report: () => undefined,
   });
   const count = (name: string) => table.filter(({ scenario }) => scenario === name).length;
   context.diagnostic(`${table.length} crash points, ${notAgain.length} did not come again`);

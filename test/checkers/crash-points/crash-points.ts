@@ -17,7 +17,7 @@ export interface CrashPointOptions {
   readonly undone: boolean;
   /** How many stages at once. */
   readonly jobs: number;
-  readonly tell: (line: string) => void;
+  readonly report: (line: string) => void;
 }
 
 /** If an early or late probe keeps the effect from happening in a run, the run is repeated at most this often. */
@@ -41,7 +41,7 @@ interface NotAgain {
 export async function crashPoints(options: CrashPointOptions): Promise<CrashPoints> {
   const prepared = await inTurn(options.jobs, options.scenarios, async (scenario) => {
     const run = await referenceRun(() => runScenario(scenario));
-    options.tell(`${scenario.name}: ${run.effects.length} effects, ${JSON.stringify(run.counts)}`);
+    options.report(`${scenario.name}: ${run.effects.length} effects, ${JSON.stringify(run.counts)}`);
     return jobsOf(scenario, run, options.disturbances);
   });
   const jobs = [...prepared.flat(), ...(options.undone ? await undoneJobs() : [])];
@@ -52,13 +52,13 @@ export async function crashPoints(options: CrashPointOptions): Promise<CrashPoin
     done += 1;
     if ('notAgain' in row) {
       notAgain.push(row.notAgain);
-      options.tell(
+      options.report(
         `${done}/${jobs.length} ${row.notAgain.scenario}: ${row.notAgain.effect}: did not come again`,
       );
       return [];
     }
-    options.tell(`${done}/${jobs.length} ${row.scenario}: ${row.effect}: ${row.disturbance}`);
-    for (const difference of row.differences) options.tell(`  ${difference}`);
+    options.report(`${done}/${jobs.length} ${row.scenario}: ${row.effect}: ${row.disturbance}`);
+    for (const difference of row.differences) options.report(`  ${difference}`);
     return [row];
   });
   return { table: rows.flat(), notAgain };

@@ -14,7 +14,7 @@ and changes are undone between two of its looks. Progress goes to stderr.
   --jobs N            how many at once (2)
 Exit codes: 0 every end and every count as undisturbed, 1 not, 64 these arguments make no sense.`;
 
-const tell = (line: string): void => void process.stderr.write(`${line}\n`);
+const report = (line: string): void => void process.stderr.write(`${line}\n`);
 
 async function run(): Promise<number> {
   const values = optionsOf({
@@ -40,10 +40,10 @@ async function run(): Promise<number> {
     ...(only && { disturbances: only.filter((name) => name !== 'undone') }),
     undone,
     jobs,
-    tell,
+    report,
   });
   const { ok, ...rest } = figuresOf(table, notAgain);
-  tell(`${Math.round((performance.now() - begun) / 1000)} s`);
+  report(`${Math.round((performance.now() - begun) / 1000)} s`);
   console.log(
     values.json ? JSON.stringify({ ok, ...rest, table }) : JSON.stringify({ ok, ...rest }, null, 2),
   );

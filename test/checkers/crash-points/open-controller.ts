@@ -22,7 +22,7 @@ const asTheyAre: Seams = { store: (store) => store, connect: (connect) => connec
 /** The controller as `understudy run` puts it together, with something between it and its ports if need be. */
 export function openController(
   folder: string,
-  tell: (event: ControllerEvent) => void,
+  emit: (event: ControllerEvent) => void,
   seams: Seams = asTheyAre,
 ): { controller: Controller; close: () => Promise<void> } {
   const secrets = new FileSecrets({ folder, env: {} });
@@ -34,7 +34,7 @@ export function openController(
     clock: monotonicClock(),
     commandTimeoutMs,
     probeMs,
-    tell,
+    emit,
   });
   const close = async (): Promise<void> => {
     await controller.stop();

@@ -50,11 +50,11 @@ function statusOf({ spec, status }: FieldStage): unknown {
  */
 function nodesOf({ spec, status }: FieldStage): unknown {
   return status.nodes?.map(({ lastIoSecondsAgo: _io, usedMemoryBytes: _memory, ...node }) => {
-    const { outsideReplica: _left, ...told } = node;
+    const { outsideReplica: _left, ...rest } = node;
     const lease = node.lease && { ...node.lease, runId: undefined };
     const { redis, ssh } = spec.nodes.find(({ name }) => name === node.name) ?? {};
     return {
-      ...told,
+      ...rest,
       ...(redis?.host === nowhere ? { inSync: undefined, lagBytes: undefined, lease } : {}),
       ...(ssh?.host === nowhere ? { lease: undefined } : {}),
     };

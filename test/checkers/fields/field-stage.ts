@@ -39,7 +39,7 @@ const longestSettlingMs = 240_000;
 const quietProbes = { ready: 3, otherwise: 20 };
 
 /** The primary addresses and lease durations that were sent to the machines. */
-type Past = Pick<Machines, 'told' | 'leases'>;
+type Past = Pick<Machines, 'sent' | 'leases'>;
 
 /** The production pass over a simulated world, fed with documents as a person edits them. */
 export class FieldStage {
@@ -59,8 +59,8 @@ export class FieldStage {
   private constructor(world: World, force: GroupInForce, past: Past) {
     this.world = world;
     this.#force = force;
-    const { told, leases } = past;
-    const machines = { told: new Map(told), leases: new Map(leases) };
+    const { sent, leases } = past;
+    const machines = { sent: new Map(sent), leases: new Map(leases) };
     this.#machines = { world, meddling: calm(), ...machines };
     this.#observer = new Observer(simClock(world));
   }
@@ -73,7 +73,7 @@ export class FieldStage {
       redis.savedConfig = { ...redis.config };
     }
     world.power('nowhere', false);
-    const nothing = { told: new Map(), leases: new Map() };
+    const nothing = { sent: new Map(), leases: new Map() };
     return new FieldStage(world, new GroupInForce(known), nothing);
   }
 
@@ -185,7 +185,7 @@ export class FieldStage {
           commandTimeoutMs: 500,
           store: { get: () => this.#stored(), writeStatus: async (_key, status) => this.#write(status) },
           problem: problem === undefined ? undefined : { reason: Reason.SpecInvalid, message: problem },
-          tell: () => undefined,
+          emit: () => undefined,
           wall: agreedWall,
         },
         stored,

@@ -61,7 +61,7 @@ test('a chain of edits ends as its last one alone does, and an edit that is take
     fromBase: 1500,
     hasty: 700,
     impossibleFrom: 1,
-    tell: (line) => found.push(line),
+    report: (line) => found.push(line),
   });
   context.diagnostic(JSON.stringify(result));
   assert.deepEqual(found, []);

@@ -15,7 +15,7 @@ export interface Impossible {
   readonly name: string;
   readonly edits: readonly Edit[];
   /** The reason that some condition gives while it stands. */
-  readonly told: string;
+  readonly reported: string;
   /** How the world is while it is tried; `restore` after it was taken back. Both absent: as it was. */
   readonly spoil?: (world: World) => void;
   readonly restore?: (world: World) => void;
@@ -33,7 +33,7 @@ const moves: readonly Impossible[] = [
   {
     name: 'the primary moved to a node whose Redis is down',
     edits: [put('primary', 'c')],
-    told: 'CandidateUnreachable',
+    reported: 'CandidateUnreachable',
     spoil: (world) => {
       world.get('c').process = 'stopped';
     },
@@ -44,17 +44,17 @@ const moves: readonly Impossible[] = [
   {
     name: 'the primary moved to a node whose host is out of reach',
     edits: [put('primary', 'c'), put('nodes[2].ssh.host', 'nowhere')],
-    told: 'CandidateHostSilent',
+    reported: 'CandidateHostSilent',
   },
   {
     name: 'the primary moved to a node that is nowhere',
     edits: [put('primary', 'c'), put('nodes[2].redis.host', 'nowhere')],
-    told: 'CandidateUnreachable',
+    reported: 'CandidateUnreachable',
   },
   {
     name: 'the primary moved to a replica that does not catch up',
     edits: [put('primary', 'b')],
-    told: 'RetryingLater',
+    reported: 'RetryingLater',
     spoil: (world) => {
       world.get('b').lagging = true;
       world.write();
@@ -72,7 +72,7 @@ const moves: readonly Impossible[] = [
   {
     name: 'the primary moved to a node on which no unit starts',
     edits: [put('primary', 'b')],
-    told: 'SwitchoverFailed',
+    reported: 'SwitchoverFailed',
     spoil: (world) => void world.refuseStarts.add('b'),
     restore: (world) => void world.refuseStarts.delete('b'),
     cost: {
@@ -88,17 +88,17 @@ const units: readonly Impossible[] = [
   {
     name: 'a unit that no host knows',
     edits: [put('units[2]', { name: 'bot-unknown.service' })],
-    told: 'CandidateUnitMissing',
+    reported: 'CandidateUnitMissing',
   },
   {
     name: 'a unit that does not start',
     edits: [put('units[2]', { name: brokenUnit })],
-    told: 'UnitsNotRunning',
+    reported: 'UnitsNotRunning',
   },
   {
     name: 'a unit that does not start, and the primary moved',
     edits: [put('units[2]', { name: brokenUnit }), put('primary', 'b')],
-    told: 'SwitchoverFailed',
+    reported: 'SwitchoverFailed',
     cost: {
       promotions: 2,
       repoints: 4,
@@ -112,17 +112,17 @@ const others: readonly Impossible[] = [
   {
     name: 'a setting that Redis refuses',
     edits: [put('redis.config.maxmemory-policy', refusedSetting)],
-    told: 'SettingRefused',
+    reported: 'SettingRefused',
   },
   {
     name: 'a setting that Redis does not know',
     edits: [put('redis.config.maxmemmory', '1mb')],
-    told: 'SettingRefused',
+    reported: 'SettingRefused',
   },
   {
     name: 'a setting that Redis refuses, and the primary moved',
     edits: [put('redis.config.maxmemory-policy', refusedSetting), put('primary', 'b')],
-    told: 'SettingRefused',
+    reported: 'SettingRefused',
     cost: {
       promotions: 2,
       repoints: 4,
@@ -133,7 +133,7 @@ const others: readonly Impossible[] = [
   {
     name: 'fencing that cannot be met',
     edits: [put('failover.leaseSeconds', 0), put('failover.fencing', 'Required')],
-    told: 'FencingMissing',
+    reported: 'FencingMissing',
     isSpoiltLate: true,
     spoil: (world) => {
       for (const end of otherEnds) world.cut(end, 'a', true);
@@ -145,7 +145,7 @@ const others: readonly Impossible[] = [
   {
     name: 'every host out of reach',
     edits: [0, 1, 2].map((node) => put(`nodes[${node}].ssh.host`, node === 0 ? 'nowhere' : `nowhere${node}`)),
-    told: 'CandidateHostSilent',
+    reported: 'CandidateHostSilent',
   },
 ];
 

@@ -26,7 +26,7 @@ async function run(): Promise<number> {
     fromBase: Number.POSITIVE_INFINITY,
     hasty: Number.POSITIVE_INFINITY,
     impossibleFrom: 1,
-    tell: (line) => void process.stderr.write(`${line}\n`),
+    report: (line) => void process.stderr.write(`${line}\n`),
   });
   const ok = result.differences === 0;
   process.stderr.write(`${Math.round((performance.now() - begun) / 1000)} s\n`);

@@ -16,7 +16,7 @@ import type { World } from '../../support/world/world.ts';
 export interface Machines {
   readonly world: World;
   readonly meddling: Meddling;
-  readonly told: Map<string, Endpoint>;
+  readonly sent: Map<string, Endpoint>;
   /** The lease duration (s) that was last sent to each machine's watchdog. */
   readonly leases: Map<string, number>;
 }
@@ -53,19 +53,19 @@ function asShown(settings: Readonly<Record<string, string>>): Record<string, str
 }
 
 function redisAt(machine: string, inner: RedisNodePort, machines: Machines, shown: readonly string[]) {
-  const { world, told } = machines;
+  const { world, sent } = machines;
   const seen = (view: RedisView): RedisView => {
     if (view.state !== 'answers') return view;
     const config = Object.fromEntries(Object.entries(view.config).filter(([name]) => shown.includes(name)));
     if (view.role === 'primary') return { ...view, config };
-    const address = told.get(machine);
+    const address = sent.get(machine);
     const of = address !== undefined && machineAt(world, address.host) === view.of.host ? address : view.of;
     return { ...view, config, of };
   };
   return overriding<RedisNodePort>(inner, {
     observe: async () => seen(await inner.observe()),
     follow: (primary) => {
-      told.set(machine, primary);
+      sent.set(machine, primary);
       return inner.follow({ ...primary, host: machineAt(world, primary.host) });
     },
     // One after the other, up to the first that is refused, as the adapter of Redis does it.
@@ -98,11 +98,11 @@ function asNode(user: string, inner: RedisNodePort, server: Server): RedisNodePo
 
 /** A host reports the requested units in the requested order. A lease is sent again when its duration changes. */
 function hostAt(machine: string, inner: HostPort, machines: Machines, units: readonly string[]): HostPort {
-  const { world, leases, told } = machines;
+  const { world, leases, sent } = machines;
   return overriding<HostPort>(inner, {
     // Redis saves its primary under the name that it was given.
     roleAtStart: async (file) => {
-      const [start, primary] = [await inner.roleAtStart?.(file), told.get(machine)];
+      const [start, primary] = [await inner.roleAtStart?.(file), sent.get(machine)];
       const isSaved =
         primary !== undefined && start?.replicaOf === `${machineAt(world, primary.host)} ${primary.port}`;
       return start && isSaved ? { ...start, replicaOf: `${primary.host} ${primary.port}` } : start;

@@ -42,12 +42,12 @@ export async function revertInvalid(
   const parsed = stage.take([...from.edits, invalid.edit]);
   const found: string[] = [];
   const at = invalid.at.startsWith('metadata.') ? invalid.at : `spec.${invalid.at}`;
-  const told = parsed.ok
+  const reported = parsed.ok
     ? []
     : parsed.problems.filter(
         ({ path, line, message }) => path === at && line > 0 && invalid.says.test(message),
       );
-  if (told.length === 0)
+  if (reported.length === 0)
     found.push(
       `not refused at ${at}: ${parsed.ok ? 'taken' : parsed.problems.map(({ path, message }) => `${path} ${message}`)}`,
     );
@@ -82,7 +82,7 @@ export async function revertImpossible(
   return {
     name: `${from.name} → ${impossible.name} → ${from.name}`,
     differences: [
-      ...(reasons.has(impossible.told) ? [] : [`not told: ${impossible.told}, but ${[...reasons]}`]),
+      ...(reasons.has(impossible.reported) ? [] : [`not told: ${impossible.reported}, but ${[...reasons]}`]),
       ...tooMuch(stage.effects, impossible.cost ?? none),
       ...differences(endState(before), endState(stage)),
     ],

@@ -10,7 +10,7 @@ export interface FieldsRun extends Extent {
   /** From how many specs each impossible document is tried. */
   readonly impossibleFrom: number;
   /** Receives each difference, and progress messages. */
-  readonly tell: (line: string) => void;
+  readonly report: (line: string) => void;
 }
 
 export interface FieldsResult {
@@ -33,12 +33,12 @@ export async function runFields(run: FieldsRun): Promise<FieldsResult> {
   const judge = (what: string, found: readonly string[]): void => {
     if (found.length === 0) return;
     counts.differences += 1;
-    run.tell(`${what}\n  ${found.join('\n  ')}`);
+    run.report(`${what}\n  ${found.join('\n  ')}`);
   };
   for await (const chain of chainsToRun(chains, changes, run, chanceOf(run.seed))) {
     judge(describeChain(chain), (await chains.run(chain)).differences);
     counts.chains += 1;
-    if (counts.chains % 5000 === 0) run.tell(`${counts.chains} chains, ${counts.differences} differences`);
+    if (counts.chains % 5000 === 0) run.report(`${counts.chains} chains, ${counts.differences} differences`);
   }
   for (const isNew of [false, true]) {
     for (const change of changes.filter(({ name }) => !sworn.test(name))) {

@@ -421,7 +421,7 @@ class KeyWriter {
     this.#put(this.#age(node.redisDownSince, longest.silence), this.#age(node.redisHeardAt, tickMs));
     this.#put(this.#age(node.hostSilentSince, longest.lease), this.#alone(node));
     this.#put(this.#age(node.loadingSince, longest.silence), this.#age(node.busySince, longest.silence));
-    this.#put(this.#age(node.toldOfWorkAt, longest.silence));
+    this.#put(this.#age(node.reportedBusyAt, longest.silence));
     this.#put(
       `${node.hostAnswers}`,
       this.#node(node.demotedFor),

@@ -55,16 +55,16 @@ export async function checkWorld(
 }
 
 function every(milliseconds: number, progress: (far: Progress) => void): (far: Progress) => void {
-  let told = performance.now();
+  let reportedAt = performance.now();
   return (far) => {
-    if (performance.now() - told < milliseconds) return;
-    told = performance.now();
+    if (performance.now() - reportedAt < milliseconds) return;
+    reportedAt = performance.now();
     progress(far);
   };
 }
 
 if (parentPort !== null && workerData !== null) {
-  const tell = (message: WorkerMessage): void => parentPort?.postMessage(message);
-  const result = await checkWorld(workerData as WorldJob, (far) => tell({ kind: 'progress', far }));
-  tell({ kind: 'result', result });
+  const send = (message: WorkerMessage): void => parentPort?.postMessage(message);
+  const result = await checkWorld(workerData as WorldJob, (far) => send({ kind: 'progress', far }));
+  send({ kind: 'result', result });
 }

@@ -252,8 +252,10 @@ const isInReserve = (unit: ModelUnit): boolean =>
   !isAtWork(unit) && (unit.gate === undefined || unit.state === 'running');
 
 function describe(state: ModelState): string {
-  const told = state.status.conditions?.filter(({ status, type }) => status !== 'True' && type !== 'Paused');
-  return (told ?? []).map(({ type, reason }) => `${type}=${reason}`).join(' ');
+  const reported = state.status.conditions?.filter(
+    ({ status, type }) => status !== 'True' && type !== 'Paused',
+  );
+  return (reported ?? []).map(({ type, reason }) => `${type}=${reason}`).join(' ');
 }
 
 /** What must be so at rest, as the world itself sees it. */
@@ -293,11 +295,11 @@ function uncounted(
   if (currentPrimary !== last.to) return [];
   const held = world.get(last.to).data.log;
   const gone = loss.writes.filter((write) => !held.includes(write)).length;
-  const told = last.lostBytes ?? 0;
-  if (last.lostBytesExact === true && told !== gone * bytesPerWrite)
-    return [`S3: ${last.kind} lost ${gone} writes and tells of exactly ${told} bytes`];
+  const reported = last.lostBytes ?? 0;
+  if (last.lostBytesExact === true && reported !== gone * bytesPerWrite)
+    return [`S3: ${last.kind} lost ${gone} writes and tells of exactly ${reported} bytes`];
   const known = loss.seen.filter((write) => !held.includes(write)).length;
-  return told >= known * bytesPerWrite
+  return reported >= known * bytesPerWrite
     ? []
     : [`S3: ${last.kind} lost ${known} writes that were seen, and tells of ${last.lostBytes} bytes`];
 }

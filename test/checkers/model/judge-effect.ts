@@ -332,23 +332,27 @@ function judgeUnheard({ world, saw }: ModelState, promoted: ModelRedis, old: Mod
  */
 export function judgeAdoption({ world, saw }: ModelState, before: Status, after: Status): void {
   const { currentPrimary: from = '' } = before;
-  const { currentPrimary: to = '', lastTransition: told } = after;
-  const isNew = from !== '' && from !== to && told?.kind === 'Adoption' && told.to === to;
+  const { currentPrimary: to = '', lastTransition: reported } = after;
+  const isNew = from !== '' && from !== to && reported?.kind === 'Adoption' && reported.to === to;
   if (!isNew || world.get(from).of !== to) return;
   const known = lacking(lacking(saw[from] ?? [], world.get(to).data.log), world.preserved).length;
-  if ((told.lostBytes ?? 0) < known * bytesPerWrite)
+  if ((reported.lostBytes ?? 0) < known * bytesPerWrite)
     world.violate(
       `S3: ${to} leads by an old role, and ${known} writes that ${from} had are given up in silence`,
     );
 }
 
 /** S3: the loss reported at the end of a failover is not less than the observed loss. */
-export function judgeTold({ world }: ModelState, before: Status, { lastTransition: told }: Status): void {
+export function judgeReported(
+  { world }: ModelState,
+  before: Status,
+  { lastTransition: reported }: Status,
+): void {
   const { loss } = world;
-  const isNew = told !== undefined && told.epoch !== before.lastTransition?.epoch;
-  if (loss === undefined || !isNew || told.kind !== 'Failover') return;
-  if (told.from !== loss.from || told.to !== loss.to) return;
-  const known = lacking(loss.seen, world.get(told.to).data.log).length * bytesPerWrite;
-  if ((told.lostBytes ?? 0) < known)
-    world.violate(`S3: a failover tells ${told.lostBytes} bytes as lost, and ${known} were seen`);
+  const isNew = reported !== undefined && reported.epoch !== before.lastTransition?.epoch;
+  if (loss === undefined || !isNew || reported.kind !== 'Failover') return;
+  if (reported.from !== loss.from || reported.to !== loss.to) return;
+  const known = lacking(loss.seen, world.get(reported.to).data.log).length * bytesPerWrite;
+  if ((reported.lostBytes ?? 0) < known)
+    world.violate(`S3: a failover tells ${reported.lostBytes} bytes as lost, and ${known} were seen`);
 }

@@ -80,10 +80,10 @@ function asked(): Asked | undefined {
   };
 }
 
-const tellsJson = process.argv.includes('--json');
-const tell = (line: string): void => void process[tellsJson ? 'stderr' : 'stdout'].write(`${line}\n`);
+const printsJson = process.argv.includes('--json');
+const report = (line: string): void => void process[printsJson ? 'stderr' : 'stdout'].write(`${line}\n`);
 const begunAt = performance.now();
-const tellProgress = (line: string): void => {
+const reportProgress = (line: string): void => {
   process.stderr.write(`[${Math.round((performance.now() - begunAt) / 1000)} s] ${line}\n`);
 };
 
@@ -105,7 +105,7 @@ async function inTurn<T, R>(items: readonly T[], work: (item: T) => Promise<R>):
 
 function inWorker(order: WorldJob): Promise<WorldResult> {
   const name = nameOf(order.scope);
-  tellProgress(`${name}: begun`);
+  reportProgress(`${name}: begun`);
   return new Promise((resolve, reject) => {
     const worker = new Worker(new URL('./check-world.ts', import.meta.url), { workerData: order });
     let last = { at: performance.now(), states: 0 };
@@ -114,7 +114,7 @@ function inWorker(order: WorldJob): Promise<WorldResult> {
       const now = performance.now();
       const perSecond = Math.round(((message.far.states - last.states) * 1000) / (now - last.at));
       last = { at: now, states: message.far.states };
-      tellProgress(`${name}: ${told(message.far)}, ${perSecond} states/s`);
+      reportProgress(`${name}: ${progressText(message.far)}, ${perSecond} states/s`);
     });
     worker.once('error', reject);
   });
@@ -123,22 +123,22 @@ function inWorker(order: WorldJob): Promise<WorldResult> {
 const nameOf = ({ name, nodes, units }: ModelScope): string =>
   `${nodes.length} nodes, ${units.length} units, ${name}`;
 
-const told = ({ states, transitions, frontier, cost }: Progress): string =>
+const progressText = ({ states, transitions, frontier, cost }: Progress): string =>
   `${states} states, ${transitions} transitions, ${frontier} not followed yet, ${cost} events`;
 
-function tellPart(scope: ModelScope, result: WorldResult): void {
+function reportPart(scope: ModelScope, result: WorldResult): void {
   const { states, transitions, perCost, measured, maxStepsToConverge, cpuSeconds, complete } = result;
-  tell(
+  report(
     `${nameOf(scope)}, at most ${scope.events} faults or edits on a path: ${states} distinct states (${perCost.join(' + ')} by events), ${transitions} transitions, at most ${maxStepsToConverge} steps to converge, ${measured} plans held against the shortest${complete ? '' : ' (GIVEN UP)'}; ${cpuSeconds} s of CPU`,
   );
   for (const [reason, times] of Object.entries(result.excused))
-    tell(`  ${times} plans are longer than the shortest: ${reason}`);
-  if (!complete) tell(`  given up at ${result.givenUp.join('|')}`);
-  for (const { message, path } of result.violations) tell(`  ${message}\n    ${path.join('|')}`);
+    report(`  ${times} plans are longer than the shortest: ${reason}`);
+  if (!complete) report(`  given up at ${result.givenUp.join('|')}`);
+  for (const { message, path } of result.violations) report(`  ${message}\n    ${path.join('|')}`);
 }
 
-function tellHunt({ name, caught, failure }: Hunt): void {
-  tell(
+function reportHunt({ name, caught, failure }: Hunt): void {
+  report(
     caught === undefined
       ? `LIVES: ${name}${failure === undefined ? '' : `: ${failure}`}`
       : `caught: ${name}: ${caught.message}\n    ${caught.path.join('|')}`,
@@ -146,14 +146,14 @@ function tellHunt({ name, caught, failure }: Hunt): void {
 }
 
 /** Replays a path that a violation printed: labels with | between, or a file that holds them. */
-async function tellPath(path: string, [world]: readonly SmallWorld[]): Promise<void> {
+async function reportPath(path: string, [world]: readonly SmallWorld[]): Promise<void> {
   const scope = world?.parts[0];
   if (scope === undefined) throw new Error('there is no such world');
   const { roots: _roots, ...everywhere } = scope;
   // Every name begins with nothing.
   const wide: ModelScope = { ...everywhere, only: [''], events: 9, writes: 9, amidst: 'anything' };
   const labels = path.includes('|') ? path : readFileSync(path, 'utf8').trim();
-  await replay(wide, await rootsOf(wide), labels.split('|'), tell);
+  await replay(wide, await rootsOf(wide), labels.split('|'), report);
 }
 
 interface Checked {
@@ -169,14 +169,14 @@ async function check({ json, reduced, mutant, noMutants, isPartial, oneIn, ...of
     world.parts.map((scope, at) => async () => {
       const result = await inWorker({ scope, mostStates, mostViolations, oneIn });
       parts[at] = result;
-      tellPart(scope, result);
+      reportPart(scope, result);
     }),
   );
   const hunting = hunted.map((one, at) => async () => {
-    tellProgress(`mutant ${at + 1} of ${hunted.length}: ${one.name}`);
+    reportProgress(`mutant ${at + 1} of ${hunted.length}: ${one.name}`);
     const hunt = await huntMutant(one);
     hunts[at] = hunt;
-    tellHunt(hunt);
+    reportHunt(hunt);
   });
   await inTurn([...explorations, ...hunting], (job) => job());
   const isWhole = mutant === undefined && !isPartial && !reduced && oneIn === 1;
@@ -191,10 +191,10 @@ async function check({ json, reduced, mutant, noMutants, isPartial, oneIn, ...of
     never.length === 0 &&
     figures.every(({ violations, notMinimal }) => violations + notMinimal === 0) &&
     checked.every(({ parts }) => parts.every(({ complete }) => complete));
-  for (const kind of never) tell(`NEVER TAKEN: ${kind}`);
+  for (const kind of never) report(`NEVER TAKEN: ${kind}`);
   const whole = { ok, worlds: figures, mutants: { total: hunts.length, caught } };
   if (json) process.stdout.write(`${JSON.stringify(whole)}\n`);
-  else tell(ok ? 'all is as it must be' : 'NOT as it must be');
+  else report(ok ? 'all is as it must be' : 'NOT as it must be');
   return ok;
 }
 
@@ -220,7 +220,7 @@ function countsOf(checked: readonly Checked[]): Record<string, number> {
   for (const { parts } of checked)
     for (const { kinds } of parts)
       for (const [kind, times] of Object.entries(kinds)) sum[kind] = (sum[kind] ?? 0) + times;
-  for (const [kind, times] of Object.entries(sum)) tell(`  taken ${times} times: ${kind}`);
+  for (const [kind, times] of Object.entries(sum)) report(`  taken ${times} times: ${kind}`);
   return sum;
 }
 
@@ -232,12 +232,12 @@ async function run(): Promise<number> {
   }
   if (what.list) {
     const parts = what.worlds.flatMap(({ at, parts }) => parts.map(({ name }) => ({ world: at, name })));
-    for (const { world, name } of parts) tell(`${world} ${name}`);
+    for (const { world, name } of parts) report(`${world} ${name}`);
     if (what.json) console.log(JSON.stringify({ parts }));
     return 0;
   }
   if (what.replay === undefined) return (await check(what)) ? 0 : 1;
-  await tellPath(what.replay, what.worlds);
+  await reportPath(what.replay, what.worlds);
   return 0;
 }
 

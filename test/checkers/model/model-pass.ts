@@ -21,8 +21,8 @@ import {
   judgePaused,
   judgePowerOff,
   judgePromotion,
+  judgeReported,
   judgeStandstill,
-  judgeTold,
 } from './judge-effect.ts';
 import { applied } from './model-event.ts';
 import { answersOfFences, ModelFencePort } from './model-fence.ts';
@@ -138,7 +138,7 @@ class Pass {
             writeStatus: (_key, status, version) => this.#write(status, version),
           },
           ...(decided === undefined ? {} : { decide: () => decided }),
-          tell: (event) => this.#tell(event),
+          emit: (event) => this.#onEvent(event),
           wall: agreedWall,
         },
         this.#stored(),
@@ -269,7 +269,7 @@ class Pass {
       return { kind: 'refused', reason: 'Conflict', message: 'status has changed' };
     const lost: Outcome = { kind: 'unknown', reason: 'StoreUnavailable', message: 'no answer' };
     if (fate === 'lostBefore') return lost;
-    judgeTold(state, state.status, status);
+    judgeReported(state, state.status, status);
     judgeAdoption(state, state.status, status);
     state.status = status;
     state.version += 1;
@@ -277,7 +277,7 @@ class Pass {
     return fate === 'lostAfter' ? lost : { kind: 'done' };
   }
 
-  #tell(event: PassEvent): void {
+  #onEvent(event: PassEvent): void {
     if (event.kind === 'acted') {
       this.#acted.push({ action: event.action, outcome: event.outcome });
       return;

@@ -343,7 +343,7 @@ export class ModelHostPort extends HostDouble {
       units: this.#between.units.map((name, at) => ({
         ...plainUnit(name, host.units[at]?.state ?? 'stopped'),
         ...gateOf(host.units[at]),
-        tellsReady: true,
+        notifiesReady: true,
       })),
       epoch: host.epoch,
       lease: {

@@ -27,10 +27,10 @@ for (const { nodes, units, parts } of reducedWorlds)
 test('a controller that takes over an open change looks again at once: no tick of the model passes in between', async () => {
   const scope: ModelScope = { ...mutantWorld, events: 9, writes: 9, nodes: ['a', 'b', 'c'] };
   const path = ['at rest', 'crash a (disk none)', 'start a', 'pass, before record (3): answer lost, applied'];
-  const told: string[] = [];
-  await replay(scope, await rootsOf(scope), path, (line) => told.push(line));
+  const lines: string[] = [];
+  await replay(scope, await rootsOf(scope), path, (line) => lines.push(line));
   assert.deepEqual(
-    told.filter((line) => line.startsWith('!!')),
+    lines.filter((line) => line.startsWith('!!')),
     [],
   );
 });
@@ -38,10 +38,10 @@ test('a controller that takes over an open change looks again at once: no tick o
 test('after a primary has died in a planned move, the next host waits until the old one has removed the address', async () => {
   const scope: ModelScope = { ...mutantWorld, events: 9, writes: 9, units: [simAddressUnit] };
   const path = ['at rest', 'request b', 'pass, before look at b (1): crash a (disk full)', 'tick', 'pass'];
-  const told: string[] = [];
-  await replay(scope, await rootsOf(scope), path, (line) => told.push(line));
+  const lines: string[] = [];
+  await replay(scope, await rootsOf(scope), path, (line) => lines.push(line));
   assert.deepEqual(
-    told.filter((line) => line.startsWith('!!')),
+    lines.filter((line) => line.startsWith('!!')),
     [],
   );
 });
@@ -56,10 +56,10 @@ test('a standby that is promoted by hand between two distant looks starts no pro
     fences: false,
   };
   const path = 'at rest|tick|pull a|promote b by hand|pass|tick|tick|pass'.split('|');
-  const told: string[] = [];
-  await replay(scope, await rootsOf(scope), path, (line) => told.push(line));
+  const lines: string[] = [];
+  await replay(scope, await rootsOf(scope), path, (line) => lines.push(line));
   assert.deepEqual(
-    told.filter((line) => line.startsWith('!!')),
+    lines.filter((line) => line.startsWith('!!')),
     [],
   );
 });

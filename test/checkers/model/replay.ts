@@ -10,26 +10,26 @@ export async function replay(
   scope: ModelScope,
   roots: readonly { name: string; state: ModelState }[],
   labels: readonly string[],
-  tell: (line: string) => void,
+  report: (line: string) => void,
 ): Promise<void> {
   const events = eventsOf(scope);
   const [first, ...steps] = labels;
   let state = roots.find(({ name }) => name === first)?.state;
   if (state === undefined) throw new Error(`no root is called ${first}`);
-  tell(`${first}\n${picture(state)}`);
+  report(`${first}\n${picture(state)}`);
   for (const label of steps) {
     const next: ModelState | undefined = await follow(scope, state, events, label);
     if (next === undefined) throw new Error(`${label} cannot happen here`);
     state = next;
-    tell(`${label}\n${picture(state)}`);
-    for (const message of state.world.violations) tell(`!! ${message}`);
+    report(`${label}\n${picture(state)}`);
+    for (const message of state.world.violations) report(`!! ${message}`);
   }
-  for (const message of await new Convergence(scope).judge(state)) tell(`!! ${message}`);
+  for (const message of await new Convergence(scope).judge(state)) report(`!! ${message}`);
   const healed = healedFrom(scope, cloneState(state));
   for (let pass = 0; pass < 12; pass += 1) {
     const { acted, result } = await runPass(scope, healed);
     const done = acted.map(({ action, outcome }) => `${action.kind}:${outcome.kind}`).join(' ');
-    tell(`healed, pass ${pass}: ${result} ${done}\n${picture(healed)}`);
+    report(`healed, pass ${pass}: ${result} ${done}\n${picture(healed)}`);
     if (result !== 'acted') healed.world.advance(2_000);
   }
 }
@@ -52,13 +52,13 @@ function picture({ world, status, memory }: ModelState): string {
     const units = host.units.map(({ state }) => state[1]).join('');
     return `  ${redis.name}: ${redis.process} ${redis.role}${whom} ${redis.data.replicationId}<${redis.data.previousId}@${redis.data.previousEnd} [${redis.data.log}] disk [${redis.snapshot.log}] saved ${redis.savedRole.role} mrw ${redis.config['min-replicas-to-write']} claim ${redis.claimed} | power ${host.powered} epoch ${host.epoch} units ${units} lease ${host.leaseUntil === undefined ? '-' : host.leaseUntil - world.now}`;
   });
-  const told = status.conditions?.filter(
+  const reported = status.conditions?.filter(
     (condition) => condition.status !== 'True' && condition.type !== 'Paused',
   );
   const { transition: open, lastTransition: last } = status;
   return [
     ...nodes,
     `  cuts ${[...world.cuts].join(' ')}; status epoch ${status.epoch} primary ${status.currentPrimary} handled ${status.lastRequestedPrimary} id ${status.primaryReplicationId} open ${open === undefined ? '-' : `${open.kind} ${open.from}>${open.to} ${open.epoch} ${open.cause}`} last ${last === undefined ? '-' : `${last.kind} ${last.from}>${last.to} lost ${last.lostBytes} ${last.lostBytesExact}`} fences ${JSON.stringify(status.fences?.map(({ node, proof }) => [node, proof]))} attempt ${status.failedAttempt?.reason} inSync ${status.nodes?.map(({ inSync }) => inSync)} power fences ${JSON.stringify(Object.values(memory.nodes).map(({ fence }) => fence))}`,
-    `  ${(told ?? []).map(({ type, reason, message }) => `${type}=${reason} "${message}"`).join('\n  ')}`,
+    `  ${(reported ?? []).map(({ type, reason, message }) => `${type}=${reason} "${message}"`).join('\n  ')}`,
   ].join('\n');
 }

@@ -6,7 +6,7 @@ const two = { nodes: ['a', 'b'], units: ['bot-a.service', 'bot-b.service'], leas
 const three = { nodes: ['a', 'b', 'c'], units: ['bot-a.service'], leaseSeconds: 2, fences: false };
 
 /** What leads somewhere else than its neighbours do: pairs of these are followed. */
-const telling = [
+const revealing = [
   'crash a (disk full)',
   'crash a (disk none)',
   'crash b (disk full)',
@@ -49,7 +49,7 @@ const partitions = {
 } as const;
 /** The primary is lost while something is wrong with its fence. */
 const badFences = { events: 1, amidst: 'nothing', writes: 1, only: ['pull a'], roots: ['at rest'] } as const;
-const pairs = { events: 2, amidst: 'nothing', only: telling, roots: ['at rest'] } as const;
+const pairs = { events: 2, amidst: 'nothing', only: revealing, roots: ['at rest'] } as const;
 
 /**
  * What `npm run model` goes through: every single event everywhere, and pairs of the revealing ones. `writes` counts

@@ -42,7 +42,7 @@ export interface SeatOptions {
   /** The node on whose machine it runs. Absent: it has a machine of its own. */
   readonly node?: string;
   readonly restoreWork?: (process: SimProcess) => RestoreWork;
-  readonly tell: (seat: string, event: ControllerEvent) => void;
+  readonly emit: (seat: string, event: ControllerEvent) => void;
   readonly note: (text: string) => void;
 }
 
@@ -153,7 +153,7 @@ export class ControllerSeat {
   }
 
   #begin(leadership: Leadership | undefined): void {
-    const { network, store, tell, restoreWork } = this.#options;
+    const { network, store, emit, restoreWork } = this.#options;
     const { process } = this;
     this.#options.watcher.began(this.name);
     const connect: ConnectGroup = async ({ spec }) => this.#connect(process, spec);
@@ -165,7 +165,7 @@ export class ControllerSeat {
       timers: process.timers,
       commandTimeoutMs: 500,
       probeMs,
-      tell: (event) => tell(this.name, event),
+      emit: (event) => emit(this.name, event),
     });
     this.#controller = controller;
     network.time.after(network.wayMs(), () => process.run(() => void controller.start()));

@@ -40,7 +40,7 @@ export interface Pair {
 export async function play(
   one: FenceCase,
   isFenced: boolean,
-  tell?: (line: string) => void,
+  report?: (line: string) => void,
 ): Promise<Played> {
   const names = ['a', 'b', 'c'].slice(0, one.nodes);
   const events = [
@@ -68,7 +68,7 @@ export async function play(
   // A frozen machine breaks these two rules without a fence, so the pair's own rule compares them instead.
   const except = ['S1', 'overlap'];
   const options = { seed: 1, hours: scenario.minutes / 60, scenario, except, recorder };
-  const result = await new Simulation({ ...options, ...(tell && { tell }) }).run();
+  const result = await new Simulation({ ...options, ...(report && { report }) }).run();
   return { ...recorder.figures, result, powerOffs: recorder.powerOffs };
 }
 

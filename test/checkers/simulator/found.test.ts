@@ -600,8 +600,8 @@ test('when a new primary dies with the old one before either is sure of its role
     assert.ok(await group.settle(), JSON.stringify(group.status.conditions));
     const lost = [...world.acknowledged].filter((write) => !world.writesIn(b.data).includes(write));
     assert.equal(group.status.currentPrimary, first);
-    const told = first === 'b' ? 0 : group.status.lastTransition?.lostBytes;
-    assert.deepEqual([lost.length, told], first === 'b' ? [0, 0] : [1, bytesPerWrite]);
+    const reported = first === 'b' ? 0 : group.status.lastTransition?.lostBytes;
+    assert.deepEqual([lost.length, reported], first === 'b' ? [0, 0] : [1, bytesPerWrite]);
   }
 });
 

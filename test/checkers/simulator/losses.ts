@@ -66,12 +66,16 @@ export class Losses {
     const open = after.transition;
     if (open?.from === undefined) this.#opened = undefined;
     else if (this.#opened?.from !== open.from) this.#opened = this.#open(open.from, before);
-    const told = after.lastTransition;
-    if (told?.lostBytes === undefined || told.kind !== 'Failover') return;
+    const reported = after.lastTransition;
+    if (reported?.lostBytes === undefined || reported.kind !== 'Failover') return;
     const known = before.lastTransition;
-    const isNew = known?.epoch !== told.epoch;
-    if (isNew || known.lostBytes !== told.lostBytes || known.lostBytesExact !== told.lostBytesExact)
-      this.#judge(told, this.#lost.get(told.to), { seen: this.#seenFor.get(sent), isNew, excuse: undefined });
+    const isNew = known?.epoch !== reported.epoch;
+    if (isNew || known.lostBytes !== reported.lostBytes || known.lostBytesExact !== reported.lostBytesExact)
+      this.#judge(reported, this.#lost.get(reported.to), {
+        seen: this.#seenFor.get(sent),
+        isNew,
+        excuse: undefined,
+      });
   }
 
   #open(from: string, { primaryReplicationId: recorded = '' }: Status): Opened {
@@ -138,7 +142,7 @@ export class Losses {
 
   /** The old primary has copied the new one's data. From now on the loss can no longer be counted. */
   replaced(server: Server): void {
-    const told = this.#bench.store.status.lastTransition;
+    const reported = this.#bench.store.status.lastTransition;
     for (const [to, lost] of this.#lost) {
       if (lost.from !== server.name || lost.inAll !== undefined) continue;
       const inAll = this.#bytesOf(lost, undefined, true);
@@ -148,9 +152,9 @@ export class Losses {
       // A server that restarted twice names neither what it was nor what it accepted in between.
       else if (this.#livesSince(lost) > 1) excuse = 'untraceable-loss';
       else this.#lost.set(to, final);
-      const isTold = told?.to === to && told.from === lost.from && told.kind === 'Failover';
-      if (isTold && told.lostBytes !== undefined)
-        this.#judge(told, final, { seen: undefined, isNew: false, excuse });
+      const isReported = reported?.to === to && reported.from === lost.from && reported.kind === 'Failover';
+      if (isReported && reported.lostBytes !== undefined)
+        this.#judge(reported, final, { seen: undefined, isNew: false, excuse });
     }
   }
 
@@ -159,7 +163,7 @@ export class Losses {
   }
 
   #judge(
-    told: TransitionRecord,
+    reported: TransitionRecord,
     lost: Lost | undefined,
     { seen, isNew, excuse }: { seen: Data | undefined; isNew: boolean; excuse: SimulatorExcuse | undefined },
   ): void {
@@ -168,18 +172,18 @@ export class Losses {
     // Promoted by hand, or before that: that is another story.
     if (
       lost === undefined ||
-      lost.from !== told.from ||
-      lost.promotedAt < this.#bench.store.clocks.trueTime(told.startTime)
+      lost.from !== reported.from ||
+      lost.promotedAt < this.#bench.store.clocks.trueTime(reported.startTime)
     )
       return;
     // So is a later promotion whose record was lost.
-    if (lost.promotedAt > this.#bench.store.clocks.trueTime(told.completionTime) + 1_000) return;
+    if (lost.promotedAt > this.#bench.store.clocks.trueTime(reported.completionTime) + 1_000) return;
     // It had copied a life of the old primary that nobody had seen, and that was poorer: nobody can have known.
     const limit = this.#wasWiped(lost) ? 'untraceable-loss' : excuse;
     const isCounted = isNew && limit === undefined;
     if (isCounted) tally.lossesJudged += 1;
-    const { lostBytes = 0, lostBytesExact = false, epoch } = told;
-    const bound = lostBytes + this.#bytesIn(told.unreplicatedSeconds ?? Number.POSITIVE_INFINITY);
+    const { lostBytes = 0, lostBytesExact = false, epoch } = reported;
+    const bound = lostBytes + this.#bytesIn(reported.unreplicatedSeconds ?? Number.POSITIVE_INFINITY);
     const inAll = lost.inAll ?? this.#bytesOf(lost, undefined);
     const most = lostBytesExact ? Math.max(inAll, lost.missing, this.#missingNow(lost)) : inAll;
     const known = knownOf(lost, seen);
@@ -189,7 +193,7 @@ export class Losses {
     const how = `${lostBytesExact ? 'exactly' : 'at least'} ${lostBytes} bytes of ${lost.from}'s`;
     const when =
       lost.inAll === undefined ? 'while that was none of its replicas' : 'when that was a replica again';
-    const text = `epoch ${epoch} (${told.cause}) tells ${how} as lost ${when}, and it was ${most}`;
+    const text = `epoch ${epoch} (${reported.cause}) tells ${how} as lost ${when}, and it was ${most}`;
     // The old primary keeps writing, so the reported loss lies between the observed loss and the current one.
     const incident = `epoch ${epoch}`;
     if (lostBytesExact ? lostBytes < least || lostBytes > most : lostBytes < this.#tolerated(known))

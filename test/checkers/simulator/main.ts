@@ -118,7 +118,7 @@ function read(): { help: boolean; settings: Options; seed: number; range: Range 
   return { help, settings, seed: wholeNumber('--seed', seed, anySeed), range };
 }
 
-function tellFailure(
+function reportFailure(
   { seed, setup, verdict, why, recent }: RunResult,
   { hours, placement, isOrderly }: Options,
 ): void {
@@ -136,17 +136,17 @@ async function oneSeed(seed: number, settings: Options): Promise<number> {
   const { hours, json, verbose, except, placement, setup, isOrderly } = settings;
   // Progress messages stay out of the JSON document.
   const line = json ? console.error : console.log;
-  const options = { except, ...(verbose ? { tell: line } : {}) };
+  const options = { except, ...(verbose ? { emit: line } : {}) };
   const history = isOrderly ? historyOfSeed(seed, setup) : undefined;
   if (verbose && history !== undefined) line(JSON.stringify(history));
   const result = await (history === undefined
     ? new Simulation({ seed, hours, placement, setup, ...options }).run()
     : playOrderly(history, options));
-  if (result.verdict !== 'ok') tellFailure(result, settings);
+  if (result.verdict !== 'ok') reportFailure(result, settings);
   const summary = new Summary(hours, placement);
   summary.add(result);
-  tellExcuses(summary, settings);
-  const { recent: _told, ...rest } = result;
+  reportExcuses(summary, settings);
+  const { recent: _recent, ...rest } = result;
   console.log(
     json
       ? JSON.stringify({ ok: summary.worst === 'ok', ...rest, aboveCeiling: summary.aboveCeiling })
@@ -155,7 +155,7 @@ async function oneSeed(seed: number, settings: Options): Promise<number> {
   return exitCodes[summary.worst];
 }
 
-function tellExcuses({ excuseLines, aboveCeiling }: Summary, { json }: Options): void {
+function reportExcuses({ excuseLines, aboveCeiling }: Summary, { json }: Options): void {
   for (const line of excuseLines) (json ? console.error : console.log)(line);
   for (const line of aboveCeiling) console.error(line);
 }
@@ -169,13 +169,13 @@ async function manySeeds(range: Range, settings: Options): Promise<number> {
   console.error(`first seed: ${range.first}`);
   await runSeeds({ ...range, hours, except, placement, setup, isOrderly }, (result) => {
     summary.add(result);
-    if (result.verdict !== 'ok') tellFailure(result, settings);
+    if (result.verdict !== 'ok') reportFailure(result, settings);
     if (summary.seeds % 10 === 0) console.error(`${summary.seeds} seeds`);
     return isOver() ? 'enough' : undefined;
   });
   if (summary.seeds !== range.count && !isOver())
     throw new Error(`${summary.seeds} of ${range.count} seeds were run`);
-  tellExcuses(summary, settings);
+  reportExcuses(summary, settings);
   const figures = { ...summary.figures((performance.now() - begun) / 1000), firstSeed: range.first };
   console.log(
     json ? JSON.stringify({ ...figures, ...summary.excuseFigures, ...summary.setupFigures }) : figures,

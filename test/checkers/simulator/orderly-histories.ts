@@ -108,7 +108,7 @@ const stopHookSeconds = 65;
 
 export function playOrderly(
   { setup, seed, hasAof, loadMs, saveMs, isPatient, stopsWatchdogFirst = false, steps }: OrderlyHistory,
-  { except = [], ...options }: Pick<RunOptions, 'tell' | 'except'> = {},
+  { except = [], ...options }: Pick<RunOptions, 'report' | 'except'> = {},
 ): Promise<RunResult> {
   let at = 0;
   const events = steps.map(({ after, ...event }) => {

@@ -3,7 +3,7 @@ import type { PullCommand, PulledSnapshotsPort } from '../../../controller/ports
 import { type Outcome, refused } from '../../../reconcilers/action.ts';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { SnapshotDisk } from '../../../reconcilers/facts/observation.ts';
-import { toldOffset } from '../../support/node/history.ts';
+import { reportedOffset } from '../../support/node/history.ts';
 import { keepCopy } from '../../support/node/machine.ts';
 import { done } from '../../support/node/outcomes.ts';
 import { isThere, type Server } from '../../support/node/server.ts';
@@ -65,7 +65,7 @@ export class SimSidecar implements PulledSnapshotsPort {
       this.#copying = hasBegun && answers() ? undefined : { state: 'failed', message: 'no answer' };
       if (this.#copying !== undefined) return;
       const path = `volume:/data/preserved/${Math.floor(time.now)}-epoch${epoch}-dump.rdb`;
-      const position = { path, epoch, replicationId: data.segment.id, offset: toldOffset(data) };
+      const position = { path, epoch, replicationId: data.segment.id, offset: reportedOffset(data) };
       const copy = { data, order: { ...position, keep }, file: { ...position, bytes: data.offset } };
       const deleted = keepCopy(machine, copy).map((old) => old.data);
       stage.watcher.preserved?.(node, data, deleted);

@@ -77,7 +77,7 @@ export class RequestRun {
           hasHosts: setting.hasHosts,
           ...(election === undefined ? {} : { election }),
           restoreWork: (process) => this.#work(process),
-          tell: (_seat, event) => {
+          emit: (_seat, event) => {
             if (event.kind === 'fault') throw event.cause;
           },
           note: effect,

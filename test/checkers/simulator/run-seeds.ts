@@ -20,10 +20,10 @@ export interface SeedRange {
   readonly isOrderly?: boolean;
 }
 
-/** Runs many seeds on all processors; `tell` gets each result as it comes, and says whether that is enough. */
+/** Runs many seeds on all processors; `onResult` gets each result as it comes, and says whether that is enough. */
 export async function runSeeds(
   range: SeedRange,
-  tell: (result: RunResult) => 'enough' | undefined,
+  onResult: (result: RunResult) => 'enough' | undefined,
 ): Promise<void> {
   const { first, count, hours, workers = availableParallelism(), except = [], sabotage, scenario } = range;
   let next = first;
@@ -49,7 +49,7 @@ export async function runSeeds(
         next += 1;
       };
       worker.on('message', (result: RunResult) => {
-        if (tell(result) === 'enough') next = end;
+        if (onResult(result) === 'enough') next = end;
         feed();
       });
       worker.on('error', reject);

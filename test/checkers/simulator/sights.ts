@@ -57,7 +57,7 @@ export class Sights {
   }
 
   /** The data at a recorded replication ID and offset. */
-  told(record: { replicationId: string; offset: number } | undefined): Data | undefined {
+  dataAt(record: { replicationId: string; offset: number } | undefined): Data | undefined {
     const segment = this.#segments.get(record?.replicationId ?? '');
     if (record === undefined || segment === undefined) return undefined;
     return { segment, offset: record.offset + segment.zero };

@@ -48,9 +48,9 @@ export class SilentLosses {
   readonly #bench: Bench;
   readonly #witnesses: () => Witnesses;
   #losses: Loss[] = [];
-  #toldAt = 0;
+  #reportedAt = 0;
   /** When (ms) a loss was last reported, by the primary that lost the data. */
-  readonly #toldOf = new Map<string | undefined, number>();
+  readonly #reportedOf = new Map<string | undefined, number>();
   /** Since when (ms) a primary is on record. */
   #knownSince = 0;
   /** Since when (ms) a controller runs that can write status. */
@@ -148,16 +148,16 @@ export class SilentLosses {
   }
 
   recorded(before: Status, after: Status): void {
-    const stood = this.#bench.sights.told(after.primaryLastSeen);
+    const stood = this.#bench.sights.dataAt(after.primaryLastSeen);
     if (stood !== undefined) this.#recorded.set(stood.segment.id, stood);
     if (before.currentPrimary === undefined) this.#knownSince = this.#bench.stage.now;
-    const known = new Set(before.history?.map(toldLoss));
+    const known = new Set(before.history?.map(reportedLoss));
     // A loss and the end of a change may come with one record: then the change is the latest.
     for (const one of after.history ?? []) {
-      if (!tellsLoss(one) || known.has(toldLoss(one))) continue;
-      this.#toldAt = this.#bench.stage.now;
+      if (!reportsLoss(one) || known.has(reportedLoss(one))) continue;
+      this.#reportedAt = this.#bench.stage.now;
       // The report of a primary that restarted with less names no old primary.
-      this.#toldOf.set(one.from ?? before.currentPrimary, this.#toldAt);
+      this.#reportedOf.set(one.from ?? before.currentPrimary, this.#reportedAt);
     }
   }
 
@@ -169,7 +169,7 @@ export class SilentLosses {
       ({ name, role }) => role === 'primary' && name !== status.currentPrimary,
     );
     this.#unrecorded = new Set(others.map(({ data }) => data.segment.id));
-    const stood = this.#bench.sights.told(status.primaryLastSeen);
+    const stood = this.#bench.sights.dataAt(status.primaryLastSeen);
     if (stood !== undefined) this.#recorded.set(stood.segment.id, stood);
   }
 
@@ -203,11 +203,13 @@ export class SilentLosses {
   #close(loss: Loss): boolean {
     const { stage, store, breach } = this.#bench;
     const { owners, writtenAt, isOverdue } = loss;
-    const toldAt = isOverdue ? Math.max(...owners.map((node) => this.#toldOf.get(node) ?? 0)) : this.#toldAt;
-    if (toldAt >= writtenAt && !isOverdue) return true;
+    const reportedAt = isOverdue
+      ? Math.max(...owners.map((node) => this.#reportedOf.get(node) ?? 0))
+      : this.#reportedAt;
+    if (reportedAt >= writtenAt && !isOverdue) return true;
     const ready = conditionOf(store, 'Ready');
     let { excuse } = loss;
-    if (toldAt >= writtenAt - probeMs) excuse = isOverdue ? 'late-loss-report' : 'writes-after-report';
+    if (reportedAt >= writtenAt - probeMs) excuse = isOverdue ? 'late-loss-report' : 'writes-after-report';
     if (excuse === undefined && ready?.status !== 'True') {
       loss.isOverdue = true;
       return false;
@@ -216,7 +218,7 @@ export class SilentLosses {
       rule: 'silentLoss',
       words: `${loss.bytes} bytes of writes are gone, and nothing tells`,
       excuse,
-      costMs: excuse === 'writes-after-report' ? writtenAt - toldAt : writingMs(stage, loss.bytes),
+      costMs: excuse === 'writes-after-report' ? writtenAt - reportedAt : writingMs(stage, loss.bytes),
       incident: positionOf(loss.data),
     });
     return true;
@@ -235,10 +237,15 @@ const isNamedBy = ({ segment: { id, parent } }: Data, { segment }: Data): boolea
   segment.id === id || segment.id === parent?.id;
 
 /** Status names a loss, or says that the last writes may be missing. */
-const tellsLoss = ({ kind, lostBytes = 0, lostBytesExact, unreplicatedSeconds }: TransitionRecord): boolean =>
+const reportsLoss = ({
+  kind,
+  lostBytes = 0,
+  lostBytesExact,
+  unreplicatedSeconds,
+}: TransitionRecord): boolean =>
   lostBytes > 0 || (kind === 'Failover' && lostBytesExact !== true && unreplicatedSeconds !== 0);
 
-const toldLoss = ({ epoch, startTime, lostBytes }: TransitionRecord): string =>
+const reportedLoss = ({ epoch, startTime, lostBytes }: TransitionRecord): string =>
   `${epoch} ${startTime} ${lostBytes}`;
 
 /**

@@ -50,7 +50,7 @@ export interface RunResult {
 export interface RunOptions {
   readonly seed: number;
   readonly hours: number;
-  readonly tell?: (line: string) => void;
+  readonly report?: (line: string) => void;
   readonly except?: readonly string[];
   /** Absent: varied with a placement or a scenario, and otherwise by the seed. */
   readonly setup?: SetupChoice | undefined;
@@ -140,7 +140,7 @@ export class Simulation {
     };
     this.#setup = setup;
     this.#hasPods = setting.hasPods === true;
-    this.#trace = new Trace(this.#time.now, options.tell);
+    this.#trace = new Trace(this.#time.now, options.report);
     this.#stage = new Stage(setting, this.#time.now);
     // `setup` refuses two primaries with data of their own.
     if (isShipped) followFirst(this.#stage);
@@ -205,7 +205,7 @@ export class Simulation {
       },
       hasHosts: setting.hasHosts,
       hasPods: this.#hasPods,
-      tell: (seat: string, event: ControllerEvent) => this.#told(seat, event),
+      emit: (seat: string, event: ControllerEvent) => this.#onEvent(seat, event),
       note,
     };
   }
@@ -308,7 +308,7 @@ export class Simulation {
     };
   }
 
-  #told(seat: string, event: ControllerEvent): void {
+  #onEvent(seat: string, event: ControllerEvent): void {
     if (event.kind === 'fault') {
       this.#crash ??= event.cause;
       return;

@@ -6,12 +6,12 @@ export class Trace {
   #hash = 0x811c9dc5;
   #lines = 0;
   /** Receives every line, for `--verbose`. */
-  readonly #tell: ((line: string) => void) | undefined;
+  readonly #report: ((line: string) => void) | undefined;
   readonly #begunAt: number;
 
-  constructor(begunAt: number, tell?: (line: string) => void) {
+  constructor(begunAt: number, report?: (line: string) => void) {
     this.#begunAt = begunAt;
-    this.#tell = tell;
+    this.#report = report;
   }
 
   note(at: number, text: string): void {
@@ -20,12 +20,12 @@ export class Trace {
     this.#lines += 1;
     this.#recent.push({ at, words: text });
     if (this.#recent.length > kept) this.#recent.shift();
-    this.#tell?.(this.#line({ at, words: text }));
+    this.#report?.(this.#line({ at, words: text }));
   }
 
   /** A line for `--verbose` that is no event of the run. */
   remark(at: number, text: string): void {
-    this.#tell?.(this.#line({ at, words: text }));
+    this.#report?.(this.#line({ at, words: text }));
   }
 
   /** A number that must be the same in every replay: a time, to the microsecond. */

@@ -18,15 +18,15 @@ export interface WorkerOptions {
   readonly isOrderly?: boolean | undefined;
 }
 
-const { hours, except, placement, setup, sabotage, scenario: told, isOrderly } = workerData as WorkerOptions;
+const { hours, except, placement, setup, sabotage, scenario: given, isOrderly } = workerData as WorkerOptions;
 if (sabotage !== undefined) loadMutated(sabotage.mutation);
 // Only now: whatever it imports is broken before it is loaded.
 const { Simulation } = await import('./simulation.ts');
 const { historyOfSeed, playOrderly } = await import('./orderly-histories.ts');
 const { scenarios } = await import('./scenarios.ts');
 const { nodeScenarios } = await import('./node-scenarios.ts');
-const scenario = [...scenarios, ...nodeScenarios].find(({ name }) => name === told);
-if (told !== undefined && scenario === undefined) throw new Error(`there is no scenario ${told}`);
+const scenario = [...scenarios, ...nodeScenarios].find(({ name }) => name === given);
+if (given !== undefined && scenario === undefined) throw new Error(`there is no scenario ${given}`);
 
 parentPort?.on('message', (seed: number) => {
   const run = isOrderly

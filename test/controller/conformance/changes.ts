@@ -5,7 +5,7 @@ export class Changes {
   readonly keys: string[] = [];
   readonly #emitter = new EventEmitter();
 
-  readonly tell = (key: string): void => {
+  readonly emit = (key: string): void => {
     this.keys.push(key);
     this.#emitter.emit('change');
   };

@@ -30,7 +30,7 @@ const patienceMs = 60_000;
 /** One that contends in this process, and what became of it. */
 class Contender {
   readonly identity: string;
-  readonly told: ElectionEvent<unknown>[] = [];
+  readonly emitted: ElectionEvent<unknown>[] = [];
   readonly #end = new AbortController();
   readonly #news = new EventEmitter();
   readonly #running: Promise<void>;
@@ -38,11 +38,11 @@ class Contender {
 
   constructor(stage: ElectionStage, identity: string, name: string) {
     this.identity = identity;
-    const tell = (event: ElectionEvent<unknown>): void => {
-      this.told.push(event);
+    const emit = (event: ElectionEvent<unknown>): void => {
+      this.emitted.push(event);
       this.#news.emit('told');
     };
-    const election = stage.contend({ name, identity, tell });
+    const election = stage.contend({ name, identity, emit });
     this.#running = election.run(this.#end.signal, async (term) => {
       this.term = term;
       if (!term.signal.aborted) await once(term.signal, 'abort');
@@ -55,7 +55,7 @@ class Contender {
 
   async until(kind: ElectionEvent<unknown>['kind']): Promise<void> {
     const signal = AbortSignal.timeout(patienceMs);
-    while (this.told.every((event) => event.kind !== kind)) await once(this.#news, 'told', { signal });
+    while (this.emitted.every((event) => event.kind !== kind)) await once(this.#news, 'told', { signal });
   }
 
   async end(): Promise<void> {
@@ -150,7 +150,7 @@ export function electionSuite(stage: ElectionStage): void {
       assert.equal(first.leads, true);
       assert.equal(second.leads, false);
       assert.deepEqual(
-        first.told.filter(({ kind }) => kind === 'lost'),
+        first.emitted.filter(({ kind }) => kind === 'lost'),
         [],
       );
     }));

@@ -22,7 +22,7 @@ export interface UnitTraits {
 /** A machine, real or not, and what tests may do to it. */
 export interface HostStage {
   /** Whether the machine reports changes without being polled. Default: true. */
-  readonly isTold?: boolean;
+  readonly reportsChanges?: boolean;
   /** Whether it knows when a unit ended that ended well; absent: it does. */
   readonly knowsEnds?: boolean;
   /** Whether a unit that was asked to stop is seen to be stopping; absent: it is. */
@@ -256,9 +256,9 @@ function ending(suite: Suite): void {
     await stage.define('redis.service');
     const host = stage.host();
     done(await host.runCommand('startRedis', 1));
-    const told = new Promise<void>((resolve) => host.onChange(resolve));
+    const notified = new Promise<void>((resolve) => host.onChange(resolve));
     await stage.crash('redis.service');
-    if (stage.isTold !== false) await told;
+    if (stage.reportsChanges !== false) await notified;
     const view = await until('the crash is seen', async () => {
       const seen = (await answer(host)).redisUnit;
       return seen?.state === 'failed' && seen;

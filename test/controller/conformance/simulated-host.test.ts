@@ -19,7 +19,7 @@ hostConformance('the simulated host', async () => {
   endProcess(server, 'stopped', world.now);
   return {
     host,
-    isTold: false,
+    reportsChanges: false,
     knowsEnds: false,
     lease: 'kept',
     define: async (name, { runsOnce, stopsSlowly, ...traits } = {}) => {

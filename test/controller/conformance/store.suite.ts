@@ -50,7 +50,7 @@ export function storeSuite(name: string, raise: () => Promise<StoreStage>): void
       const store = stage.open();
       try {
         await stage.put(group('one'));
-        await store.start(changes.tell);
+        await store.start(changes.emit);
         await changes.until(() => store.get(one) !== undefined);
         await play({ one, stage, store, changes });
       } finally {
@@ -79,7 +79,7 @@ export function storeSuite(name: string, raise: () => Promise<StoreStage>): void
     await store.stop();
     const [next, changes] = [stage.open(), new Changes()];
     try {
-      await next.start(changes.tell);
+      await next.start(changes.emit);
       await changes.until(() => next.get(one) !== undefined);
       assert.deepEqual(
         next.get(one)?.group.spec.nodes.map(({ redis }) => redis.port),
@@ -129,7 +129,7 @@ export function storeSuite(name: string, raise: () => Promise<StoreStage>): void
     await store.stop();
     const again = stage.open();
     const changes = new Changes();
-    await again.start(changes.tell);
+    await again.start(changes.emit);
     await changes.until(() => again.get(one) !== undefined);
     assert.deepEqual(again.get(one)?.status, status);
     assert.equal(again.get(one)?.group.metadata.generation, generation);

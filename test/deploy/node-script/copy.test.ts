@@ -11,9 +11,9 @@ const folder = `root/var/lib/understudy/${group}/preserved`;
 
 async function copy(stage: NodeStage, epoch: number, keep = 5): Promise<string> {
   const { stdout } = await stage.run(['copy', group, String(epoch), String(keep), '/var/lib/redis/dump.rdb']);
-  const told = /^copy (\d+) (\/\S+)$/m.exec(stdout);
-  assert.ok(told, stdout);
-  return told[2] ?? '';
+  const reported = /^copy (\d+) (\/\S+)$/m.exec(stdout);
+  assert.ok(reported, stdout);
+  return reported[2] ?? '';
 }
 
 async function probe(stage: NodeStage): Promise<string> {

@@ -225,12 +225,12 @@ onShells('the installer', (stage) => {
       called.find((line) => line.startsWith('useradd')) ?? '',
       /--system .*--shell \/bin\/sh --password \* /,
     );
-    for (const told of [
+    for (const reported of [
       'created the login understudy',
       'wrote /etc/sudoers.d/understudy',
       `wrote ${guard(equity).slice(4)}`,
     ])
-      assert.ok(stdout.includes(told), stdout);
+      assert.ok(stdout.includes(reported), stdout);
     assert.deepEqual(
       (await files()).filter((file) => /\.(new|given|sudoers)$/.test(file)),
       [],

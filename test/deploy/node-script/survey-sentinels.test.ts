@@ -41,9 +41,9 @@ async function machine(t: TestContext, { config = [], name = 'redis-server', has
     `#!/bin/sh\ncase $* in *MainPID*watcher*) echo ${pid} ;; *ExecStart*watcher*) echo '{ argv[]=${start} ; }' ;; esac`,
   );
   await stage.useReal('redis-cli');
-  const told = async (word: string, port = '-'): Promise<string[]> =>
+  const reported = async (word: string, port = '-'): Promise<string[]> =>
     (await stage.survey(['redis', port, 'salt'])).stdout.match(new RegExp(`(?<=^${word} ).*`, 'gm')) ?? [];
-  return { redis, sentinel, told };
+  return { redis, sentinel, told: reported };
 }
 
 for (const [how, start] of Object.entries<Start>({

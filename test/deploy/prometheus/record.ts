@@ -45,8 +45,8 @@ async function record(name: string, scene: Scene): Promise<void> {
         if (!isNeeded(key)) continue;
         const known = series[key] ?? Array.from({ length: read }, () => null);
         series[key] = known;
-        const told = key.startsWith('understudy_last_pass') ? Math.round(value - begun / 1000) : value;
-        known[read] = Number.isNaN(told) ? 'NaN' : told;
+        const reported = key.startsWith('understudy_last_pass') ? Math.round(value - begun / 1000) : value;
+        known[read] = Number.isNaN(reported) ? 'NaN' : reported;
       }
     }
     writeRecording(name, { everySeconds, series });

@@ -37,8 +37,8 @@ function inputSeries(
     const rest = isBare
       ? Array.from({ length: times }, () => last).join(' ')
       : `${Number(last) + step}+${step}x${times}`;
-    const told = [...values.map((value) => value ?? '_'), ends === 'goesOn' ? rest : `stale _x${times}`];
-    return { series: key, values: told.join(' ') };
+    const reported = [...values.map((value) => value ?? '_'), ends === 'goesOn' ? rest : `stale _x${times}`];
+    return { series: key, values: reported.join(' ') };
   });
   return {
     interval: `${everySeconds}s`,

@@ -24,8 +24,8 @@ export function kubectlEnvironment(): NodeJS.ProcessEnv {
 
 /** Such as v1.34.3. */
 export function apiServerVersion(): string {
-  const told = execFileSync(join(assetsFolder(), 'kube-apiserver'), ['--version'], { encoding: 'utf8' });
-  return /v\d+\.\d+\.\d+/.exec(told)?.[0] ?? told.trim();
+  const output = execFileSync(join(assetsFolder(), 'kube-apiserver'), ['--version'], { encoding: 'utf8' });
+  return /v\d+\.\d+\.\d+/.exec(output)?.[0] ?? output.trim();
 }
 
 /** Of EndpointSlices, as the server serves them: v1 since 1.21; v1beta1 is gone since 1.25. */

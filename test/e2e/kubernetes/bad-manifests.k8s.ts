@@ -73,7 +73,7 @@ async function fateOf(spoiled: Spoiled, path: string, name: string): Promise<Fat
 }
 
 /** 4xx, and it names one of the fields that the parser finds fault with. */
-function assertTold({ what, document }: Spoiled, { code, message }: ApiFault): void {
+function assertReported({ what, document }: Spoiled, { code, message }: ApiFault): void {
   const frame = withoutField.get(what);
   if (frame !== undefined) {
     assert.match(message, frame, what);
@@ -123,7 +123,7 @@ test('hundreds of bad manifests: each is refused by the server with its place, o
     const fate = await fateOf(spoiled, collection, name);
     if (fate.kind === 'refused') {
       fates.refused += 1;
-      assertTold(spoiled, fate.fault);
+      assertReported(spoiled, fate.fault);
     } else if (fate.kind === 'reported') {
       fates.reported += 1;
       reported.push({ what: spoiled.what, path: `${collection}/${name}` });
@@ -140,9 +140,11 @@ test('hundreds of bad manifests: each is refused by the server with its place, o
       async () => {
         const object = await access.call({ method: 'GET', path });
         const { conditions = [] } = (object.status ?? {}) as Status;
-        const told = conditions.find(({ type }) => type === 'Ready');
+        const reported = conditions.find(({ type }) => type === 'Ready');
         return (
-          told?.status === 'False' && told.reason === 'SpecInvalid' && /spec|metadata/.test(told.message)
+          reported?.status === 'False' &&
+          reported.reason === 'SpecInvalid' &&
+          /spec|metadata/.test(reported.message)
         );
       },
       patience,

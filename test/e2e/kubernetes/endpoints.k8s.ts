@@ -195,10 +195,10 @@ test("somebody else's Service of the same name is left alone and reported", () =
     const body = { metadata: { name: 'quantshift-primary' }, spec };
     await stage.access.call({ method: 'POST', path: stage.collection('services'), body });
     await led(stage);
-    const told = await stage.until('the Event', async () =>
+    const reported = await stage.until('the Event', async () =>
       (await stage.list('events')).find(({ reason }) => reason === 'ServiceNameTaken'),
     );
-    assert.match(String(told.message), /Service sim-\w+\/quantshift-primary that does not belong/);
+    assert.match(String(reported.message), /Service sim-\w+\/quantshift-primary that does not belong/);
     const theirs = await stage.access.call({
       method: 'GET',
       path: path(stage, 'services', 'quantshift-primary'),
@@ -219,10 +219,10 @@ test('our Service for the names of the nodes cannot be repaired once it has an a
     const addressed = { metadata: { name, labels, ownerReferences }, spec: { ports } };
     await stage.access.call({ method: 'POST', path: stage.collection('services'), body: addressed });
     stage.leftMs = 15_000;
-    const told = await stage.until('the Event', async () =>
+    const reported = await stage.until('the Event', async () =>
       (await stage.list('events')).find(({ reason }) => reason === 'EndpointsNotWritten'),
     );
-    assert.match(String(told.message), /quantshift-nodes could not be written: .*clusterIP/);
+    assert.match(String(reported.message), /quantshift-nodes could not be written: .*clusterIP/);
   }));
 
 test('a deposed leader writes nothing, whatever it decides', () =>
@@ -287,11 +287,11 @@ test('a name that makes no name of a Service is shortened and told', () =>
     async (stage) => {
       await stage.createGroup();
       await stage.run();
-      const told = await stage.until('the Event', async () =>
+      const reported = await stage.until('the Event', async () =>
         (await stage.list('events')).find(({ reason }) => reason === 'ServiceNameShortened'),
       );
       const services = await stage.list('services');
-      assert.match(String(told.message), new RegExp(services[0]?.metadata.name ?? 'none'));
+      assert.match(String(reported.message), new RegExp(services[0]?.metadata.name ?? 'none'));
     },
     `1st.${'x'.repeat(80)}`,
   ));

@@ -132,10 +132,10 @@ test('kubectl patch moves primary and bots, loses nothing, and describe tells th
   await losesNothing(() => switchTo('ct101'));
   await isReady();
   await botsOnlyOn('ct101');
-  const told = await cluster.kubectl(['describe', 'fg', groupName]);
-  assert.match(told, /SwitchoverStarted .* Switchover ct100 → ct101, as requested\. It starts in epoch 2/);
-  assert.match(told, /SwitchoverCompleted .* Switchover ct100 → ct101, as requested\. .* Nothing lost/);
-  assert.match(told, /Current Primary: +ct101/);
+  const output = await cluster.kubectl(['describe', 'fg', groupName]);
+  assert.match(output, /SwitchoverStarted .* Switchover ct100 → ct101, as requested\. It starts in epoch 2/);
+  assert.match(output, /SwitchoverCompleted .* Switchover ct100 → ct101, as requested\. .* Nothing lost/);
+  assert.match(output, /Current Primary: +ct101/);
 });
 
 test('a primary whose Redis is killed is failed over with its bots; the annotation that it asks for moves both back', async () => {

@@ -23,11 +23,11 @@ test('a controller that is newer than the CRD says so with the command that help
   const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig });
   try {
     const controller = stage.controller('new');
-    const told = await stage.untilStatus('the old CRD to be told', (status) =>
+    const reported = await stage.untilStatus('the old CRD to be told', (status) =>
       (status.conditions ?? []).some(({ reason }) => reason === 'CrdTooOld'),
     );
     assert.match(
-      told.conditions?.[0]?.message ?? '',
+      reported.conditions?.[0]?.message ?? '',
       /drops status\.replicaLagBytes\. To update it, .*kubectl apply -f/,
     );
     await stage.untilCalm(controller);
@@ -35,7 +35,7 @@ test('a controller that is newer than the CRD says so with the command that help
     // Every probe finds the field missing.
     await stage.probed(controller, 5, 'a');
     assert.deepEqual(controller.since(mark).filter(acted('record')), []);
-    await followAdviceOf('CrdTooOld', told, ({ args }) => server.kubectl(args.slice(1)));
+    await followAdviceOf('CrdTooOld', reported, ({ args }) => server.kubectl(args.slice(1)));
     await stage.untilStatus(
       'the finding to end',
       ({ findings = [] }) => findings.every(({ reason }) => reason !== 'CrdTooOld'),

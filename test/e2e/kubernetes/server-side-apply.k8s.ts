@@ -41,8 +41,8 @@ async function manifest(primary: 'a' | 'b'): Promise<string> {
 
 /** Resolves to how often it was applied: kubectl takes one document after the other. */
 async function apply(text: string, count = 1): Promise<number> {
-  const told = await server.kubectl(['apply', ...flags, '-f', '-'], text.repeat(count));
-  return told.split('\n').filter((line) => line.endsWith('serverside-applied')).length;
+  const output = await server.kubectl(['apply', ...flags, '-f', '-'], text.repeat(count));
+  return output.split('\n').filter((line) => line.endsWith('serverside-applied')).length;
 }
 
 /** Writes of the controller to groups, as it counts them itself. */

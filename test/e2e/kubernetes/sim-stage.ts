@@ -55,11 +55,11 @@ export class SimStage {
     this.world.now = Date.now();
     this.store = new KubernetesStore(this.access, this.namespace);
     this.#recorder = new EventRecorder(this.access, { component: 'understudy', instance: 'sim' });
-    const told = new GroupEvents(this.#recorder, this.store);
+    const events = new GroupEvents(this.#recorder, this.store);
     this.publisher = new EndpointPublisher(this.access, {
       store: this.store,
       namespace: this.namespace,
-      tell: (key, news) => told.tell(key, news),
+      emit: (key, news) => events.emit(key, news),
       onWrite: (write) => this.writes.push({ ...write, at: performance.now() }),
       lookUp: async (host) => {
         const ip = addresses[host];
@@ -82,9 +82,9 @@ export class SimStage {
       commandTimeoutMs: 500,
       probeMs: 50,
       findingSources: [(stored) => this.publisher.findings(stored)],
-      tell: (event) => {
+      emit: (event) => {
         this.events.push({ event, at: performance.now() });
-        told.note(event);
+        events.note(event);
         this.publisher.note(event);
       },
     });

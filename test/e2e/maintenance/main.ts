@@ -5,7 +5,7 @@ import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { attempt } from '../lab/command.ts';
 import { Targets } from './targets.ts';
 
-const tell = (line: string): void => void process.stderr.write(`${line}\n`);
+const report = (line: string): void => void process.stderr.write(`${line}\n`);
 
 interface Played {
   readonly name: string;
@@ -22,7 +22,7 @@ const onHosts = ['R6-drills', 'R11-restored', 'R11-lost-writes'];
 async function hosts(): Promise<{ ok: boolean; scenarios: readonly Played[] }> {
   const program = join(import.meta.dirname, '../scenarios/main.ts');
   const { stdout, stderr } = await attempt([process.execPath, program, '--json', '--only', ...onHosts]);
-  tell(stderr.trimEnd());
+  report(stderr.trimEnd());
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as { ok: boolean; scenarios: readonly Played[] };
 }
 
@@ -30,12 +30,12 @@ async function hosts(): Promise<{ ok: boolean; scenarios: readonly Played[] }> {
 async function year(): Promise<boolean> {
   const file = join(import.meta.dirname, '../../reconcilers/drill/schedule.test.ts');
   const { code, stdout } = await attempt([process.execPath, '--test', file]);
-  if (code !== 0) tell(stdout);
+  if (code !== 0) report(stdout);
   return code === 0;
 }
 
 async function main(): Promise<Readonly<Record<string, unknown>> & { readonly ok: boolean }> {
-  const [{ ok, scenarios }, { made, verified, tried }] = await Promise.all([hosts(), Targets.tryAll(tell)]);
+  const [{ ok, scenarios }, { made, verified, tried }] = await Promise.all([hosts(), Targets.tryAll(report)]);
   const isYearWell = await year();
   const played = (name: string) => scenarios.find((scenario) => scenario.name === name);
   const drills = Object.entries(played('R6-drills')?.stoodStillMs ?? {});
@@ -52,7 +52,7 @@ async function main(): Promise<Readonly<Record<string, unknown>> & { readonly ok
 
 /** The rest of this suite is also part of test:lab and npm test. */
 async function backupsOnly(): Promise<{ readonly ok: boolean; readonly backups: object }> {
-  const { made, verified, tried } = await Targets.tryAll(tell);
+  const { made, verified, tried } = await Targets.tryAll(report);
   return { ok: tried.every((one) => one.ok), backups: { made, verified, tried } };
 }
 
@@ -64,7 +64,7 @@ const flags = new Command('test:maintenance')
   .opts<{ readonly json?: boolean; readonly backupsOnly?: boolean }>();
 putRedisOnPath();
 const result = await (flags.backupsOnly === true ? backupsOnly() : main()).catch((cause: unknown) => {
-  tell(inspect(cause));
+  report(inspect(cause));
   return { ok: false };
 });
 process.stdout.write(`${flags.json === true ? JSON.stringify(result) : inspect(result, false, null)}\n`);

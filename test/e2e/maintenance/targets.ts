@@ -90,10 +90,10 @@ export class Targets {
       'one that is too large for this machine': () => this.#tooLarge(folder),
       'to a bucket': () =>
         this.#inBucket(async () => {
-          const told = await this.#good('backup');
+          const output = await this.#good('backup');
           const { backups } = await this.#command<{ backups: readonly Backup[] }>('backups');
           assert.equal(backups.length, 1);
-          return told;
+          return output;
         }),
       'to a bucket whose server ends half-way': () =>
         this.#inBucket(async (server) => {

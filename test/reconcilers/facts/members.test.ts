@@ -19,7 +19,7 @@ const removeA = (group: SimGroup): void => group.edit({ primary: 'b', nodes: wit
 const membersOf = ({ status }: Pick<SimGroup, 'status'>) => status.nodes?.map(({ name }) => name);
 const runningOn = ({ world }: SimGroup, node: string): string[] =>
   units.filter((unit) => world.host(node).units.get(unit)?.state === 'running');
-const told = ({ status }: SimGroup): string =>
+const reported = ({ status }: SimGroup): string =>
   status.findings?.find(({ reason }) => reason === 'NodeDrained')?.message ?? '';
 
 /** Each layout begins with `a` as its primary. */
@@ -117,7 +117,7 @@ test('a removed primary serves the clients until a standby is in sync', async ()
   await runWithWrites(group, 30_000);
   assert.equal(routesOf(withMembers(group), undefined).primary, 'a');
   assert.deepEqual(runningOn(group, 'a'), units);
-  assert.match(told(group), /^a has left spec.nodes, but is still the primary\. To keep a, put it back/);
+  assert.match(reported(group), /^a has left spec.nodes, but is still the primary\. To keep a, put it back/);
   for (const name of ['b', 'c']) startProcess(group.world.get(name), group.world.now);
   await runWithWrites(group, 30_000);
   assert.deepEqual(membersOf(group), ['b', 'c']);
@@ -152,7 +152,7 @@ test('a paused group keeps its removed primary, writes nothing more, and hands o
   const writes = group.statusWrites;
   for (let pass = 0; pass < 5; pass += 1) await group.pass();
   assert.deepEqual([group.status.currentPrimary, group.statusWrites], ['a', writes]);
-  assert.match(told(group), /still the primary, because the group is paused/);
+  assert.match(reported(group), /still the primary, because the group is paused/);
   group.edit({ paused: false });
   await expectHandedOver(group);
 });
@@ -165,7 +165,7 @@ test('a primary that is put back before the handover stays', async () => {
   await runWithWrites(group, 3_000);
   group.edit(spec);
   await expectHandedOver(group, three, 'a');
-  assert.deepEqual([group.status.epoch, told(group)], [epoch, '']);
+  assert.deepEqual([group.status.epoch, reported(group)], [epoch, '']);
 });
 
 test('programs that do not stay up go back to the removed primary, and each standby is tried once', async () => {

@@ -4,7 +4,7 @@ import type { NodeStatus } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import {
-  leaseToldNow,
+  leaseSentNow,
   mayLackWatchdogNow,
   refusesWritesInMs,
   renewals,
@@ -140,8 +140,8 @@ for (const [what, silence, writes, programs] of ends)
 
 test('a replica that left before the lease can have run out keeps nothing going for longer', () => {
   const endsIn = (heardAgo: number) => {
-    const told = { hostHeardAt: before(heardAgo), leaseTold: 15 };
-    const memory = { hostSilentSince: before(20), aloneSince: before(10), ...told };
+    const sent = { hostHeardAt: before(heardAgo), leaseSent: 15 };
+    const memory = { hostSilentSince: before(20), aloneSince: before(10), ...sent };
     return unitsEndedInMs(nodeOf(groupOf({ nodes: { ct100: { ...silentFor(20), memory } } }), 'ct100'), now);
   };
   assert.deepEqual([endsIn(21), endsIn(25)], [3_000, 11_000]);
@@ -244,10 +244,10 @@ for (const [what, options, expected] of renewed)
   });
 
 test('no lease is counted from a probe that did not renew it', () => {
-  const told = (memory: NodeMemory) => {
-    const group = groupOf({ nodes: beside({ ...memory, leaseTold: 15 }) });
-    return leaseToldNow(group, nodeOf(group, 'ct101'));
+  const sent = (memory: NodeMemory) => {
+    const group = groupOf({ nodes: beside({ ...memory, leaseSent: 15 }) });
+    return leaseSentNow(group, nodeOf(group, 'ct101'));
   };
-  assert.equal(told(standby), 15);
-  assert.equal(told(replaced), undefined);
+  assert.equal(sent(standby), 15);
+  assert.equal(sent(replaced), undefined);
 });

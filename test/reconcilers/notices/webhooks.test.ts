@@ -143,14 +143,23 @@ test('a finding that people get under its cause is also an event of its own for 
 test('what 0.3.0 stored for a webhook and for people stays queued, fires no second time, and resolves', () => {
   const since = new Date(start - 60_000).toISOString();
   const as = { kind: 'ProtectionLost', severity: 'warning', title: 'Old', text: 'Old.' } as const;
-  const told = ['hook', 'chat'];
+  const notified = ['hook', 'chat'];
   const [subject, reason] = ['protection', 'CandidateUnreachable'];
-  const sinks = told.map((name) => ({ name, kind: as.kind, sent: 1 }));
+  const sinks = notified.map((name) => ({ name, kind: as.kind, sent: 1 }));
   const notices: Status['notices'] = {
     last: 1,
-    outbox: [{ ...as, id: 1, state: 'firing', subject, time: since, to: told }],
+    outbox: [{ ...as, id: 1, state: 'firing', subject, time: since, to: notified }],
     troubles: [
-      { subject, reason, since, reasonSince: since, toldReason: `${reason}/b`, told, as, ofIncident: true },
+      {
+        subject,
+        reason,
+        since,
+        reasonSince: since,
+        toldReason: `${reason}/b`,
+        told: notified,
+        as,
+        ofIncident: true,
+      },
     ],
     incident: { since, lastTime: since, happened: [], outages: [], sinks },
   };

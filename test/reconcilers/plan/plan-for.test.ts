@@ -147,6 +147,6 @@ for (const [name, options, expected] of stops)
   test(name, () => {
     const group = groupOf(options);
     const { actions } = planFor(group, decidePrimary(group));
-    const told = actions.map(actionLabel);
-    assert.deepEqual(told, expected);
+    const labels = actions.map(actionLabel);
+    assert.deepEqual(labels, expected);
   });

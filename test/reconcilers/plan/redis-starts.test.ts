@@ -12,7 +12,7 @@ const crash = ({ world }: SimGroup, node: string) => endProcess(world.get(node),
 /** The seconds at which a Redis was started, and the announcements. */
 async function observe(group: SimGroup, seconds: number, afterPass = () => {}) {
   const starts: number[] = [];
-  const told: string[] = [];
+  const reported: string[] = [];
   const begun = group.world.now;
   while (group.world.now < begun + seconds * 1_000) {
     const second = Math.floor((group.world.now - begun) / 1_000);
@@ -21,11 +21,11 @@ async function observe(group: SimGroup, seconds: number, afterPass = () => {}) {
     if (group.events.some((event) => event.kind === 'acted' && event.action.kind === 'startRedis'))
       starts.push(second);
     for (const { reason, message } of eventsOf(before, group.status, { wall: agreedWall }))
-      if (reason === 'RepairStarted') told.push(message);
+      if (reason === 'RepairStarted') reported.push(message);
     afterPass();
     group.world.advance(begun + (second + 1) * 1_000 - group.world.now);
   }
-  return { starts, told };
+  return { starts, told: reported };
 }
 
 for (const node of ['a', 'b'])

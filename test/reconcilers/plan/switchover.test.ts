@@ -9,7 +9,7 @@ import type { GroupOptions } from '../group-of.ts';
 import { groupOf, machine, now } from '../group-of.ts';
 import { actionLabel } from './action-label.ts';
 
-const tellsReady = units.map((name) => ({ ...plainUnit(name, 'stopped'), tellsReady: true }));
+const reportsReady = units.map((name) => ({ ...plainUnit(name, 'stopped'), notifiesReady: true }));
 const stopping = {
   host: machine('stopping', {
     units: units.map((name) => ({ ...plainUnit(name, 'stopping'), stopSeconds: 90 })),
@@ -31,7 +31,7 @@ const cases: readonly (readonly [string, GroupOptions['nodes'], readonly string[
   ],
   [
     'programs take their time: if ct100 restarted meanwhile, it must not be a primary',
-    { ct101: { host: machine('stopped', { units: tellsReady }) } },
+    { ct101: { host: machine('stopped', { units: reportsReady }) } },
     ['stopUnits ct100', 'handOver', 'persistRole ct100', 'startUnits ct101', 'persistRole ct101'],
   ],
   [

@@ -127,7 +127,7 @@ test('a replica that has just fallen silent heard the primary until then, whatev
 test('a primary that said a moment ago that it loads its data has been silent only since then (seed 230077)', () => {
   const { memory } = silentFor(60);
   const group = groupOf({
-    nodes: { ct100: { ...silentFor(60), memory: { ...memory, toldOfWorkAt: now - 500 } } },
+    nodes: { ct100: { ...silentFor(60), memory: { ...memory, reportedBusyAt: now - 500 } } },
   });
   assert.equal(evidenceOf(group, nodeOf(group, 'ct100')).heldMs.port, 500);
 });

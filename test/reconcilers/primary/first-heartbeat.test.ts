@@ -28,7 +28,7 @@ async function actionsAfter(readings: Readings): Promise<readonly string[]> {
     return { heartbeats: [{ unit, readAt: start + index * 10_000, ...rest, ...beat }] };
   };
   await story.minutes(3);
-  return story.told;
+  return story.reported;
 }
 
 const working: Readonly<Record<string, Readings>> = {

@@ -16,7 +16,7 @@ async function working(
 ): Promise<SimBots & { readonly bot: Bot }> {
   const story = new SimBots(...options);
   await story.minutes(6);
-  assert.deepEqual(story.told, []);
+  assert.deepEqual(story.reported, []);
   assert.equal(story.alive?.status, 'True');
   const bot = story.bots[first];
   assert.ok(bot);
@@ -27,7 +27,7 @@ test('a hung program is restarted twice, and does not restart its healthy neighb
   const story = await working();
   story.bot.hangs = () => true;
   await story.minutes(12);
-  assert.deepEqual(story.told, [restart, restart]);
+  assert.deepEqual(story.reported, [restart, restart]);
   assert.match(story.alive?.message ?? '', /The primary stays, because nothing shows/);
 });
 
@@ -37,10 +37,10 @@ test('the only program is restarted twice, then the primary moves once, and then
   story.group.world.stopUnit('a', second);
   story.bot.hangs = () => true;
   await story.minutes(2);
-  assert.deepEqual(story.told, [restart]);
+  assert.deepEqual(story.reported, [restart]);
   assert.match(story.alive?.message ?? '', /^bot-a\.service hung and was restarted\. It has given no sign/);
   await story.minutes(28);
-  assert.deepEqual(story.told, [restart, restart, 'move to b']);
+  assert.deepEqual(story.reported, [restart, restart, 'move to b']);
   assert.equal(story.group.condition('Ready')?.reason, 'ProgramHung');
   assert.match(
     story.alive?.message ?? '',
@@ -50,7 +50,7 @@ test('the only program is restarted twice, then the primary moves once, and then
   // Neither time nor another controller makes it begin again.
   story.group.restart();
   await story.minutes(60);
-  assert.equal(story.told.length, 3, story.told.join());
+  assert.equal(story.reported.length, 3, story.reported.join());
   assert.deepEqual(story.group.world.violations, []);
   story.bot.hangs = () => false;
   await story.minutes(20);
@@ -64,7 +64,7 @@ test('a program that hangs only on one node is not moved to and fro, whatever th
   story.bot.hangs = (_now, node) => node === 'a';
   addCheck(story.group, first, (node) => node === 'a' && story.group.status.currentPrimary === 'a');
   await story.minutes(240);
-  assert.deepEqual(story.told, [restart, restart, 'move to b']);
+  assert.deepEqual(story.reported, [restart, restart, 'move to b']);
 });
 
 test('a program that works again after a restart is left alone, also by the next controller', async () => {
@@ -74,7 +74,7 @@ test('a program that works again after a restart is left alone, also by the next
   await story.minutes(3);
   story.group.restart();
   await story.minutes(30);
-  assert.deepEqual(story.told, [restart]);
+  assert.deepEqual(story.reported, [restart]);
 });
 
 test('a program has its time to start after every start: by a switchover, a failover, or a hand between two looks', async () => {
@@ -84,12 +84,12 @@ test('a program has its time to start after every start: by a switchover, a fail
   await story.minutes(0.1);
   story.group.edit({ primary: 'b' });
   await story.minutes(8);
-  assert.deepEqual(story.told, ['move to b']);
+  assert.deepEqual(story.reported, ['move to b']);
   const unit = story.group.world.host('b').units.get(first);
   assert.ok(unit);
   unit.since = story.group.world.now;
   await story.minutes(8);
-  assert.deepEqual(story.told, ['move to b']);
+  assert.deepEqual(story.reported, ['move to b']);
 });
 
 test('a program is not stopped when nothing proves that it could start again', async () => {
@@ -98,7 +98,7 @@ test('a program is not stopped when nothing proves that it could start again', a
   await story.minutes(1);
   story.bot.hangs = () => true;
   await story.minutes(30);
-  assert.deepEqual(story.told, []);
+  assert.deepEqual(story.reported, []);
   assert.match(story.alive?.message ?? '', /no sign of life/);
 });
 
@@ -108,7 +108,7 @@ test('a heartbeat that has never worked makes the controller only tell', async (
   assert.ok(bot);
   bot.writes = false;
   await story.minutes(60);
-  assert.deepEqual(story.told, []);
+  assert.deepEqual(story.reported, []);
   assert.match(
     story.alive?.message ?? '',
     /heartbeat of bot-a\.service has never shown a sign of life.*Check units\[\]\.heartbeat/,
@@ -123,7 +123,7 @@ test('a heartbeat that has never worked makes the controller only tell', async (
   const heartbeat = { redis: { key: 'alvie' }, staleAfterSeconds: 60, startupSeconds: 120 };
   story.group.edit({ units: story.group.spec.units.map((unit) => ({ ...unit, heartbeat })) });
   await story.minutes(60);
-  assert.deepEqual(story.told, []);
+  assert.deepEqual(story.reported, []);
 });
 
 test('nothing is done because of a source that cannot be read, however long, nor when it can be read again', async () => {
@@ -139,7 +139,7 @@ test('nothing is done because of a source that cannot be read, however long, nor
   await story.minutes(0.5);
   for (const bot of Object.values(story.bots)) bot.writes = true;
   await story.minutes(10);
-  assert.deepEqual(story.told, []);
+  assert.deepEqual(story.reported, []);
   assert.equal(story.alive?.status, 'True');
 });
 
@@ -148,7 +148,7 @@ test('a source with a wrong clock or time zone does not make a healthy program l
     const story = await working();
     story.clockMs = wrong;
     await story.minutes(10);
-    assert.deepEqual(story.told, []);
+    assert.deepEqual(story.reported, []);
   }
 });
 
@@ -156,13 +156,13 @@ test('when all programs of a source fall silent at once, it is doubted: they are
   const story = await working();
   for (const bot of Object.values(story.bots)) bot.writes = false;
   await story.minutes(1.6);
-  assert.deepEqual(story.told, []);
+  assert.deepEqual(story.reported, []);
   assert.match(
     story.alive?.message ?? '',
     /no sign of life since .*The controller restarts it if that lasts/,
   );
   await story.minutes(60);
-  assert.deepEqual(story.told, [`${restart} ${second}`, `${restart} ${second}`]);
+  assert.deepEqual(story.reported, [`${restart} ${second}`, `${restart} ${second}`]);
 });
 
 test('a sign of life from another node is a second copy, but not right after a switchover', async () => {
@@ -179,7 +179,7 @@ test('a sign of life from another node is a second copy, but not right after a s
   story.from = 'b';
   await story.minutes(5);
   assert.equal(story.alive?.status, 'True', story.alive?.message);
-  assert.deepEqual(story.told, ['move to b']);
+  assert.deepEqual(story.reported, ['move to b']);
 });
 
 test('a heartbeat has exactly one source, and its mistakes are named', () => {
@@ -214,7 +214,7 @@ test('the startup time ends with the first heartbeat', async () => {
   await story.minutes(1);
   Object.assign(story.bots[first] ?? {}, { hangs: () => true });
   await story.minutes(1.5);
-  assert.deepEqual(story.told, [restart]);
+  assert.deepEqual(story.reported, [restart]);
 });
 
 test('a restart of the controller gives a hung program no new startup time', async () => {
@@ -223,7 +223,7 @@ test('a restart of the controller gives a hung program no new startup time', asy
   await story.minutes(0.5);
   story.group.restart();
   await story.minutes(1.5);
-  assert.deepEqual(story.told, [restart]);
+  assert.deepEqual(story.reported, [restart]);
 });
 
 test('a crash that systemd restarts is notified at once, and at most every ten minutes', async () => {

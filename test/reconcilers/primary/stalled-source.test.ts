@@ -23,7 +23,7 @@ test('a heartbeat that stands still in a hindered source is unreadable, and one 
   assert.equal(story.alive?.status, 'True');
   bot.writes = false;
   await story.minutes(3);
-  assert.deepEqual(story.told, []);
+  assert.deepEqual(story.reported, []);
   assert.partialDeepStrictEqual(story.alive, { status: 'Unknown', reason: 'HeartbeatUnreadable' });
   assert.match(story.alive?.message ?? '', /read-only/);
 });
@@ -33,9 +33,9 @@ test('silence in a copy counts only as far as the copy is known to be complete',
   story.source = { lagMs: 60_000 };
   bot.hangs = () => true;
   await story.minutes(1.8);
-  assert.deepEqual(story.told, []);
+  assert.deepEqual(story.reported, []);
   await story.minutes(1);
-  assert.deepEqual(story.told, [`restart ${first}`]);
+  assert.deepEqual(story.reported, [`restart ${first}`]);
 });
 
 const blocked = [
@@ -55,6 +55,6 @@ for (const [does, fault, says] of blocked)
     });
     bot.writes = false;
     await story.minutes(3);
-    assert.deepEqual(story.told, []);
+    assert.deepEqual(story.reported, []);
     assert.match(story.alive?.message ?? '', says);
   });

@@ -57,8 +57,8 @@ test('a loss that is recorded together with the end of a change is told as well 
   for (const known of [[], [older]]) {
     const before: Status = known.length === 0 ? {} : { lastTransition: older, history: known };
     const after = { lastTransition: record, history: [record, stop, loss, ...known] };
-    const told = eventsOf(before, after, { wall: agreedWall }).map(({ reason }) => reason);
-    assert.deepEqual(told, ['PrimaryRestartedStale', 'FailoverCompleted', 'StoppedByWatch']);
+    const reported = eventsOf(before, after, { wall: agreedWall }).map(({ reason }) => reason);
+    assert.deepEqual(reported, ['PrimaryRestartedStale', 'FailoverCompleted', 'StoppedByWatch']);
   }
 });
 

@@ -132,16 +132,16 @@ for (const [what, nodes = {}, inSync, lagBytes] of syncs)
     assert.deepEqual([found?.inSync, found?.lagBytes], [inSync, lagBytes]);
   });
 
-const told = (leaseTold: number) => ({ ct101: { memory: { leaseTold } } });
+const sent = (leaseSent: number) => ({ ct101: { memory: { leaseSent } } });
 const lease60 = { ct101: { recorded: { lease: { state: 'armed', seconds: 60 } as const } } };
 
 /** How long (s) the lease of ct101 lasts by the record: once it is unreachable, programs elsewhere wait for that. */
 const leases: readonly (readonly [string, GroupOptions, number | undefined])[] = [
-  ['leaseSeconds is 15', { nodes: told(15) }, 15],
+  ['leaseSeconds is 15', { nodes: sent(15) }, 15],
   ['leaseSeconds has come down from 60, and its watch has not been told', { nodes: lease60 }, 60],
   [
     'leaseSeconds has come down from 60, and its watch has been told',
-    { nodes: { ct101: { ...lease60.ct101, ...told(15).ct101 } } },
+    { nodes: { ct101: { ...lease60.ct101, ...sent(15).ct101 } } },
     15,
   ],
   ['it is silent: as last seen', { nodes: { ct101: { ...silentFor(5), ...lease60.ct101 } } }, 60],

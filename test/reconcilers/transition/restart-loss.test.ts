@@ -37,11 +37,11 @@ test('another node that is taken up as the primary after a power cut is recorded
   const last = group.status.lastTransition;
   assert.deepEqual([last?.kind, last?.from, last?.to, last?.lostBytesExact], ['Adoption', 'a', 'b', false]);
   assert.ok((last?.lostBytes ?? 0) > 0);
-  const told = eventsOf(before, group.status, { wall: agreedWall }).find(
+  const reported = eventsOf(before, group.status, { wall: agreedWall }).find(
     ({ reason }) => reason === 'AdoptionCompleted',
   );
-  assert.equal(told?.severity, 'warning');
-  assert.match(told?.message ?? '', /lost \(at least [\d,]+ bytes of writes/);
+  assert.equal(reported?.severity, 'warning');
+  assert.match(reported?.message ?? '', /lost \(at least [\d,]+ bytes of writes/);
 });
 
 test('a primary that restarts with an older copy, and nobody to make up for it, is told of once', async () => {

@@ -29,7 +29,7 @@ export function continued({ segment: parent, offset }: Data, id: string, zero = 
 export const positionOf = ({ segment, offset }: Data): string => `${segment.id}@${offset}`;
 
 /** The offset that Redis reports. */
-export const toldOffset = ({ segment, offset }: Data): number => offset - segment.zero;
+export const reportedOffset = ({ segment, offset }: Data): number => offset - segment.zero;
 
 /** Up to where (an offset) `data` is also in `other`. Offsets count on through a continued history. */
 export function commonEnd(data: Data, other: Data): number {

@@ -12,7 +12,7 @@ import type {
   ServerView,
 } from '../../../reconcilers/facts/observation.ts';
 import { historyOf } from '../../../reconcilers/lineage/history.ts';
-import { toldOffset } from './history.ts';
+import { reportedOffset } from './history.ts';
 import type { Server, ServerConnection } from './server.ts';
 import { dropClients, endSave, goOn, isBusy, isThere } from './server.ts';
 import { admit, guardView, saveGuard, setGuard } from './sim-guard.ts';
@@ -132,7 +132,7 @@ export class RedisCommands {
       return { value: { promoted: historyOf(this.#view(server)) } };
     }
     this.#watcher?.following(server, String(host), by);
-    const offset = toldOffset(server.data);
+    const offset = reportedOffset(server.data);
     this.#stage.follow(server, String(host));
     return { value: { detail: { offset } } };
   }
@@ -204,7 +204,7 @@ export class RedisCommands {
       ...(former === undefined
         ? {}
         : { previousReplicationId: former.id, previousEndOffset: former.end - data.segment.zero }),
-      offset: toldOffset(data),
+      offset: reportedOffset(data),
       keys: this.#stage.keysIn(data) - server.expiredKeys,
       ...appendOnlyOf(server),
       ...integrityView(server),
@@ -244,7 +244,7 @@ export class RedisCommands {
         host: other.name,
         port: redisPort,
         state: other.link === 'up' ? 'online' : 'syncing',
-        offset: toldOffset(other.data),
+        offset: reportedOffset(other.data),
         lagSeconds: Math.floor((this.#stage.now - heard) / 1000),
       });
     }
@@ -253,7 +253,7 @@ export class RedisCommands {
         host: 'stranger',
         port: redisPort,
         state: 'online',
-        offset: toldOffset(server.data),
+        offset: reportedOffset(server.data),
         lagSeconds: 0,
       });
     return listed;
@@ -272,7 +272,7 @@ function writeBlockOf(server: Server, now: number): Pick<PrimaryView, 'writeBloc
 }
 
 export function shownPosition({ role, data, integrity: { errorReplies } }: Server): ReplicationPosition {
-  return { role, replicationId: data.segment.id, offset: toldOffset(data), errorReplies };
+  return { role, replicationId: data.segment.id, offset: reportedOffset(data), errorReplies };
 }
 
 /** INFO persistence; what is in the file beside the writes is passed over. */

@@ -1,7 +1,7 @@
 import { closedAtStart, closedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import type { Journal } from '../../../reconcilers/lineage/journal.ts';
-import { type Data, toldOffset } from './history.ts';
+import { type Data, reportedOffset } from './history.ts';
 import type { Linked } from './sim-guard.ts';
 
 /** The start hook (deploy/node/start). The server's saved role, config and guard are its start record. */
@@ -35,7 +35,7 @@ const longestJournal = 8;
 /** How long (ms) the node leaves a closed primary to a controller. */
 const controllerWaitMs = 3_000;
 
-const at = (data: Data) => ({ replicationId: data.segment.id, offset: toldOffset(data) });
+const at = (data: Data) => ({ replicationId: data.segment.id, offset: reportedOffset(data) });
 const isReplaced = ({ savedConfig }: Server): boolean => savedConfig[fence] === closedToWrites[fence];
 
 function note({ hook }: Server, entry: Journal[number]): void {

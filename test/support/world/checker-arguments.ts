@@ -62,7 +62,7 @@ export function oneOf<T extends string>(name: string, text: string, known: reado
 export async function runChecker(
   usage: string,
   work: () => number | Promise<number>,
-  tellsJson: boolean = process.argv.includes('--json'),
+  printsJson: boolean = process.argv.includes('--json'),
 ): Promise<void> {
   try {
     process.exitCode = await work();
@@ -70,7 +70,7 @@ export async function runChecker(
     const isUsage = error instanceof UsageError;
     process.stderr.write(isUsage ? `${error.message}\n${usage}\n` : `${inspect(error)}\n`);
     const message = error instanceof Error ? error.message : String(error);
-    if (tellsJson) process.stdout.write(`${JSON.stringify({ ok: false, error: message })}\n`);
+    if (printsJson) process.stdout.write(`${JSON.stringify({ ok: false, error: message })}\n`);
     process.exitCode = isUsage ? usageExitCode : 1;
   }
 }

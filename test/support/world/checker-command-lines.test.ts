@@ -22,7 +22,7 @@ function run(checker: string, args: readonly string[]): Promise<Ended> {
 }
 
 /** The arguments for each checker, and the word that its error must mention. */
-const nonsense: readonly (readonly [checker: string, args: readonly string[], told: string])[] = [
+const nonsense: readonly (readonly [checker: string, args: readonly string[], expected: string])[] = [
   ['chaos', ['--minutes', 'abc'], 'abc'],
   ['chaos', ['--minutes', '0'], '--minutes'],
   ['chaos', ['--seed', '-1'], '--seed'],
@@ -40,7 +40,7 @@ const unknown = ['chaos', 'crash-points', 'fields', 'model', 'restarts'].map(
   (checker) => [checker, ['--nosuch', '3'], '--nosuch'] as const,
 );
 
-for (const [checker, args, told] of [...nonsense, ...unknown])
+for (const [checker, args, expected] of [...nonsense, ...unknown])
   test(`${checker} ${args.join(' ')} checks nothing, says so, and is not ok`, async () => {
     const { code, stdout, stderr } = await run(checker, [...args, '--json']);
     assert.equal(code, 64, stderr);
@@ -48,7 +48,7 @@ for (const [checker, args, told] of [...nonsense, ...unknown])
     assert.deepEqual(more, []);
     const { ok, error } = JSON.parse(line) as { ok: unknown; error: unknown };
     assert.equal(ok, false);
-    assert.match(String(error), new RegExp(told));
+    assert.match(String(error), new RegExp(expected));
     assert.match(stderr, /^npm run /m);
     assert.doesNotMatch(stderr, /^\s+at /m);
   });

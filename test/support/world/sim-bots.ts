@@ -20,7 +20,7 @@ export class SimBots {
   readonly group: SimGroup;
   readonly bots: Readonly<Record<string, Bot>>;
   /** What was done, such as `restart bot-a.service` and `move to b`. */
-  readonly told: string[] = [];
+  readonly reported: string[] = [];
   /** Why the source cannot be read. */
   problem: string | undefined;
   /** What the source says about itself beside each answer. */
@@ -53,8 +53,8 @@ export class SimBots {
       const result = await this.group.pass();
       for (const event of this.group.events) {
         if (event.kind !== 'acted' || event.outcome.kind !== 'done') continue;
-        if (event.action.kind === 'beginStop') this.told.push(`restart ${event.action.units.join(' ')}`);
-        if (event.action.kind === 'handOver') this.told.push(`move to ${event.action.to}`);
+        if (event.action.kind === 'beginStop') this.reported.push(`restart ${event.action.units.join(' ')}`);
+        if (event.action.kind === 'handOver') this.reported.push(`move to ${event.action.to}`);
       }
       world.advance(result === 'idle' || result === 'failed' ? 1_000 : 10);
     }

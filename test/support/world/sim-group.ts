@@ -21,7 +21,7 @@ import { traitsOf } from '../../../reconcilers/reasons.ts';
 import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
 import { endless } from '../fakes/lifetime.ts';
 import { simAddress, simAddressUnit } from '../node/held-address.ts';
-import { toldOffset } from '../node/history.ts';
+import { reportedOffset } from '../node/history.ts';
 import { comparedContent } from './compared-content.ts';
 import type { Meddling } from './sim-ports.ts';
 import { ControllerKilled, calm, noSessions, simClock, simNodes } from './sim-ports.ts';
@@ -182,7 +182,7 @@ export class SimGroup {
     const nodes = this.nodes();
     const contentOf = (name: string) => ({
       log: world.writesOn(name),
-      offset: toldOffset(world.get(name).data),
+      offset: reportedOffset(world.get(name).data),
     });
     try {
       const { memory, result } = await reconcilePass(
@@ -199,7 +199,7 @@ export class SimGroup {
           commandTimeoutMs: 500,
           store: { get: () => this.#stored(), writeStatus: async (_key, status) => this.#write(status) },
           wall: this.wall,
-          tell: (event) => {
+          emit: (event) => {
             if (event.kind === 'decided') this.#tracker.decided = event.decision;
             this.events.push(event);
           },

@@ -19,7 +19,7 @@ export class RecordWatch {
     if (this.#watcher !== undefined) return;
     try {
       this.#watcher = watch(records, { persistent: false }, (_event, name) => {
-        if (name?.endsWith('.record') !== false) this.#tellSoon();
+        if (name?.endsWith('.record') !== false) this.#notifySoon();
       });
       this.#watcher.on('error', () => this.close());
     } catch {
@@ -34,7 +34,7 @@ export class RecordWatch {
     this.#watcher = undefined;
   }
 
-  #tellSoon(): void {
+  #notifySoon(): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       for (const listener of this.#listeners) listener();

@@ -60,9 +60,16 @@ export function leaseCommand(
     ...units,
   ];
   // `seconds` is hashed too: a renewal never shortens a lease, so a shorter one needs a new `arm`.
-  const told = JSON.stringify([scriptVersion, seconds, args, username, password !== undefined, ca ?? null]);
+  const settings = JSON.stringify([
+    scriptVersion,
+    seconds,
+    args,
+    username,
+    password !== undefined,
+    ca ?? null,
+  ]);
   return {
-    optionsHash: createHash('sha256').update(told).digest('hex').slice(0, 16),
+    optionsHash: createHash('sha256').update(settings).digest('hex').slice(0, 16),
     args,
     input: loginInput(options),
   };

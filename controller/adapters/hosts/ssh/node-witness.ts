@@ -44,7 +44,7 @@ export class NodeWitness {
   /** From the last reply. An older script lacks this feature, and refuses a hold on the write fence. */
   #wakesFence = false;
   /** The options hash excludes the password, so each controller arms once. That does not restart the node's watchdog. */
-  #isToldByUs = false;
+  #isArmedByUs = false;
   #arming: Promise<boolean> | undefined;
   /** An older script arms no watchdog without units. Each attempt would cost a session. */
   #needsUnits = false;
@@ -93,7 +93,7 @@ export class NodeWitness {
     // An older script cannot start a watchdog on a machine that shuts down.
     if (isTooOld || first.probe.leaving !== undefined) return this.#view(first.probe, lease);
     const command = leaseCommand(renewal.lease, leasedUnits, this.#options.script.version);
-    if (lease.state === 'absent' || lease.optionsHash !== command.optionsHash || !this.#isToldByUs) {
+    if (lease.state === 'absent' || lease.optionsHash !== command.optionsHash || !this.#isArmedByUs) {
       const isArmed = await this.#armBy(deadline, renewal, command);
       // Until a probe reports the new watchdog, assume it is like the last, or the slowest kind if the options changed.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
@@ -193,7 +193,7 @@ export class NodeWitness {
     if ('state' in asked) return false;
     this.#needsUnits = asked.reply.kind === 'refused' && asked.reply.reason === 'InvalidArgument';
     if (asked.reply.kind !== 'done') return false;
-    this.#isToldByUs = true;
+    this.#isArmedByUs = true;
     return true;
   }
 

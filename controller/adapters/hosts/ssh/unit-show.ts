@@ -69,9 +69,9 @@ function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastEx
 }
 
 /** An older script does not report the type. With RemainAfterExit= a oneshot counts as running until it is stopped. */
-function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'tellsReady' | 'runsOnce'> {
+function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'notifiesReady' | 'runsOnce'> {
   const type = values.get('Type');
-  if (type === 'notify' || type === 'notify-reload') return { tellsReady: true };
+  if (type === 'notify' || type === 'notify-reload') return { notifiesReady: true };
   return type === 'oneshot' && values.get('RemainAfterExit') !== 'yes' ? { runsOnce: true } : {};
 }
 

@@ -274,7 +274,7 @@ export class Connection implements Wire {
 
   #redacted(text: string): string {
     const { password, formerPasswords = [] } = this.#options;
-    return [password ?? [], formerPasswords].flat().reduce((told, secret) => secret.redact(told), text);
+    return [password ?? [], formerPasswords].flat().reduce((masked, secret) => secret.redact(masked), text);
   }
 
   #whyFailed(): Opened {

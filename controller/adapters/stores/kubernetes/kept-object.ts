@@ -32,7 +32,7 @@ export interface KeeperOptions {
   readonly queue: PQueue;
   /** Path of the object. */
   readonly path: string;
-  readonly tell: (event: KeptEvent) => void;
+  readonly emit: (event: KeptEvent) => void;
 }
 
 /** Timeout of a first attempt (ms). No request is sent with less time left on the lease. */
@@ -111,7 +111,7 @@ export class KeptObject {
     if (this.#wish === undefined) return;
     if (!this.#isTaken() && this.#next(this.#wish) === undefined) {
       // A deposed leader would report every object as newer.
-      if (this.#leads()) this.#options.tell(this.#standing());
+      if (this.#leads()) this.#options.emit(this.#standing());
       return;
     }
     this.#busy = true;
@@ -136,7 +136,7 @@ export class KeptObject {
 
   /** Never rejects: after a fault the rest is tried later. */
   async #work(): Promise<void> {
-    const { tell } = this.#options;
+    const { emit } = this.#options;
     try {
       if (this.#isTaken()) await this.#read();
       for (let conflicts = 0; conflicts < mostConflicts; conflicts += 1) {
@@ -147,7 +147,7 @@ export class KeptObject {
         if (!(await this.#send(call))) await this.#read();
       }
       this.#failures = 0;
-      tell(this.#standing());
+      emit(this.#standing());
       // Somebody else has the name, or keeps writing the object.
       if (this.#isTaken() || (this.#wish && this.#next(this.#wish))) this.#later(longestBackoffMs);
     } catch (cause) {
@@ -155,7 +155,7 @@ export class KeptObject {
       this.#failures += 1;
       const isLasting = fault.code === 'Unknown' && this.#failures >= mostFailures;
       if (isLasting || fault.code === 'Invalid' || fault.code === 'Forbidden')
-        tell({ kind: 'refused', fault });
+        emit({ kind: 'refused', fault });
       this.#later(backoffMs(this.#failures, firstBackoffMs, longestBackoffMs));
     }
   }
@@ -208,7 +208,7 @@ export class KeptObject {
       const timeoutMs = backoffMs(this.#failures + 1, callMs, longestCallMs);
       const answer = await this.#options.access.call({ ...call, timeoutMs });
       this.#live = call.method === 'DELETE' ? undefined : answer;
-      this.#options.tell({ kind: 'written', method: call.method });
+      this.#options.emit({ kind: 'written', method: call.method });
       return true;
     } catch (cause) {
       if (cause instanceof ApiFault && (cause.code === 'Conflict' || cause.code === 'NotFound')) return false;

@@ -46,7 +46,7 @@ export async function rotatePasswordCommand(
   if (options.finish === true && open !== undefined) return finish(terminal, options, target, open);
   if (open === undefined && options.finish !== true && options.show !== true)
     await begin(terminal, options, target);
-  return tell(target);
+  return reportProgress(target);
 }
 
 const silentNodes = async (target: GroupAccess): Promise<readonly string[]> =>
@@ -86,7 +86,7 @@ const nameOf = ({ program, address, node }: RedisClient): string =>
 const listOf = (clients: readonly RedisClient[]): readonly string[] =>
   [...new Set(clients.map(nameOf))].sort().map((line) => `  ${line}`);
 
-async function tell(target: GroupAccess): Promise<CommandOutcome> {
+async function reportProgress(target: GroupAccess): Promise<CommandOutcome> {
   const { passwordRotation: open } = (await target.record()).status;
   if (open === undefined)
     return done('No change of the password is under way: every node takes the present one only.', {
@@ -151,7 +151,7 @@ async function finish(
   await target.request(endFormerAnnotation, () => open.startTime);
   if (await untilTrue(target, options.timeout, (status) => status.passwordRotation === undefined)) {
     await target.request(endFormerAnnotation, () => '');
-    return tellRefused(target, requestedAt);
+    return reportRefused(target, requestedAt);
   }
   const silent = (await silentNodes(target)).join(', ') || 'a node';
   const text =
@@ -164,7 +164,7 @@ async function finish(
  * Lists the clients that were refused after the revocation. All clients must reconnect, so an outdated or stolen password
  * fails now, while the operator is present, and not at the next failover.
  */
-async function tellRefused(target: GroupAccess, requestedAt: number): Promise<CommandOutcome> {
+async function reportRefused(target: GroupAccess, requestedAt: number): Promise<CommandOutcome> {
   await delay(refusalSeconds * 1000);
   const lockedOut = (await withNodes(target, refusedClients)).filter(
     ({ age }) => age * 1000 <= performance.now() - requestedAt,

@@ -104,7 +104,7 @@ export class GroupContender {
     const election = new Election(new RowLease(mirror, this.#key, () => this.#roster.mayBeat), {
       identity,
       times: nodeElectionTimes,
-      tell: (event) => {
+      emit: (event) => {
         logElection(log, event, { group: this.#key });
         if (!this.isLeading && event.kind !== 'leading')
           this.#leadership = event.kind === 'following' ? 'following' : 'none';
@@ -208,7 +208,7 @@ export class GroupContender {
       connect: expectingSilence(over(logins.connect), seen),
       performTask: (task, context) => performTask(task, context, { over, portFindings, ...shared }),
       findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
-      tell: (event) => {
+      emit: (event) => {
         // Routing is updated first, since clients wait for it.
         note(event);
         lines.note(event);

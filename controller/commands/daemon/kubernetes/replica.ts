@@ -93,7 +93,7 @@ export class Replica {
     this.#publisher = new EndpointPublisher(access, {
       store: { get: (key) => (this.#shardStore ?? this.store).get(key) },
       namespace,
-      tell: (key, news) => this.#events.tell(key, news),
+      emit: (key, news) => this.#events.emit(key, news),
       onFault: note('endpoints'),
     });
     const sliceVersion = (): string => this.#publisher.sliceVersion;
@@ -123,7 +123,7 @@ export class Replica {
     const lines = new EventLog(log);
     this.#events = new GroupEvents(this.#recorder, this.store);
     const checkTimes = new CheckTimes(this.store, term, () => metrics.wroteCheckTime());
-    const tell = (event: ControllerEvent): void => {
+    const emit = (event: ControllerEvent): void => {
       // The publisher comes first, since clients wait for it.
       this.#publisher.note(event);
       lines.note(event);
@@ -143,7 +143,7 @@ export class Replica {
     const findingSources: FindingSource[] = [...others, (stored) => this.#publisher.findings(stored)];
     const store = this.#shardStore ?? guardedStore(this.store, term);
     await runTerm(term, {
-      ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
+      ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, emit },
       identity: this.#options.identity,
       namesOf: this.#options.namesOf,
       podsOf: (stored) => this.#pods.of(stored),

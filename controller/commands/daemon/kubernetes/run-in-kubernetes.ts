@@ -140,7 +140,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     namespace: ownNamespace,
     name: shardedName(leaseName, selector),
     identity,
-    tell: (event) => {
+    emit: (event) => {
       logElection(log, event);
       if (event.kind === 'leading' || event.kind === 'lost') metrics.leading = event.kind === 'leading';
       if (event.kind === 'leading') standbyPage.stop();

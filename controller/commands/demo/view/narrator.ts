@@ -45,7 +45,7 @@ export class Narrator {
   }
 
   statusIs(status: Status): void {
-    for (const text of tellChanges(this.#status, status)) this.#event('understudy', text);
+    for (const text of describeChanges(this.#status, status)) this.#event('understudy', text);
     this.#status = status;
   }
 
@@ -59,7 +59,7 @@ export class Narrator {
   }
 
   /** Reports an action of the demo itself. */
-  tell(text: string): void {
+  report(text: string): void {
     this.#event('demo', text);
   }
 
@@ -138,7 +138,7 @@ export class Narrator {
 }
 
 /** Describes the changes between two statuses, one line each. */
-function tellChanges(before: Status, after: Status): string[] {
+function describeChanges(before: Status, after: Status): string[] {
   return [
     ...transitionStory(before, after),
     ...roleStory(before, after),

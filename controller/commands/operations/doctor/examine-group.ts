@@ -119,11 +119,11 @@ async function backupStoreFindings(
 }
 
 /** How long (s) a refused login is still reported. */
-const newsSeconds = 600;
+const recentSeconds = 600;
 
 async function refusedLogins(nodes: readonly GroupNode[]): Promise<Patient['refusedLogins']> {
   return (await refusedClients(nodes))
-    .filter(({ age }) => age < newsSeconds)
+    .filter(({ age }) => age < recentSeconds)
     .map(({ node, address, program }) => ({
       node,
       who: `${address.replace(/:\d+$/, '')}${program === undefined ? '' : ` (${program})`}`,
@@ -145,7 +145,7 @@ async function examined(
   const others = all.filter(({ name }) => name !== node.name);
   const peers = new Map(others.map(({ name, endpoint }) => [`${endpoint.host}:${endpoint.port}`, name]));
   const nowSeconds = Date.now() / 1000;
-  const [told, settings, config, configState] = await Promise.all([
+  const [reply, settings, config, configState] = await Promise.all([
     node.host?.examine?.(others.map(({ endpoint }) => endpoint)),
     examinedSettingsOf(node),
     startupConfig(node),
@@ -153,8 +153,8 @@ async function examined(
   ]);
   return {
     facts,
-    machine: told?.kind === 'done' ? machineExam(told.value, { nowSeconds, script, peers }) : undefined,
-    ...(told === undefined || told.kind === 'done' ? {} : { examFailure: told }),
+    machine: reply?.kind === 'done' ? machineExam(reply.value, { nowSeconds, script, peers }) : undefined,
+    ...(reply === undefined || reply.kind === 'done' ? {} : { examFailure: reply }),
     settings,
     ...configState,
     ...(config?.kind === 'done' ? { config: config.value } : {}),
@@ -186,8 +186,8 @@ async function logsOf(
     ({ name, state }) => !['running', 'starting'].includes(state) && !isHeld(group, name),
   );
   const logs = down.map(async ({ name }) => {
-    const told = await node.host?.logOf?.(name);
-    return [name, told?.kind === 'done' ? told.value : []] as const;
+    const reply = await node.host?.logOf?.(name);
+    return [name, reply?.kind === 'done' ? reply.value : []] as const;
   });
   return Object.fromEntries(await Promise.all(logs));
 }

@@ -33,7 +33,7 @@ export interface SurveyOptions {
 const limitSeconds = 30;
 
 /** The output of a script on a host: lines of the form `KEY VALUE`, looked up by key. */
-class Told {
+class ScriptOutput {
   readonly lines: readonly string[];
 
   constructor(answer: string) {
@@ -61,14 +61,14 @@ async function ask(
   place: string,
   script: NodeScript,
   call: Call,
-): Promise<Told> {
+): Promise<ScriptOutput> {
   const login = place.includes('@') ? place : `${as}@${place}`;
   const [user = 'root'] = login.split('@');
   const { command, stdin } = script.command('piped', user, { ...call, limitSeconds });
   // Print the address that SSH connected to, which the other nodes can use too. sudo would drop the variable.
   const address = "echo address $(echo $SSH_CONNECTION | cut -d' ' -f3)";
   const options = [...identityOptions(identity), ...(sshOptions?.[place] ?? [])];
-  return new Told(await runOverSsh(login, options, { command: `${address}; ${command}`, stdin }));
+  return new ScriptOutput(await runOverSsh(login, options, { command: `${address}; ${command}`, stdin }));
 }
 
 const surveyScript = (): Promise<NodeScript> => NodeScript.read('understudy-survey');
@@ -76,11 +76,11 @@ const surveyScript = (): Promise<NodeScript> => NodeScript.read('understudy-surv
 /** The password of Redis on one of the machines, from its own settings. */
 export async function passwordAt(inspection: SurveyOptions, index: number): Promise<string> {
   const place = inspection.places[index] ?? '';
-  const told = await ask(inspection, place, await surveyScript(), {
+  const output = await ask(inspection, place, await surveyScript(), {
     verb: 'secret',
     args: [portArg(inspection)],
   });
-  return told.one('secret') ?? '';
+  return output.one('secret') ?? '';
 }
 
 const portArg = ({ port }: SurveyOptions): string => (port === undefined ? '-' : String(port));
@@ -165,9 +165,9 @@ export async function linksBetween(
   const byHost = hosts.map(async (host, at) => {
     const others = hosts.filter((other) => other !== host);
     const call = { verb: 'round_trips', args: others.map(peerOf) };
-    const told = await ask(inspection, inspection.places[at] ?? '', surveyor, call);
+    const output = await ask(inspection, inspection.places[at] ?? '', surveyor, call);
     return others.map((other): Link => {
-      const times = told.all(`round-trip ${peerOf(other)}`).map((micros) => Number(micros) / 1_000);
+      const times = output.all(`round-trip ${peerOf(other)}`).map((micros) => Number(micros) / 1_000);
       return { from: host.name, to: other.name, ms: times.length === 0 ? undefined : Math.min(...times) };
     });
   });
@@ -194,41 +194,41 @@ async function withSshAddress(host: SurveyedHost, place: string): Promise<Survey
   return { ...host, ssh: { host: isOwn ? host.address : config.host, port: config.port } };
 }
 
-function hostOf(place: string, told: Told): SurveyedHost {
+function hostOf(place: string, output: ScriptOutput): SurveyedHost {
   const [given = ''] = place.split('@').slice(-1);
-  const own = (told.one('name') ?? '').split('.')[0]?.toLowerCase() ?? '';
+  const own = (output.one('name') ?? '').split('.')[0]?.toLowerCase() ?? '';
   const name = [given, own].find((text) => dnsLabel.safeParse(text).success && !/^\d+$/.test(text));
   if (name === undefined)
     throw new UnderstudyError('BadUsage', `${place} has no name that can be a node's: ${own || 'none'}.`);
-  const ports = [...new Set(told.all('port').map(Number))];
+  const ports = [...new Set(output.all('port').map(Number))];
   return {
     name,
-    address: told.one('address') || given,
+    address: output.one('address') || given,
     ports,
-    redis: told.one('answer') === undefined ? undefined : redisOf(told, ports[0] ?? 0),
-    sentinels: told.all('sentinel'),
-    agents: told.all('agent'),
+    redis: output.one('answer') === undefined ? undefined : redisOf(output, ports[0] ?? 0),
+    sentinels: output.all('sentinel'),
+    agents: output.all('agent'),
     programs: [],
     units: {},
     cutOffFrom: [],
   };
 }
 
-const redisOf = (told: Told, port: number): SurveyedRedis => ({
+const redisOf = (output: ScriptOutput, port: number): SurveyedRedis => ({
   port,
-  unit: told.one('unit') ?? '',
-  listens: told.all('listens'),
-  restart: told.one('restart') ?? 'no',
-  answer: told.one('answer') ?? '',
-  password: told.one('password'),
-  info: told.one('info') === undefined ? undefined : surveyInfo(told.all('info')),
-  settings: told.named('config'),
-  clients: told.all('client').map((line) => addressOf(line.split(' ')[0] ?? '')),
-  sentinelLinks: told.all('sentinel-link'),
-  after: told.all('after'),
-  leftovers: leftoversIn(told.lines),
-  ignoresRequirepass: told.one('requirepass') === 'ignored',
-  lacksStartHook: told.one('start-hook') === 'impossible',
+  unit: output.one('unit') ?? '',
+  listens: output.all('listens'),
+  restart: output.one('restart') ?? 'no',
+  answer: output.one('answer') ?? '',
+  password: output.one('password'),
+  info: output.one('info') === undefined ? undefined : surveyInfo(output.all('info')),
+  settings: output.named('config'),
+  clients: output.all('client').map((line) => addressOf(line.split(' ')[0] ?? '')),
+  sentinelLinks: output.all('sentinel-link'),
+  after: output.all('after'),
+  leftovers: leftoversIn(output.lines),
+  ignoresRequirepass: output.one('requirepass') === 'ignored',
+  lacksStartHook: output.one('start-hook') === 'impossible',
 });
 
 /** Without the port; IPv6 without its brackets. */
@@ -237,9 +237,9 @@ function addressOf(endpoint: string): string {
   return isIPv6(address) ? address.replace(/^::ffff:/, '') : address;
 }
 
-const unitsOf = (told: Told): Readonly<Record<string, SurveyedUnit>> =>
+const unitsOf = (output: ScriptOutput): Readonly<Record<string, SurveyedUnit>> =>
   Object.fromEntries(
-    Object.entries(told.named('unit')).map(([unit, states]) => {
+    Object.entries(output.named('unit')).map(([unit, states]) => {
       const [load, active, atBoot] = states.split(' ');
       return [
         unit,

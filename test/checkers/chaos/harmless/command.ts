@@ -60,7 +60,7 @@ export async function harmlessCommand(
   flags: Flags,
   options: Omit<HarmlessOptions, 'store' | 'only' | 'env'>,
 ): Promise<number> {
-  const { seed, minutes, tell } = options;
+  const { seed, minutes, report } = options;
   const only = flags.only?.split(',').map((name) => oneOf('--only', name, names));
   const env =
     flags.break === undefined
@@ -74,22 +74,22 @@ export async function harmlessCommand(
           NODE_OPTIONS: `--import ${import.meta.resolve('./load-break.ts')}`,
         };
   const shares = sharesOf(flags.store, only);
-  if (process.env.UNDERSTUDY_OWN_NETWORK === undefined) await startAgainInOwnNetwork(tell);
+  if (process.env.UNDERSTUDY_OWN_NETWORK === undefined) await startAgainInOwnNetwork(report);
   if (Object.keys(networkInterfaces()).length > 0)
     throw new Error('the run has no network namespace of its own');
   const chosen = (['store', 'only', 'break'] as const).flatMap((name) =>
     flags[name] === undefined ? [] : ` --${name} ${flags[name]}`,
   );
   const again = `npm run chaos -- --harmless --seed ${seed} --minutes ${minutes}${chosen.join('')}`;
-  tell(again);
+  report(again);
   const results: HarmlessResult[] = [];
   for (const [store, share] of shares)
     results.push(await runHarmless({ ...options, minutes: minutes * share, store, only, env }));
   const { json, lines, code } = summaryOf(results);
-  for (const line of lines) tell(line);
+  for (const line of lines) report(line);
   const folders = results.map(({ folder }) => folder);
   if (code !== 0)
-    tell(`Everything that was recorded is in ${folders.join(' and ')}. To see it again: ${again}`);
+    report(`Everything that was recorded is in ${folders.join(' and ')}. To see it again: ${again}`);
   else if (flags.keep !== true)
     for (const folder of folders) await rm(folder, { recursive: true, force: true });
   console.log(JSON.stringify(flags.json ? { seed, minutes, ...json, folders } : { ok: code === 0 }));

@@ -29,7 +29,7 @@ export interface HarmlessOptions {
   readonly only: readonly string[] | undefined;
   /** For the controller. */
   readonly env: NodeJS.ProcessEnv;
-  readonly tell: (line: string) => void;
+  readonly report: (line: string) => void;
   readonly interrupted: AbortSignal;
 }
 
@@ -51,10 +51,10 @@ export interface HarmlessResult {
 
 /** Plays one annoyance after the other until the time is up, or until the sides no longer come back to where they began. */
 export async function runHarmless(options: HarmlessOptions): Promise<HarmlessResult> {
-  const { seed, tell, interrupted } = options;
+  const { seed, report, interrupted } = options;
   const stage = options.store === 'file' ? new TwinStage() : new DatabaseTwinStage();
   const controller = new ChaosController(stage, { env: options.env });
-  tell(`a group in a ${options.store}, and its twin, in ${stage.folder}`);
+  report(`a group in a ${options.store}, and its twin, in ${stage.folder}`);
   const cleanUps: (() => unknown)[] = [() => controller.kill(), () => stage.strike()];
   const stopped = new Promise<never>((_, reject) =>
     interrupted.addEventListener('abort', () => reject(interrupted.reason)),
@@ -100,13 +100,13 @@ export async function runHarmless(options: HarmlessOptions): Promise<HarmlessRes
     for (const cleanUp of cleanUps)
       await Promise.resolve()
         .then(cleanUp)
-        .catch((error: unknown) => tell(String(error)));
+        .catch((error: unknown) => report(String(error)));
   }
 }
 
 async function playEpisodes(
   scene: Scene,
-  { seed, minutes, store, only, tell }: HarmlessOptions,
+  { seed, minutes, store, only, report }: HarmlessOptions,
 ): Promise<Played[]> {
   const began = monotonicMs();
   const clock = (): string => `${((monotonicMs() - began) / 1_000).toFixed(1).padStart(6)} s`;
@@ -115,10 +115,10 @@ async function playEpisodes(
   for (const annoyance of only === undefined
     ? plannedAnnoyances({ seed, store, minutes }, hasTime)
     : named(only)) {
-    tell(`${clock()}  ${annoyance.name}`);
+    report(`${clock()}  ${annoyance.name}`);
     const episode = await playEpisode(scene, annoyance);
     played.push(episode);
-    for (const text of [...episode.violations, ...episode.failures]) tell(`${clock()}      ${text}`);
+    for (const text of [...episode.violations, ...episode.failures]) report(`${clock()}      ${text}`);
     if (episode.failures.length > 0) break;
   }
   return played;

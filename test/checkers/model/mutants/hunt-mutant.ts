@@ -19,12 +19,12 @@ export async function huntMutant({ name, breaks }: Mutant): Promise<Hunt> {
   const child = spawn(process.execPath, [prey, name], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const [told, code] = await Promise.all([
+  const [output, code] = await Promise.all([
     text(child.stdout),
     new Promise<number | null>((resolve) => child.once('close', resolve)),
   ]);
   if (code !== 0) return { name, failure: `could not be run (exit code ${code})` };
-  const found = JSON.parse(told) as Violation[];
+  const found = JSON.parse(output) as Violation[];
   const caught = found.find(({ invariant }) => invariant === breaks);
   if (caught !== undefined) return { name, caught };
   const [other] = found;

@@ -26,7 +26,7 @@ for (const [what, holderIdentity, expected] of [
       watch: () => async () => undefined,
       isFault: (cause) => cause instanceof Error,
     };
-    const election = new Election(lease, { identity: 'own', times, tell: () => undefined });
+    const election = new Election(lease, { identity: 'own', times, emit: () => undefined });
     await election.run(exit.signal, async ({ signal }) => void (await once(signal, 'abort')));
     assert.equal(stored?.record.holderIdentity, expected);
   });

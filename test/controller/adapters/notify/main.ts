@@ -9,23 +9,23 @@ interface Flags {
   readonly json?: boolean;
 }
 
-const tell = (line: string): void => void process.stderr.write(`${line}\n`);
+const report = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** Every way in which a message may be sent to nobody, or twice. */
 async function play(stage: NotifyStage, awayMs: number): Promise<void> {
-  tell('a switchover, while every service works');
+  report('a switchover, while every service works');
   await stage.group.runController();
   await stage.move();
   await stage.delivered();
   for (const status of [429, 500] as const) {
-    tell(`a switchover, while every service answers ${status}`);
+    report(`a switchover, while every service answers ${status}`);
     await stage.all(status);
     await stage.move();
     await delay(4_000);
     await stage.all('well');
     await stage.delivered();
   }
-  tell(`three switchovers, while every service is away, for ${awayMs / 1000} s`);
+  report(`three switchovers, while every service is away, for ${awayMs / 1000} s`);
   await stage.all('away');
   for (let count = 0; count < 3; count += 1) {
     await stage.move();
@@ -34,11 +34,11 @@ async function play(stage: NotifyStage, awayMs: number): Promise<void> {
   await stage.back();
   await stage.delivered();
   for (const service of stage.services) {
-    tell(`${service.name} has a message, and the controller is killed before it can note that`);
+    report(`${service.name} has a message, and the controller is killed before it can note that`);
     await killedByMessage(stage, service);
   }
   for (let count = 0; count < 5; count += 1) {
-    tell('another controller takes over while a message is on its way');
+    report('another controller takes over while a message is on its way');
     await takenOver(stage, count * 40);
   }
 }
@@ -92,7 +92,7 @@ async function main({ awaySeconds, json }: Flags): Promise<number> {
     await play(stage, Number(awaySeconds) * 1000);
     const sinks = await stage.results();
     const ok = stage.faults.length === 0 && sinks.every(({ lost, inOrder }) => lost === 0 && inOrder);
-    stage.faults.forEach(tell);
+    stage.faults.forEach(report);
     process.stdout.write(
       `${json === true ? JSON.stringify({ ok, sinks }) : inspect({ ok, sinks }, false, null)}\n`,
     );
@@ -111,7 +111,7 @@ const flags = new Command('test:notify')
 try {
   process.exitCode = await main(flags);
 } catch (error) {
-  tell(inspect(error));
+  report(inspect(error));
   if (flags.json === true) process.stdout.write(`${JSON.stringify({ ok: false, sinks: [] })}\n`);
   process.exitCode = 1;
 }

@@ -140,7 +140,7 @@ const scenes: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   },
 };
 
-async function told(name: string, play: (scene: Scene) => Promise<void>): Promise<string> {
+async function messagesOf(name: string, play: (scene: Scene) => Promise<void>): Promise<string> {
   const group = new SimGroup(['ct100', 'ct101'], 15);
   const postman = new SimPostman(group);
   group.edit({ notify: [{ slack: { urlFrom: { env: 'URL' } } }] });
@@ -175,7 +175,7 @@ const clock = (ms: number): string =>
 
 test('people are told this, and nothing else', async () => {
   const texts: string[] = [];
-  for (const [name, play] of Object.entries(scenes)) texts.push(await told(name, play));
+  for (const [name, play] of Object.entries(scenes)) texts.push(await messagesOf(name, play));
   const file = join(import.meta.dirname, 'messages.txt');
   if (process.env.UPDATE_GOLDEN === '1') writeFileSync(file, texts.join('\n'));
   else assert.equal(texts.join('\n'), readFileSync(file, 'utf8'));

@@ -90,7 +90,7 @@ class Stage {
       clock: monotonicClock(),
       commandTimeoutMs: 2_000,
       probeMs: 100,
-      tell: (event) => this.events.push(event),
+      emit: (event) => this.events.push(event),
     });
     this.#running = { controller, store, secrets };
     await controller.start();

@@ -16,8 +16,8 @@ test('a lease that is lost again and again is one outage, until a term lasts', (
     probe.note({ kind: 'leading' });
     return probe.problem;
   };
-  const told = 'The leader keeps losing its lease. No answer.';
-  assert.deepEqual([flap(), flap(), flap()], [undefined, told, told]);
+  const reported = 'The leader keeps losing its lease. No answer.';
+  assert.deepEqual([flap(), flap(), flap()], [undefined, reported, reported]);
   now += 30_000;
   assert.deepEqual([probe.problem, flap()], [undefined, undefined]);
 });

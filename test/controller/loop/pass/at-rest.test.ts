@@ -27,7 +27,7 @@ test('the loop skips the planner for a group at rest, and still renews its lease
     clock: simClock(world),
     commandTimeoutMs: 500,
     probeMs: 1_000,
-    tell: (event) => {
+    emit: (event) => {
       if (event.kind === 'decided') decisions.push(event.decision);
     },
   });

@@ -86,7 +86,7 @@ function controller(connect: ConnectGroup): {
     clock: simClock(world),
     commandTimeoutMs: 500,
     probeMs: 5,
-    tell: (event) => events.push(event),
+    emit: (event) => events.push(event),
   });
   return { controller: made, store, world, events };
 }
@@ -158,7 +158,7 @@ test('a controller that is stopped during a handover records the new primary bef
     clock: simClock(world),
     commandTimeoutMs: 500,
     probeMs: 5,
-    tell: (event) => {
+    emit: (event) => {
       if (event.kind === 'decided') world.advance(100);
       if (event.kind === 'acted' && event.action.kind === 'handOver') stopped.resolve(loop.stop());
     },

@@ -30,7 +30,7 @@ async function nextProbes(failure: 'none' | 'settled' | 'open'): Promise<number[
     clock: { now: () => timers.now(), sleep: async () => undefined },
     commandTimeoutMs: 500,
     probeMs: 1_000,
-    tell: ({ kind, key }) => {
+    emit: ({ kind, key }) => {
       if (kind === 'decided' && timers.now() > failsAt && !probedAt.has(key)) probedAt.set(key, timers.now());
     },
   });

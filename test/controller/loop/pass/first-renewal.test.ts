@@ -19,7 +19,7 @@ test('a new controller with nothing to do renews the leases without waiting for 
     clock: simClock(world),
     commandTimeoutMs: 500,
     probeMs: 1_000,
-    tell: () => undefined,
+    emit: () => undefined,
   });
   world.advance(1_000);
   const before = world.host('a').leaseUntil ?? assert.fail('no lease');

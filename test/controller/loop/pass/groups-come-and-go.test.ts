@@ -19,7 +19,7 @@ function controllerOf(store: GroupsStore, connect: ConnectGroup, now: () => numb
     clock: { now, sleep: async () => undefined },
     commandTimeoutMs: 500,
     probeMs: 1_000,
-    tell: (event) => events.push(event),
+    emit: (event) => events.push(event),
   });
   return { controller, events };
 }
@@ -153,21 +153,21 @@ test('the primary of a deleted group takes writes without a replica: nobody is p
 });
 
 /** A node whose Redis is unreachable; its host says that one unit is there, in the state that `unitState` has then. */
-function nodeWithUnit(name: string, unitState: { state: string }, told: string[]): GroupNode {
+function nodeWithUnit(name: string, unitState: { state: string }, sent: string[]): GroupNode {
   const ignored = () => undefined;
   const redis = { observe: async () => ({ state: 'silent' }), onLost: ignored, close: ignored };
   const host = {
     observe: async (options?: { seconds: number }) => {
-      if (options !== undefined) told.push(`${name} ${options.seconds}`);
+      if (options !== undefined) sent.push(`${name} ${options.seconds}`);
       const units = [{ name: 'bot-a.service', ...unitState }];
       return { state: 'answers', bootId: '1', units, epoch: 0, lease: { state: 'armed' } };
     },
     beginStop: async () => {
-      told.push(`${name} stops`);
+      sent.push(`${name} stops`);
       return { kind: 'done' };
     },
     onChange: ignored,
-    close: () => told.push(`${name} closed`),
+    close: () => sent.push(`${name} closed`),
   };
   return { name, endpoint: { host: name, port: 6379 }, redis, host } as unknown as GroupNode;
 }
@@ -179,23 +179,23 @@ for (const [seen, outcome, expected] of [
 ] as const) {
   test(`the watch of a node that is taken out of its group is ${outcome} when a unit is ${Object.values(seen).join(' and ')} there`, async () => {
     const store = new GroupsStore();
-    const told: string[] = [];
+    const sent: string[] = [];
     const unitState = { state: 'stopped' };
     const { controller } = controllerOf(store, async ({ spec }) =>
-      spec.nodes.map(({ name }) => nodeWithUnit(name, unitState, name === 'c' ? told : [])),
+      spec.nodes.map(({ name }) => nodeWithUnit(name, unitState, name === 'c' ? sent : [])),
     );
     store.put('prod/bots', { nodes: ['a', 'b', 'c'] });
     await controller.start();
     try {
-      await until('the watch of c was told of its lease', async () => told.includes('c 10'));
-      told.length = 0;
+      await until('the watch of c was told of its lease', async () => sent.includes('c 10'));
+      sent.length = 0;
       Object.assign(unitState, seen);
       store.put('prod/bots', { nodes: ['a', 'b'] });
-      await until('c is let go of', async () => told.includes('c closed'));
+      await until('c is let go of', async () => sent.includes('c closed'));
     } finally {
       await controller.stop();
     }
-    assert.deepEqual(told, expected);
+    assert.deepEqual(sent, expected);
   });
 }
 

@@ -77,7 +77,7 @@ test('while a node refuses the password it is read again, and connections are ma
     clock: { now: () => now, sleep: async () => undefined },
     commandTimeoutMs: 500,
     probeMs: 5,
-    tell: () => {
+    emit: () => {
       // Every probe takes its time.
       now += 1_000;
     },

@@ -39,7 +39,7 @@ export class RunningLoop extends GroupsStore {
       clock: { ...simClock(loop.group.world), sleep: async () => undefined },
       commandTimeoutMs: 500,
       probeMs: 1_000,
-      tell: (event) => loop.events.push(event),
+      emit: (event) => loop.events.push(event),
     }).start();
     await loop.run(3_000);
     loop.events.length = 0;

@@ -31,7 +31,7 @@ async function writesWhileWaiting(stored: (written: Status) => Status): Promise<
     clock: { now: () => timers.now(), sleep: async () => undefined },
     commandTimeoutMs: 500,
     probeMs: 1_000,
-    tell: () => undefined,
+    emit: () => undefined,
   });
   await controller.start();
   for (let time = 0; time <= 60_000; time += 100) await timers.moveTo(time);

@@ -26,7 +26,7 @@ test('a finalizer that the store does not take is logged once, and not as a faul
     clock: { now: () => timers.now(), sleep: async () => undefined },
     commandTimeoutMs: 500,
     probeMs: 1_000,
-    tell: (event) => log.note(event),
+    emit: (event) => log.note(event),
   });
   await controller.start();
   for (let time = 0; time <= 10_000; time += 100) await timers.moveTo(time);

@@ -64,7 +64,7 @@ export class TimelineStage {
       },
       ...(identity === undefined ? {} : { identity }),
       connect: async () => [...simNodes(world, meddling).values()],
-      tell: (event) => {
+      emit: (event) => {
         if (event.kind === 'fault') throw event.cause;
         if (event.kind === 'event') this.emitted.push(event.event);
         if (event.kind === 'acted') this.effects.push(event.action.kind);

@@ -62,7 +62,7 @@ async function staged(t: TestContext) {
       counts.connections += 1;
       return connect(...given);
     },
-    tell: ({ kind }) => {
+    emit: ({ kind }) => {
       if (kind === 'decided') counts.passes += 1;
     },
   });

@@ -74,10 +74,10 @@ test('who asks for the primary right after it has crashed is told of the next on
   decided(ruledBy('a'));
   assert.equal((await directory.findWithPrimary('quantshift', patience))?.primary, 'a');
   directory.note({ kind: 'lost', key, node: 'a' });
-  const told = directory.findWithPrimary('quantshift', patience);
+  const answer = directory.findWithPrimary('quantshift', patience);
   decided({ ...ruledBy('a'), transition: openFailover });
   directory.note({ kind: 'promoted', key, pass: 2, node: 'b', epoch: 5 });
-  assert.equal((await told)?.primary, 'b');
+  assert.equal((await answer)?.primary, 'b');
 });
 
 test('a connection that was lost for nothing, or to a replica, changes nothing', async () => {
@@ -88,9 +88,9 @@ test('a connection that was lost for nothing, or to a replica, changes nothing',
   directory.note({ kind: 'lost', key, node: 'a' });
   // A proxy goes on meanwhile: it would close every connection.
   assert.equal(directory.find('quantshift')?.primary, 'a');
-  const told = directory.findWithPrimary('quantshift', patience);
+  const answer = directory.findWithPrimary('quantshift', patience);
   decided(ruledBy('a'));
-  assert.equal((await told)?.primary, 'a');
+  assert.equal((await answer)?.primary, 'a');
 });
 
 test('a probe from before the crash, or one whose replica has not noticed it, does not end the wait', async () => {
@@ -105,10 +105,10 @@ test('a probe from before the crash, or one whose replica has not noticed it, do
     const { directory, decided } = directoryOf(ruledBy('a'));
     directory.note({ kind: 'lost', key, node: 'a' });
     decided(ruledBy('a'), seen);
-    const told = directory.findWithPrimary('quantshift', patience);
+    const answer = directory.findWithPrimary('quantshift', patience);
     await directory.findWithPrimary('birds', patience);
     directory.note({ kind: 'promoted', key, pass: 2, node: 'b', epoch: 5 });
-    assert.equal((await told)?.primary, 'b');
+    assert.equal((await answer)?.primary, 'b');
   }
 });
 
@@ -136,11 +136,11 @@ test('while an unreachable primary is being replaced, every query gets it', asyn
 
 test('a replaced primary that still answers is not named: the query waits on, and the list calls it down', async () => {
   const { directory, written, ask } = directoryOf(replacing('primary'));
-  const told = directory.findWithPrimary('quantshift', { ...patience, briefMs: 0 });
+  const answer = directory.findWithPrimary('quantshift', { ...patience, briefMs: 0 });
   const down = { name: 'quantshift', port: '0', flags: 's_down,o_down,master,disconnected' };
   assert.partialDeepStrictEqual(await ask('SENTINEL masters'), [{ fields: down }]);
   written(ruledBy('b'));
-  assert.equal((await told)?.primary, 'b');
+  assert.equal((await answer)?.primary, 'b');
 });
 
 test('a controller that cannot tell sends clients to the next one, and denies no group', async () => {
@@ -213,12 +213,12 @@ test('a query and a proxy check that come before the groups have been read wait 
   const store = { keys: () => [...groups.keys()], get: (name: string) => groups.get(name) };
   const directory = new Directory({ store, firstRead });
   const desk = { directory, peers: () => [], password: async () => undefined };
-  const told = answerCommand(desk as never, {} as never, ['SENTINEL', 'MASTERS']);
+  const answer = answerCommand(desk as never, {} as never, ['SENTINEL', 'MASTERS']);
   const checked = healthAnswer(directory, '/quantshift/a/primary');
   await new Promise(setImmediate);
   groups.set(key, { key, group, status: ruledBy('a') } as StoredGroup);
   resolve();
-  assert.match(JSON.stringify(await told), /"quantshift"/);
+  assert.match(JSON.stringify(await answer), /"quantshift"/);
   assert.equal((await checked)?.status, 200);
 });
 

@@ -32,9 +32,9 @@ test('in steady state nothing is above debug', () => {
   const { lines, log } = kept();
   const events = new EventLog(log, 'p');
   for (let pass = 1; pass <= 5; pass += 1) events.note(decided(groupView(), pass));
-  const told = lines.filter(({ level }) => level !== 'debug');
+  const reported = lines.filter(({ level }) => level !== 'debug');
   assert.deepEqual(
-    told.map(({ message, fields }) => [message, fields.reason, fields.reconcileId]),
+    reported.map(({ message, fields }) => [message, fields.reason, fields.reconcileId]),
     [['primary analysis changed', 'PrimaryAlive', 'p-1']],
   );
 });
@@ -46,10 +46,10 @@ test('what stands in the way is told once, and once more when it is gone', () =>
   assert.ok(blocked !== undefined && healthy !== undefined);
   for (const [index, observation] of [healthy, blocked, blocked, healthy].entries())
     events.note(decided(observation, index + 1));
-  const told = lines
+  const reported = lines
     .filter(({ level }) => level !== 'debug')
     .map(({ level, message }) => `${level} ${message}`);
-  assert.deepEqual(told, [
+  assert.deepEqual(reported, [
     'info primary analysis changed',
     'info primary analysis changed',
     'warn blocked',

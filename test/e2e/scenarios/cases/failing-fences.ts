@@ -41,12 +41,12 @@ export const refusedKey: Scenario<'deb'> = {
     const sessions = "ss -Htnp state established sport = :22 | grep -o 'pid=[0-9]*' | cut -d= -f2";
     await lab.console('hypervisor', ['sh', '-c', `kill -KILL $(${sessions})`]);
     await checkWarning(site, Reason.FenceFailing);
-    const told = expectMessage(
+    const notified = expectMessage(
       site,
       new RegExp(`The fence has failed to power ${start.primary} off.*\\bkey\\b`),
     );
     await site.moves(start.standby, () => lab.kill(start.primary), 'Failover');
-    await told();
+    await notified();
     await site.on('hypervisor', "sed -i '/understudy-fence/s/^#//' .ssh/authorized_keys");
     await site.on('ct102', 'touch /etc/understudy/ssh-key');
     await lab.boot(start.primary);
@@ -209,14 +209,14 @@ export const slowStop: Scenario<'deb'> = {
     assert.doesNotMatch(stdout, /^Healthy/);
     assert.match(stdout, /may\s+go\s+off/);
     // People's sinks may hold it back for three minutes, since they know of the incident.
-    const told = site.expectNotification(
+    const notified = site.expectNotification(
       'ProtectionLost',
       new RegExp(`${primary} [^:]*: the controller switched it off`),
     );
     lab.breakPct(primary);
     await untilPower(site, primary, 'off');
     await untilFinding(site, Reason.NodeSwitchedOff);
-    await told();
+    await notified();
     await lab.boot(primary);
     await untilFencesWork(site);
     await site.settled(standby);

@@ -53,7 +53,7 @@ export const swappedFences: Scenario<'deb'> = {
   async run(site, { primary, standby }) {
     await withSpec(site, swapped, async () => {
       assert.equal(fenceOf(await untilFencesWork(site), primary)?.drillTime, undefined);
-      const told = expectMessage(site, new RegExp(`${standby} went off when the controller ordered`));
+      const notified = expectMessage(site, new RegExp(`${standby} went off when the controller ordered`));
       const stops = site.lab.countStops(standby);
       await site.lab.cut(primary);
       await untilPower(site, standby, 'off');
@@ -70,7 +70,7 @@ export const swappedFences: Scenario<'deb'> = {
         [],
       );
       await site.lab.heal(primary);
-      await told();
+      await notified();
       await site.replicates(standby);
       await untilFinding(site, Reason.FenceMisdirected);
       assert.equal(stops(), 1);

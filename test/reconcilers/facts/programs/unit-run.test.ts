@@ -55,5 +55,5 @@ test('a planned change waits until a program has lived for longer than before it
   const crashed = runAfter(first, waiting, 40_000);
   const again = runBegun(crashed, 100_000);
   assert.equal(provedAt(again, running, 20), 150_000);
-  assert.equal(provedAt(again, { ...running, tellsReady: true }, 20), 0);
+  assert.equal(provedAt(again, { ...running, notifiesReady: true }, 20), 0);
 });

@@ -34,7 +34,7 @@ async function withHeartbeats(): Promise<SimBots> {
 /** Nobody delivers them, so they stay in the outbox. */
 const news = ({ status }: SimGroup): Notice[] =>
   (status.notices?.outbox ?? []).filter(({ state }) => state === 'news');
-const told = (group: SimGroup): string =>
+const reported = (group: SimGroup): string =>
   (group.status.notices?.outbox ?? []).map(({ title, text }) => `${title}: ${text}`).join('\n');
 
 function assertLasted(group: SimGroup, least: number, most: number): void {
@@ -52,11 +52,11 @@ test('a failover is announced at once, and its downtime when the first heartbeat
   crash(group);
   await bots.minutes(0.1);
   assert.equal(group.status.transition, undefined);
-  assert.match(told(group), /Failover: b is primary.*no heartbeat yet/);
+  assert.match(reported(group), /Failover: b is primary.*no heartbeat yet/);
   await bots.minutes(1);
   // The simulated source is read every 10 s.
   assertLasted(group, 12, 22);
-  assert.match(told(group), /The programs were down for \d\d s, until their first heartbeat/);
+  assert.match(reported(group), /The programs were down for \d\d s, until their first heartbeat/);
   const { lastTransition, outage } = group.status;
   assert.ok(lastTransition);
   assert.deepEqual(lastTransition.outage, outage);
@@ -84,7 +84,7 @@ test('a heartbeat that cannot be read is not waited for, and the figure is calle
   bots.group.edit({ primary: 'b' });
   await bots.minutes(1);
   assertLasted(bots.group, 0, 1);
-  assert.match(told(bots.group), /as requested.*unit start/);
+  assert.match(reported(bots.group), /as requested.*unit start/);
 });
 
 test('a program that hung before the primary moved has been down since its last heartbeat', async () => {
@@ -98,7 +98,7 @@ test('a program that hung before the primary moved has been down since its last 
   assert.equal(last?.cause, 'ProgramHung');
   const untilMove = (Date.parse(last.startTime) - since) / 1000;
   assertLasted(group, untilMove, untilMove + 30);
-  assert.match(told(group), /a program hung on a.*\nThe programs were down for \d min/);
+  assert.match(reported(group), /a program hung on a.*\nThe programs were down for \d min/);
 });
 
 test('a failover that waited for a person counts from the failure, across a restart of the controller', async () => {
@@ -111,8 +111,8 @@ test('a failover that waited for a person counts from the failure, across a rest
   group.edit({ failover: { ...group.spec.failover, mode: 'Automatic' } });
   await runLoop(group, 30);
   assertLasted(group, 213, 216);
-  assert.match(told(group), /Failover: b is primary.*No writes for 3 min 3\d s/);
-  assert.doesNotMatch(told(group), /outage is over|incident lasted/);
+  assert.match(reported(group), /Failover: b is primary.*No writes for 3 min 3\d s/);
+  assert.doesNotMatch(reported(group), /outage is over|incident lasted/);
 });
 
 test('a primary that died while no controller ran has been down since its replica lost it', async () => {
@@ -141,7 +141,7 @@ test('programs that waited for a lease to expire are down until they start', asy
   group.world.power('a', false);
   await runLoop(group, 90);
   assertLasted(group, 15, 40);
-  assert.match(told(group), /programs were started after \d\d s/);
+  assert.match(reported(group), /programs were started after \d\d s/);
 });
 
 test('a rollback is one outage from the switchover on, and is not called requested', async () => {
@@ -164,7 +164,7 @@ test('an outage that ends without a change of primary is reported', async () => 
   startProcess(group.world.get('a'), group.world.now);
   await runLoop(group, 10);
   assertLasted(group, 20, 23);
-  assert.match(told(group), /outage is over after 2\d s.*was stopped.*No writes for 2\d s/);
+  assert.match(reported(group), /outage is over after 2\d s.*was stopped.*No writes for 2\d s/);
 });
 
 test('a pause of writes that the controller ends is reported with its length', async () => {
@@ -172,7 +172,7 @@ test('a pause of writes that the controller ends is reported with its length', a
   blockWrites(group.world.get('a'), 'forgetPause', group.world.now);
   await runLoop(group, 60);
   assertLasted(group, 15, 18);
-  assert.match(told(group), /incident lasted.*writes were paused.*No writes for 1\d s/s);
+  assert.match(reported(group), /incident lasted.*writes were paused.*No writes for 1\d s/s);
 });
 
 test('a controller that was cut off from every node reports no outage', async () => {
@@ -182,7 +182,7 @@ test('a controller that was cut off from every node reports no outage', async ()
     group.world.cut('a', 'b', false);
     await runLoop(group, 60);
   }
-  assert.doesNotMatch(told(group), /outage/);
+  assert.doesNotMatch(reported(group), /outage/);
 });
 
 test('a program that is held and released has had no outage', async () => {
@@ -201,11 +201,11 @@ test('a program that keeps exiting has one outage, which is reported only once i
   const unit = group.world.host('a').units.get(bot) ?? {};
   Object.assign(unit, { kind: 'crashes', state: 'failed' });
   await runLoop(group, 120);
-  assert.doesNotMatch(told(group), /outage is over|incident lasted/);
+  assert.doesNotMatch(reported(group), /outage is over|incident lasted/);
   Object.assign(unit, { kind: 'ready' });
   await runLoop(group, 90);
   assertLasted(group, 110, 135);
-  assert.equal(told(group).match(/incident lasted/g)?.length, 1);
+  assert.equal(reported(group).match(/incident lasted/g)?.length, 1);
 });
 
 test('an outage with two changes of primary names the node that failed, and counts every stop of writes', async () => {
@@ -228,7 +228,7 @@ test('an outage with two changes of primary names the node that failed, and coun
   group.annotations = { [failbackAnnotation]: String(group.status.epoch) };
   await bots.minutes(3);
   assert.equal(group.status.lastTransition?.from, 'b');
-  assert.match(told(group), /incident lasted.*because Redis on a had exited.*No writes for 3\d s/s);
+  assert.match(reported(group), /incident lasted.*because Redis on a had exited.*No writes for 3\d s/s);
 });
 
 test('a heartbeat in Redis is waited for, although the outage itself made it unreadable', async () => {
@@ -248,7 +248,7 @@ test('a heartbeat in Redis is waited for, although the outage itself made it unr
   for (const one of Object.values(bots.bots)) one.writes = true;
   await bots.minutes(1);
   assertLasted(group, 58, 71);
-  assert.match(told(group), /incident lasted.*until their first heartbeat. No writes for 4\d s/s);
+  assert.match(reported(group), /incident lasted.*until their first heartbeat. No writes for 4\d s/s);
 });
 
 for (const [kind, loadMs, expected] of [
@@ -274,7 +274,7 @@ for (const [kind, loadMs, expected] of [
       for (const unit of host.units.values()) unit.hasTrial = true;
     group.annotations = { [drillAnnotation]: formatDrillRequest({ kind, at: group.world.now }) };
     await bots.minutes(2);
-    assert.match(told(group), expected);
+    assert.match(reported(group), expected);
   });
 
 const pages = ({ status }: SimGroup): string[] =>
@@ -301,14 +301,17 @@ for (const isControllerRestarted of [false, true])
     assertLasted(bots.group, 38, 51);
     assert.deepEqual(pages(bots.group), ['firing units', 'resolved units']);
     const figure = `${isControllerRestarted ? 'at least ' : ''}\\d\\d s`;
-    assert.match(told(bots.group), new RegExp(`incident lasted.*The programs were down for ${figure}`, 's'));
+    assert.match(
+      reported(bots.group),
+      new RegExp(`incident lasted.*The programs were down for ${figure}`, 's'),
+    );
   });
 
 test('programs that work again soon after such a restart are reported, and page nobody', async () => {
   const bots = await withHeartbeats();
   restartPrograms(bots, 8_000);
   await bots.minutes(2);
-  assert.match(told(bots.group), /The programs were down for/);
+  assert.match(reported(bots.group), /The programs were down for/);
   assert.deepEqual(pages(bots.group), []);
 });
 
@@ -354,5 +357,5 @@ test('a clean stop that no host can tell from a crash is not called a death', as
   endProcess(group.world.get('a'), 'stopped', group.world.now);
   await runLoop(group, 60);
   assert.equal(group.status.lastTransition?.cause, 'PrimaryProcessDead');
-  assert.match(told(group), /b is primary now, because Redis on a had exited/);
+  assert.match(reported(group), /b is primary now, because Redis on a had exited/);
 });

@@ -33,7 +33,7 @@ export interface PublisherContext {
   readonly mirror: OwnedMirror;
   readonly hosts: HostAddresses;
   readonly queue: PQueue;
-  readonly tell: (key: string, news: KubeEvent) => void;
+  readonly emit: (key: string, news: KubeEvent) => void;
   readonly onWrite: (write: Write) => void;
 }
 
@@ -140,7 +140,7 @@ export class PublishedGroup {
     const [reached, resolved = []] = [this.#reached.get(name), hosts.of(host)];
     const ips = reached?.host === host ? withOtherFamily(reached.ip, resolved) : resolved;
     const usable = ips.filter(isPublishable);
-    this.#tell(`host ${host}`, hostNews(host, { failed: hosts.hasFailed(host), ips, usable }));
+    this.#emit(`host ${host}`, hostEvent(host, { failed: hosts.hasFailed(host), ips, usable }));
     return usable.map((ip) => ({ ip, port }));
   }
 
@@ -148,8 +148,8 @@ export class PublishedGroup {
     const known = this.#kept.get(id);
     if (known !== undefined) return known;
     const { access, queue, mirror } = this.#context;
-    const tell = (event: KeptEvent): void => this.#note(id, event);
-    const options = { access, queue, leadership: this.#leadership, path: mirror.pathOf(id), tell };
+    const emit = (event: KeptEvent): void => this.#note(id, event);
+    const options = { access, queue, leadership: this.#leadership, path: mirror.pathOf(id), emit };
     const keeper = new KeptObject(options, mirror.get(id));
     this.#kept.set(id, keeper);
     return keeper;
@@ -165,15 +165,15 @@ export class PublishedGroup {
     this.#context.onWrite({ id, method });
     const names = serviceNames(this.#identity.name);
     const isFirst = method === 'POST' && id === idOf('Service', this.#identity.namespace, names.primary);
-    if (isFirst && names.shortened) this.#context.tell(this.#key, nameNews(names));
+    if (isFirst && names.shortened) this.#context.emit(this.#key, nameEvent(names));
   }
 
   /** Emits an event, unless it repeats the last one for this subject. */
-  #tell(subject: string, news: KubeEvent | undefined): void {
+  #emit(subject: string, news: KubeEvent | undefined): void {
     if (news === undefined) this.#reported.delete(subject);
     else if (this.#reported.get(subject) !== news.message) {
       this.#reported.set(subject, news.message);
-      this.#context.tell(this.#key, news);
+      this.#context.emit(this.#key, news);
     }
   }
 
@@ -187,7 +187,7 @@ const withOtherFamily = (ip: string, resolved: readonly string[]): readonly stri
   resolved.includes(ip) ? resolved.filter((one) => one === ip || isIP(one) !== isIP(ip)) : [ip];
 
 /** The problem with the addresses of a host, or nothing. `usable`: the ones that an endpoint may have. */
-function hostNews(
+function hostEvent(
   host: string,
   { failed, ips, usable }: { failed: boolean; ips: readonly string[]; usable: readonly string[] },
 ): KubeEvent | undefined {
@@ -220,7 +220,7 @@ function objectFault(id: string, event: Exclude<KeptEvent, { kind: 'written' }>)
 }
 
 /** Reports the Services' names when they do not begin with the group's name. */
-function nameNews({ primary, replicas, nodes }: ServiceNames): KubeEvent {
+function nameEvent({ primary, replicas, nodes }: ServiceNames): KubeEvent {
   const message = `The group's name is not valid for a Service, so its Services are called ${primary}, ${replicas} and ${nodes}.`;
   return { type: 'Normal', reason: Reason.ServiceNameShortened, message };
 }

@@ -94,12 +94,12 @@ async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): 
     const { claim, status, statusProblem, generation, lastValidSpec } = readGroupObject(object);
     // Writing back a status that was only partly understood would lose the rest.
     if (claim.holder !== released || statusProblem !== undefined) return;
-    const told = unconnectedStatus(
+    const updated = unconnectedStatus(
       status,
       { reason: Reason.NoShard, message },
       { generation, now: Date.now(), wall: agreedWall },
     );
-    const body = { ...object, status: toStored(told, lastValidSpec) };
+    const body = { ...object, status: toStored(updated, lastValidSpec) };
     await access.call({ method: 'PUT', path: `${groupsPath(namespace)}/${name}/status`, body });
   });
 }

@@ -238,14 +238,14 @@ test('what a unit prints wakes nobody', async (context) => {
   await host.startUnits(['bot.service'], 1);
   const log = join(stage.directory, '.understudy', 'logs', 'bot.service.log');
   const quiet = stage.host();
-  let told = 0;
+  let notified = 0;
   await until('it prints', async () => (await stat(log)).size > 50);
   quiet.onChange(() => {
-    told += 1;
+    notified += 1;
   });
   const size = (await stat(log)).size;
   await until('it has printed more', async () => (await stat(log)).size > size + 100);
-  assert.equal(told, 0);
+  assert.equal(notified, 0);
 });
 
 test('only one process at a time holds the folder, and its death releases it', async (context) => {

@@ -15,7 +15,7 @@ const folder = '/var/lib/conformance';
 
 /** A host of the lab with units of its own, under a group that nothing was ever done for. */
 export class LabHostStage implements HostStage {
-  readonly isTold = false;
+  readonly reportsChanges = false;
   /** systemd forgets all of a unit that ended well and that nothing refers to. */
   readonly knowsEnds = false;
   readonly #lab: Lab;

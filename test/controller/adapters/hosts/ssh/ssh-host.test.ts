@@ -97,11 +97,11 @@ test('a connection that is lost in mid-command leaves an unknown outcome, and is
   const server = await startServer(context, { answer: node });
   const host = hostAt(context, server.login());
   assert.equal((await host.observe()).state, 'answers');
-  const told = new Promise<void>((resolve) => host.onChange(resolve));
+  const notified = new Promise<void>((resolve) => host.onChange(resolve));
   server.answer = () => server.cut();
   const outcome = await host.startUnits(['bot.service'], 4);
   assert.equal(outcome.kind, 'unknown', inspect(outcome));
-  await told;
+  await notified;
   server.answer = node;
   assert.equal((await host.observe()).state, 'answers');
   assert.equal(server.logins, 2);
@@ -250,9 +250,9 @@ test('a host that falls silent without a word ends the connection', { timeout: 3
   const server = await startServer(context, { answer: forcedNode(fresh()) });
   const host = hostAt(context, server.login());
   await host.observe();
-  const told = new Promise<void>((resolve) => host.onChange(resolve));
+  const notified = new Promise<void>((resolve) => host.onChange(resolve));
   server.freeze();
-  await told;
+  await notified;
 });
 
 test('what a unit is like is told, and one that the host does not know is unknown', async (context) => {

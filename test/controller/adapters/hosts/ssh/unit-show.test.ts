@@ -63,12 +63,12 @@ test('a unit that is stopping has the time that its own file gives it, and only 
 
 test('the type of a unit says whether it tells when it is ready, and whether it only runs once', () => {
   const typed = (Type: string, more: Readonly<Record<string, string>> = {}) => {
-    const { tellsReady, runsOnce } = view({ Type, ...more }) ?? {};
-    return { tellsReady, runsOnce };
+    const { notifiesReady, runsOnce } = view({ Type, ...more }) ?? {};
+    return { notifiesReady, runsOnce };
   };
-  const neither = { tellsReady: undefined, runsOnce: undefined };
+  const neither = { notifiesReady: undefined, runsOnce: undefined };
   for (const type of ['notify', 'notify-reload'])
-    assert.deepEqual(typed(type), { ...neither, tellsReady: true });
+    assert.deepEqual(typed(type), { ...neither, notifiesReady: true });
   assert.deepEqual(typed('simple'), neither);
   assert.deepEqual(typed('oneshot', { RemainAfterExit: 'no' }), { ...neither, runsOnce: true });
   assert.deepEqual(typed('oneshot', { RemainAfterExit: 'yes' }), neither);

@@ -41,7 +41,7 @@ function scene(
     const skipped: string[] = [];
     const store = new FileStore(file, { onSkipped: ({ problem }) => skipped.push(problem) });
     try {
-      await store.start(changes.tell);
+      await store.start(changes.emit);
       await play({ folder: stage.folder, file, store, changes, skipped });
     } finally {
       await store.stop();

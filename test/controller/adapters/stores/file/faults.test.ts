@@ -21,7 +21,7 @@ async function set(context: TestContext) {
   const start = async (path = stage.folder) => {
     const store = new FileStore(path);
     stores.push(store);
-    await store.start(changes.tell);
+    await store.start(changes.emit);
     return store;
   };
   return { stage, changes, start };

@@ -47,9 +47,9 @@ class Shelf {
 
   keeper(seen: KubeObject | undefined): KeptObject {
     const access = { call: (async (call: ApiCall) => this.#answer(call)) as KubeAccess['call'] };
-    const tell = (event: KeptEvent): void => void this.events.push(event);
+    const emit = (event: KeptEvent): void => void this.events.push(event);
     const leadership = { leftMs: () => this.leftMs };
-    return new KeptObject({ access, leadership, queue: this.queue, path, tell }, seen);
+    return new KeptObject({ access, leadership, queue: this.queue, path, emit }, seen);
   }
 
   put(object: OwnedObject | undefined): KubeObject | undefined {
@@ -210,7 +210,7 @@ test('a write behind a slow webhook gets more time, and leaves its place to othe
   };
   const leadership = { leftMs: () => 15_000 };
   const slow = new KeptObject(
-    { access: { call }, leadership, queue: shelf.queue, path, tell: () => undefined },
+    { access: { call }, leadership, queue: shelf.queue, path, emit: () => undefined },
     undefined,
   );
   t.after(() => slow.stop());
@@ -232,7 +232,7 @@ test('an urgent wish passes all that waits', async () => {
       return live(slice('10.0.0.1', 1), '1');
     }) as KubeAccess['call'],
   };
-  const options = { access, leadership: { leftMs: () => 15_000 }, queue, path, tell: () => undefined };
+  const options = { access, leadership: { leftMs: () => 15_000 }, queue, path, emit: () => undefined };
   const keeper = new KeptObject(options, undefined);
   const waiting = new KeptObject(options, undefined);
   waiting.want({ uid, object: slice('10.0.0.1', 1) });

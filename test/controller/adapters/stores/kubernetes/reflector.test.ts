@@ -7,15 +7,16 @@ import { ScriptedApi } from '../../../../e2e/kubernetes/scripted-api.ts';
 
 function stage(context: TestContext) {
   const api = new ScriptedApi();
-  const told: string[] = [];
+  const reported: string[] = [];
   const faults: string[] = [];
   const reflector = new Reflector(api.access, {
     path: '/apis/x/v1/things',
-    onChange: (key, object) => told.push(`${key} ${object === undefined ? 'gone' : String(object.value)}`),
+    onChange: (key, object) =>
+      reported.push(`${key} ${object === undefined ? 'gone' : String(object.value)}`),
     onFault: ({ code }) => faults.push(code),
   });
   context.after(() => reflector.stop());
-  return { api, told, faults, reflector };
+  return { api, told: reported, faults, reflector };
 }
 
 test('it lists, and watches from where the list ended', async (context) => {
