@@ -116,7 +116,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     redisHeardAt: data === undefined ? before.redisHeardAt : begunAt,
     redisDownSince: data === undefined ? (before.redisDownSince ?? downSince(node, begunAt)) : undefined,
     exitedSince: hasExited(node) ? (before.exitedSince ?? now) : undefined,
-    redisSilentAt: silentAt(node, begunAt),
+    redisUnreachableAt: unreachableAt(node, begunAt),
     loadingSince: loadingSince(node, begunAt),
     busySince: busySince(node, begunAt),
     reportedBusyAt: reportedBusyAt(node, begunAt),
@@ -130,7 +130,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     preserving: preservingAfterProbe(before.preserving, node, now),
     unwritable: unwritableNow(node),
     closed: closedNow(before.closed, node, now),
-    hostSilentSince: isHostHeard ? undefined : (before.hostSilentSince ?? now),
+    hostUnreachableSince: isHostHeard ? undefined : (before.hostUnreachableSince ?? now),
     lastRenewal: isHostHeard ? undefined : lastRenewalNow(group, node),
     hostAnswers: host.state === 'answers',
     leaseSent: leaseSentNow(group, node),
@@ -245,10 +245,10 @@ function downSince({ memory: { redisHeardAt }, redis, redisAt }: NodeFacts, begu
   return Math.max(redisHeardAt, askedAt - longestUnseenMs);
 }
 
-function silentAt({ memory, redis, data }: NodeFacts, begunAt: number): number | undefined {
+function unreachableAt({ memory, redis, data }: NodeFacts, begunAt: number): number | undefined {
   if (redis.state === 'silent') return begunAt;
   const hears = data !== undefined && (data.role === 'primary' || data.link !== 'down');
-  return hears ? undefined : memory.redisSilentAt;
+  return hears ? undefined : memory.redisUnreachableAt;
 }
 
 const isRestarting = ({ status }: GroupFacts, node: string): boolean =>

@@ -58,7 +58,7 @@ export interface GroupNode {
   readonly redis: RedisNodePort;
   /** Passes the group's ID and the nodes' earlier addresses to the connections. */
   readonly noteRecord?: (status: Status) => void;
-  readonly isDnsSilent?: () => boolean;
+  readonly isDnsUnreachable?: () => boolean;
   /** A client like those of the group's programs. Absent: this kind of node has none. */
   readonly client?: () => ClientPort;
   /** A client for an operator's commands on single keys. */

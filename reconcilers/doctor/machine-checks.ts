@@ -1,7 +1,7 @@
 import { runOn } from '../facts/advice.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { redisTrouble } from '../facts/why-silent.ts';
+import { redisTrouble } from '../facts/why-unusable.ts';
 import { outdatedScript } from '../findings/outdated-scripts.ts';
 import type { Finding } from '../reasons.ts';
 import type { ExaminedNode, Patient } from './patient.ts';

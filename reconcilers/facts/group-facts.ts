@@ -52,7 +52,7 @@ export interface NodeFacts {
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary: boolean;
   /** No name server answers for its host name. */
-  readonly isDnsSilent: boolean;
+  readonly isDnsUnreachable: boolean;
   /** The primary that it hears and whose data it holds, up to the lag that is tolerated. */
   readonly inSyncWith: string | undefined;
   /** The comparison of its keys with those of the primary that it replicates from, if there is one. */

@@ -158,9 +158,9 @@ export interface FenceMemory extends PowerFence {
   /** Since when (ms) every answer was "on". */
   readonly onSince?: number | undefined;
   /** When (ms) the first probe began that found the node's machine unreachable. */
-  readonly silentSince?: number | undefined;
+  readonly unreachableSince?: number | undefined;
   /** The last check reported "on", and began after the machine had become unreachable. */
-  readonly isOnInSilence?: boolean | undefined;
+  readonly isOnWhileUnreachable?: boolean | undefined;
   /** Since when (ms) every answer was "off", and when the node was first seen alive after that. */
   readonly offSince?: number | undefined;
   readonly beliedAt?: number | undefined;
@@ -171,7 +171,7 @@ export interface PodAbsence {
   /** The UID of the pod that now has the node's name, if that pod has an address. */
   readonly uid: string | undefined;
   /** Since when (ms) the pod has been unreachable, without even refusing a connection. */
-  readonly silentSince: number | undefined;
+  readonly unreachableSince: number | undefined;
   /** The position that the primary must have reached, for the group to do without its volume. */
   readonly held: Pick<History, 'replicationId' | 'offset'> | undefined;
 }
@@ -201,10 +201,10 @@ interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory,
   /** When (ms) its Redis last replied LOADING or BUSY. Cleared once it serves clients again. */
   readonly reportedBusyAt?: number | undefined;
   /** When (ms) a probe last found its Redis unreachable. Cleared once it is a primary, or has a link to one again. */
-  readonly redisSilentAt?: number | undefined;
+  readonly redisUnreachableAt?: number | undefined;
   /** When (ms) the last probe began that its Redis answered. */
   readonly redisHeardAt?: number | undefined;
-  readonly hostSilentSince?: number | undefined;
+  readonly hostUnreachableSince?: number | undefined;
   /** Since when (ms) neither the controller nor any reachable replica has heard from it. */
   readonly lostSince?: number | undefined;
   /** Whether its host answered the last probe. */

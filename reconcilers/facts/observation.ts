@@ -426,7 +426,7 @@ export interface NodeObservation {
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary?: boolean;
   /** No name server answers for its host name. */
-  readonly isDnsSilent?: boolean;
+  readonly isDnsUnreachable?: boolean;
 }
 
 /** The latest reading of a program's heartbeat source. */

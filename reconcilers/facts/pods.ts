@@ -37,10 +37,10 @@ export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pi
   if (chartPodOf(node) === undefined) return {};
   const pod = reports.pods?.[node.name];
   const uid = pod?.state === 'placed' ? pod.uid : undefined;
-  const since = before?.uid === uid ? before?.silentSince : undefined;
-  const silentSince = node.redis.state === 'silent' ? (since ?? now) : undefined;
+  const since = before?.uid === uid ? before?.unreachableSince : undefined;
+  const unreachableSince = node.redis.state === 'silent' ? (since ?? now) : undefined;
   const held = last === undefined ? before?.held : heldAs(last.role, last);
-  return { podAbsence: { uid, silentSince, held } };
+  return { podAbsence: { uid, unreachableSince, held } };
 }
 
 type Position = NonNullable<PodAbsence['held']>;

@@ -122,8 +122,8 @@ export function cpuNow(
   // safeguard: busy-not-hung
   const works = (seconds - before.seconds) * 1000 >= leastShare * elapsedMs;
   // It may have served its clients until this probe.
-  const isFirstSilence = before.answered === true && redis.state === 'silent';
-  const { idleSince = isFirstSilence ? now : before.at, worksSince } = before;
+  const isFirstTimeout = before.answered === true && redis.state === 'silent';
+  const { idleSince = isFirstTimeout ? now : before.at, worksSince } = before;
   const measured = { seconds, at: now, works, worksSince };
   if (!works) return { ...measured, idleSince: before.works ? now : idleSince };
   if (before.works) return measured;

@@ -61,9 +61,14 @@ const withLife: Step = (fence, node, group) => {
   const kept = isLost || hasBooted(fence, node, group) ? withoutPowerOff(fence) : fence;
   const belied = offSince !== undefined && aliveAt(group, node) >= offSince;
   const doubted = belied ? { ...kept, beliedAt: fence.beliedAt ?? group.begunAt } : kept;
-  if (!showsLife(node)) return { ...doubted, silentSince: fence.silentSince ?? group.begunAt };
+  if (!showsLife(node)) return { ...doubted, unreachableSince: fence.unreachableSince ?? group.begunAt };
   const powerOnFailure = fence.hit?.byOrder === true ? fence.powerOnFailure : undefined;
-  const back = { off: undefined, offByOrder: undefined, silentSince: undefined, isOnInSilence: undefined };
+  const back = {
+    off: undefined,
+    offByOrder: undefined,
+    unreachableSince: undefined,
+    isOnWhileUnreachable: undefined,
+  };
   return { ...doubted, ...back, failure: kept.order && kept.failure, powerOnFailure };
 };
 
@@ -87,9 +92,9 @@ const withAnswer: Step = (fence, node, group) => {
 /** Tracks the power state of an unreachable node's machine, before and after a power-off command. */
 const withPowerState: Step = (fence, node, { reports }) => {
   const given = reports.fences?.[node.name];
-  const { answer, order, silentSince, endedAt = 0 } = fence;
-  if (given === undefined || silentSince === undefined) return withPowerSeen(fence, node);
-  const noted = { ...fence, isOnInSilence: answer === 'on' && given.askedAt >= silentSince };
+  const { answer, order, unreachableSince, endedAt = 0 } = fence;
+  if (given === undefined || unreachableSince === undefined) return withPowerSeen(fence, node);
+  const noted = { ...fence, isOnWhileUnreachable: answer === 'on' && given.askedAt >= unreachableSince };
   if (order !== undefined) return withPowerSeen(noted, node);
   // It has been powered on since. If it goes off again, that is no longer our doing.
   if (answer === 'on' && given.askedAt >= endedAt) return { ...noted, offByOrder: undefined };

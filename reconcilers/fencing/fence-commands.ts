@@ -28,10 +28,10 @@ export const hasPowerOffActed = ({ order, isSending, isInDoubt }: FenceMemory): 
 
 /** Records that the machine was still on after the failure. That matters if the outcome of the power-off is lost. */
 export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory {
-  const { order, isOnInSilence } = fence;
+  const { order, isOnWhileUnreachable } = fence;
   if (order === undefined || order.wasOn !== undefined) return fence;
   // safeguard: on-in-silence
-  const wasOn = showsLife(node) || isOnInSilence === true;
+  const wasOn = showsLife(node) || isOnWhileUnreachable === true;
   return wasOn ? { ...fence, order: { ...order, wasOn } } : fence;
 }
 

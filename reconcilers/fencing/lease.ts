@@ -133,7 +133,7 @@ export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts):
 export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: NodeFacts): LastRenewal {
   return (
     memory.lastRenewal ?? {
-      at: memory.hostSilentSince ?? (memory.hostAnswers === true ? askedAt : now),
+      at: memory.hostUnreachableSince ?? (memory.hostAnswers === true ? askedAt : now),
       seconds: spec.failover.leaseSeconds,
       killAfterSeconds: killAfterSecondsOf(spec.failover),
     }
@@ -171,9 +171,10 @@ const lastHeard = (node: NodeFacts, now: number): number =>
  * reports its lease itself.
  */
 function runsOutAt(node: NodeFacts): number | undefined {
-  const { hostSilentSince, lastRenewal } = node.memory;
-  if (hostSilentSince === undefined || !hasWatchdog(node) || node.host.state === 'answers') return undefined;
-  return (lastRenewal?.at ?? hostSilentSince) + watchdogOf(node).seconds * 1000 + leaseTimes.slackMs;
+  const { hostUnreachableSince, lastRenewal } = node.memory;
+  if (hostUnreachableSince === undefined || !hasWatchdog(node) || node.host.state === 'answers')
+    return undefined;
+  return (lastRenewal?.at ?? hostUnreachableSince) + watchdogOf(node).seconds * 1000 + leaseTimes.slackMs;
 }
 
 /**

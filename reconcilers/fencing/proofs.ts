@@ -49,7 +49,7 @@ function mayBeAssumedStopped(
   group: Pick<GroupFacts, 'spec' | 'now' | 'absences'>,
 ): boolean {
   const { fencing, unreachableAfterSeconds, leaseSeconds } = group.spec.failover;
-  const since = memory.hostSilentSince;
+  const since = memory.hostUnreachableSince;
   if (fencing === 'Required' || since === undefined) return false;
   return observedMs(group, since) >= (unreachableAfterSeconds + leaseSeconds) * 1000;
 }

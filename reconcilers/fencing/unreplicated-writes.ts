@@ -15,7 +15,7 @@ const defaultGivingUpSeconds = 60;
 /** Tolerance (ms): INFO shows whole seconds, and systemd and Redis do not start counting at the same moment. */
 const roundingMs = 2_000;
 /** The time (ms) between two probes of an idle loop, plus the rounding in INFO. */
-const silentMs = 4_000;
+const probeGapMs = 4_000;
 /** Between two PINGs of an idle primary (ms). */
 const pingMs = 1_000;
 
@@ -90,16 +90,16 @@ function heardUntil(
   // The link was never up since Redis started (it shows -1, not a time), so the data is from the node's disk.
   if (view.linkDownSeconds === undefined) return Number.NEGATIVE_INFINITY;
   const lostAt = now - view.linkDownSeconds * 1000;
-  const { heard, redisSilentAt } = node.memory;
+  const { heard, redisUnreachableAt } = node.memory;
   const heardAt = heard?.of === addressOf(view) ? heard.at : undefined;
   const missed = sightAheadOf(status, from.name, view);
   // An earlier probe, or a recorded write that never arrived, shows that the link had already stalled. Then it is only a
   // coincidence that the process exited at this moment.
-  const silentSince = heardAt ?? (missed && pastInstantOf({ now, wall }, missed.time));
-  const wasSilent = silentSince !== undefined && silentSince < lostAt - silentMs;
-  if (!wasSilent && endedWith(from, lostAt, now)) return lostAt;
+  const stalledSince = heardAt ?? (missed && pastInstantOf({ now, wall }, missed.time));
+  const wasStalled = stalledSince !== undefined && stalledSince < lostAt - probeGapMs;
+  if (!wasStalled && endedWith(from, lostAt, now)) return lostAt;
   // The replica may have hung until just now, without checking its link.
-  const hung = redisSilentAt !== undefined && lostAt >= redisSilentAt - roundingMs;
+  const hung = redisUnreachableAt !== undefined && lostAt >= redisUnreachableAt - roundingMs;
   if (hung) return heardAt ?? Number.NEGATIVE_INFINITY;
   // Nothing else shows whether the link broke or timed out, so assume that it had stalled for the whole timeout.
   const givenUp = Number(view.config['repl-timeout'] ?? defaultGivingUpSeconds) * 1000;
@@ -112,10 +112,10 @@ function heardUntil(
  */
 function endedWith(from: NodeFacts, lostAt: number, now: number): boolean {
   const ended = endedAt(from, now);
-  if (ended !== undefined) return lostAt >= ended - roundingMs && lostAt <= ended + silentMs;
+  if (ended !== undefined) return lostAt >= ended - roundingMs && lostAt <= ended + probeGapMs;
   const restarted = restartedAt(from, now);
   // safeguard: ended-by-restart
-  if (restarted !== undefined) return lostAt <= restarted + silentMs;
+  if (restarted !== undefined) return lostAt <= restarted + probeGapMs;
   return hasExited(from);
 }
 

@@ -31,8 +31,8 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
   return found;
 }
 
-export function silentDns({ nodes }: GroupFacts): Finding | undefined {
-  if (!nodes.some(({ isDnsSilent }) => isDnsSilent)) return undefined;
+export function unreachableDns({ nodes }: GroupFacts): Finding | undefined {
+  if (!nodes.some(({ isDnsUnreachable }) => isDnsUnreachable)) return undefined;
   return {
     reason: Reason.DnsSilent,
     message:

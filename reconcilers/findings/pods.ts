@@ -9,7 +9,7 @@ import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Found, Pass } from './reported.ts';
 
 /** How long (ms) a pod with an address may be unreachable. DNS may return its predecessor's address for 30 s. */
-const silentMs = 60_000;
+const unreachableMs = 60_000;
 /** The same for a pod without an address. A restart may have to wait for a new node, a volume and an image. */
 const absentMs = 300_000;
 
@@ -20,8 +20,8 @@ export const podFindings = (pass: Pass): Finding[] =>
 
 const kubectl = (...args: string[]): Remedy => runOn(theController, 'kubectl', ...args);
 
-const isUnresolved = ({ redis, isDnsSilent }: NodeFacts): boolean =>
-  isDnsSilent || (redis.state === 'silent' && redis.isUnresolved === true);
+const isUnresolved = ({ redis, isDnsUnreachable }: NodeFacts): boolean =>
+  isDnsUnreachable || (redis.state === 'silent' && redis.isUnresolved === true);
 
 /** The pods' names end in a domain that is not the cluster's. That looks like lost machines, or like a fault of DNS. */
 export function unresolvedNames(group: GroupFacts): Found | undefined {
@@ -55,7 +55,7 @@ function otherDomain({ reports }: GroupFacts, unresolved: readonly NodeFacts[]):
 function doubtfulDomain({ nodes, reports, now }: GroupFacts, isOnRecord: boolean): Advice | undefined {
   const listed = nodes.find(({ name, memory }) => {
     const place = reports.pods?.[name];
-    const isDue = isOnRecord || now - (memory.podAbsence?.silentSince ?? now) >= silentMs;
+    const isDue = isOnRecord || now - (memory.podAbsence?.unreachableSince ?? now) >= unreachableMs;
     return place?.state === 'placed' && place.clusterDomain === undefined && isDue;
   });
   const host = listed?.spec?.redis.host ?? '';
@@ -67,7 +67,7 @@ function doubtfulDomain({ nodes, reports, now }: GroupFacts, isOnRecord: boolean
 
 /** undefined: the node's pod is not lost. A result without `machine` means that the pod has no address. */
 export function podLoss(group: GroupFacts, node: NodeFacts): Pick<Fault, 'machine'> | undefined {
-  const since = node.memory.podAbsence?.silentSince;
+  const since = node.memory.podAbsence?.unreachableSince;
   if (since === undefined || node.isDrained) return undefined;
   const recorded = faultOn(group.status, node.name, Reason.PodLost);
   if (group.reports.pods === undefined) return recorded;
@@ -77,7 +77,7 @@ export function podLoss(group: GroupFacts, node: NodeFacts): Pick<Fault, 'machin
   // A pod that Kubernetes finds ready is only out of the controller's reach.
   if (place?.machine === undefined || place.isReady || unresolvedNames(group) !== undefined) return undefined;
   const { machine } = place;
-  return recorded?.machine === machine || group.now - since >= silentMs ? { machine } : undefined;
+  return recorded?.machine === machine || group.now - since >= unreachableMs ? { machine } : undefined;
 }
 
 function lostPod({ group, verdict, primary }: Pass, node: NodeFacts): Finding | undefined {

@@ -113,8 +113,8 @@ function refusalByLease(
   // safeguard: refuses-alone
   if (from.lastSeen?.refusesAlone !== true || redisDownSince === undefined) return byWatchdog;
   // Its replicas may have acknowledged writes until a little after they last heard it.
-  const silent = now - Math.max(redisDownSince, lastReplicaContact(from, now));
-  return Math.min(byWatchdog ?? refusalMs, Math.max(0, refusalMs - silent));
+  const unheardMs = now - Math.max(redisDownSince, lastReplicaContact(from, now));
+  return Math.min(byWatchdog ?? refusalMs, Math.max(0, refusalMs - unheardMs));
 }
 
 function waitsForLease(group: GroupFacts, from: NodeFacts, retryInMs: number): Finding {

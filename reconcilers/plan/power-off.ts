@@ -2,7 +2,7 @@ import type { Effect } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isInUse, showsLife } from '../facts/power-fence.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
-import { isSilent } from './switched-off.ts';
+import { isUnreachable } from './switched-off.ts';
 
 /** How long (ms) a machine may take to restart. */
 const restartMs = 120_000;
@@ -15,9 +15,9 @@ const askAgainMs = 10_000;
  * that its Redis was stopped cleanly just before, or that Redis refused connections while sshd did not answer.
  */
 function mayBeBooting({ memory }: NodeFacts, now: number): boolean {
-  const { restartingAt, redisProcess, hostSilentSince } = memory;
+  const { restartingAt, redisProcess, hostUnreachableSince } = memory;
   const { says } = redisProcess ?? {};
-  const shutDownAt = says === 'stoppedCleanly' || says === 'stopping' ? hostSilentSince : undefined;
+  const shutDownAt = says === 'stoppedCleanly' || says === 'stopping' ? hostUnreachableSince : undefined;
   const wentDownAt = restartingAt ?? shutDownAt;
   return wentDownAt !== undefined && now - wentDownAt < restartMs;
 }
@@ -37,7 +37,8 @@ export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: b
   return isSpared ? question(from, group.now) : powerOff(from);
 }
 
-const isUnproved = (node: NodeFacts): boolean => isSilent(node) && node.off === undefined && isInUse(node);
+const isUnproved = (node: NodeFacts): boolean =>
+  isUnreachable(node) && node.off === undefined && isInUse(node);
 
 /** For programs that await proof that they run nowhere else: repeats a failover's power-off, or else queries the fence. */
 export function proofsByFence(

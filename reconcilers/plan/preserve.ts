@@ -12,7 +12,7 @@ import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
 import { isExpendable, isSidelined } from '../facts/replication/restoring.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
-import { hostTrouble } from '../facts/why-silent.ts';
+import { hostTrouble } from '../facts/why-unusable.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { dataOffer } from '../primary/stale-primary.ts';

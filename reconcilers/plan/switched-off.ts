@@ -11,12 +11,12 @@ import { Reason } from '../reasons.ts';
 /** How long (ms) a node may take to boot before it is switched on once more. */
 const bootMs = 180_000;
 
-export const isSilent = ({ host, data }: NodeFacts): boolean =>
+export const isUnreachable = ({ host, data }: NodeFacts): boolean =>
   data === undefined &&
   (host.state === 'silent' || host.state === 'none') /* safeguard: silent-without-host */;
 
 const isOffByCommand = (node: NodeFacts): boolean =>
-  isSilent(node) && node.powerFence?.offByOrder === true /* safeguard: only-our-power-off */;
+  isUnreachable(node) && node.powerFence?.offByOrder === true /* safeguard: only-our-power-off */;
 
 /** Our command switched the node off, and it has not answered since. */
 const isSwitchedOff = (node: NodeFacts): boolean =>
@@ -63,7 +63,7 @@ function foundOff({ name }: NodeFacts, fence: FenceSpec): Finding {
 /** A node whose machine is off does not come back by itself. */
 export function switchedOff(node: NodeFacts): Finding | undefined {
   const fence = node.spec?.fence;
-  if (fence === undefined || !isSilent(node)) return undefined;
+  if (fence === undefined || !isUnreachable(node)) return undefined;
   if (node.fence?.proof === 'PoweredOff' && node.powerFence?.offByOrder === false)
     return node.isDrained ? undefined : foundOff(node, fence);
   if (!isSwitchedOff(node) && !isBooting(node)) return undefined;

@@ -2,7 +2,7 @@ import type { Effect } from '../action.ts';
 import { firstAmong } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { briefSilence } from '../primary/guards.ts';
+import { briefHostTimeout } from '../primary/guards.ts';
 import type { Finding } from '../reasons.ts';
 import { admitForSwitchover } from './admission.ts';
 import { moveFollowers } from './followers.ts';
@@ -69,7 +69,7 @@ function haveSlowStart({ host }: NodeFacts): boolean {
 }
 
 function whyWait(group: GroupFacts, to: NodeFacts): Finding | undefined {
-  const silence = briefSilence(group);
-  if (silence !== undefined) return { ...silence, retryInMs: 500 };
+  const timeout = briefHostTimeout(group);
+  if (timeout !== undefined) return { ...timeout, retryInMs: 500 };
   return firstAmong(othersThan(group.nodes, to), (node) => stillStopping(node, group));
 }

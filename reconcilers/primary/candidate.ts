@@ -13,7 +13,7 @@ import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
-import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
+import { hostTrouble, redisTrouble } from '../facts/why-unusable.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
 import { historyOf } from '../lineage/history.ts';

@@ -9,7 +9,7 @@ import type { HostView } from '../facts/observation.ts';
 import { confirmOff } from '../facts/operator-command.ts';
 import { awaitsPowerOff } from '../facts/power-fence.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { redisTrouble } from '../facts/why-silent.ts';
+import { redisTrouble } from '../facts/why-unusable.ts';
 import { withFields } from '../fields.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { blocker } from '../requests/exclusions.ts';
@@ -81,8 +81,8 @@ const blocking = ({ retryInMs, ...blocked }: Finding): Answer =>
 /** The analysis with a message about this node. A refused login needs another remedy than an unreachable host. */
 function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
   const { name, host } = node;
-  const isSilent = analysis.reason === Reason.PrimaryHostDown && !dropsConnections(node.redis);
-  const why = isSilent ? whyNoHostEvidence(host) : undefined;
+  const isUnreachable = analysis.reason === Reason.PrimaryHostDown && !dropsConnections(node.redis);
+  const why = isUnreachable ? whyNoHostEvidence(host) : undefined;
   if (why !== undefined) {
     const message = `Redis on ${name} does not answer, and its replicas have lost contact. ${why}`;
     return { ...analysis, message };

@@ -92,15 +92,15 @@ function hostEvidence({ host, memory }: NodeFacts): Evidence['host'] {
 
 /** Since when (ms) the host has reported the same about the process, or has been unreachable. */
 function hostSince({ memory }: NodeFacts, now: number): number {
-  const { redisProcess, hostSilentSince, hostHeardAt, cpu } = memory;
+  const { redisProcess, hostUnreachableSince, hostHeardAt, cpu } = memory;
   // A process that has just ended its long command answers in a moment: it hangs only if it stays idle and
   // unresponsive. One that was idle before it began to compute was cut off then, not blocked.
   const changedAt = cpu?.works === true ? cpu.worksSince : cpu?.idleSince;
-  if (hostSilentSince === undefined)
+  if (hostUnreachableSince === undefined)
     return Math.max(redisProcess?.since ?? now, changedAt ?? Number.NEGATIVE_INFINITY);
   return hostHeardAt === undefined
-    ? hostSilentSince
-    : Math.max(hostHeardAt, hostSilentSince - longestUnseenMs);
+    ? hostUnreachableSince
+    : Math.max(hostHeardAt, hostUnreachableSince - longestUnseenMs);
 }
 
 function linksEvidence(group: GroupFacts, node: NodeFacts): Evidence['links'] {
@@ -119,7 +119,7 @@ function lostSinces(
     const { data, replica, memory } = other;
     if (replica !== undefined) {
       if (other.follows !== node.name) return [];
-      return [other.hearsPrimary ? 'heard' : silentSince(other, replica, now)];
+      return [other.hearsPrimary ? 'heard' : unheardSince(other, replica, now)];
     }
     // A replica that was promoted by hand no longer hears the primary.
     return data !== undefined && branchedOff(status, data, node.name) ? [heardUntil(memory, now)] : [];
@@ -145,7 +145,7 @@ const idleMs = ({ lastIoSeconds = 0 }: ReplicaView): number =>
   lastIoSeconds * 1000 - (lastIoSeconds === 2 ? latePingMs : 0);
 
 /** INFO counts whole seconds and may show 1 for a link that has just failed. An earlier probe of it is more exact. */
-function silentSince({ memory }: NodeFacts, replica: ReplicaView, now: number): number {
+function unheardSince({ memory }: NodeFacts, replica: ReplicaView, now: number): number {
   if (replica.link !== 'down') return now - idleMs(replica);
   const { heard } = memory;
   const probedAt = heard?.of === addressOf(replica) ? heard.at : Number.NEGATIVE_INFINITY;
@@ -163,10 +163,10 @@ export function lostSince(group: GroupFacts, node: NodeFacts): number | undefine
   // safeguard: heard-is-not-lost
   if (lost.length === 0 || lost.includes('heard')) return undefined;
   if (node.memory.lostSince !== undefined) return node.memory.lostSince;
-  const silent = othersThan(group.nodes, node).flatMap(({ data, memory }) =>
+  const lastContacts = othersThan(group.nodes, node).flatMap(({ data, memory }) =>
     data === undefined && memory.heard !== undefined ? [memory.heard.at] : [],
   );
-  return Math.max(...lost.filter((at) => at !== 'heard'), ...silent);
+  return Math.max(...lost.filter((at) => at !== 'heard'), ...lastContacts);
 }
 
 /**

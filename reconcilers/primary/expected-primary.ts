@@ -12,7 +12,7 @@ import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { journaledStart } from '../facts/replication/node-journal.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf, isDataAccepted } from '../facts/situation.ts';
-import { redisCure, redisTrouble } from '../facts/why-silent.ts';
+import { redisCure, redisTrouble } from '../facts/why-unusable.ts';
 import { hasOutlasted, isAheadOf, lacksMostOf, writersSince } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import type { Finding } from '../reasons.ts';
@@ -210,8 +210,8 @@ function firstPrimary(group: GroupFacts): Expected {
   const assigned = assignedPrimary(group);
   const choice = (assigned && rememberedPrimary(group, assigned)) ?? fullest(group) ?? restartedPod(group);
   if (choice !== undefined) return { kind: 'node', node: choice.name, adopted: 'first' };
-  const silent = nodes.filter(({ data }) => data === undefined);
-  return { kind: 'none', finding: silent.length > 0 ? awaitsAll(group, silent) : undecided(group) };
+  const unreachable = nodes.filter(({ data }) => data === undefined);
+  return { kind: 'none', finding: unreachable.length > 0 ? awaitsAll(group, unreachable) : undecided(group) };
 }
 
 /** The node whose data contains everybody else's. */
@@ -267,9 +267,9 @@ function hasKeptItsData({ primary, host }: NodeFacts): boolean {
   return start === undefined ? !isClosedSinceStart(primary) : start.isClean || start.role === 'replica';
 }
 
-function awaitsAll(group: GroupFacts, silent: readonly NodeFacts[]): Finding {
+function awaitsAll(group: GroupFacts, unreachable: readonly NodeFacts[]): Finding {
   const mark = markOfMovedNodes(group);
-  const troubles = silent.map(({ name, redis }) =>
+  const troubles = unreachable.map(({ name, redis }) =>
     `${name} ${redisTrouble(redis)}. ${redisCure(redis)}`.trim(),
   );
   const advice =

@@ -6,7 +6,7 @@ import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { epochOf } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, isInFuture, stampSecond } from '../facts/time/wall-clock.ts';
-import { hostTrouble } from '../facts/why-silent.ts';
+import { hostTrouble } from '../facts/why-unusable.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { longestRetryMs } from '../transition/failed-attempt.ts';
@@ -176,7 +176,7 @@ export function whyNotSwitchOver(switchover: Switchover): Finding | undefined {
   const started = open?.to === to.name && open.epoch === epochOf(group.status);
   if (!started) return firstFinding(switchoverGuards, switchover);
   const finding = firstFinding(lastingGuards, switchover);
-  const isBrief = hostReasons.includes(finding?.reason) && briefSilence(group) !== undefined;
+  const isBrief = hostReasons.includes(finding?.reason) && briefHostTimeout(group) !== undefined;
   return isBrief ? undefined : finding;
 }
 
@@ -206,16 +206,16 @@ function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined
  * hundred times, and one timeout is no reason to roll it back. undefined: all hosts answer, or one has been unreachable
  * for too long.
  */
-export function briefSilence(
+export function briefHostTimeout(
   group: Pick<GroupFacts, 'nodes' | 'now' | 'absences' | 'spec'>,
 ): Finding | undefined {
   const { nodes, spec } = group;
   const toleratedMs = spec.failover.unreachableAfterSeconds * 1000;
-  const silent = nodes.find(({ host, memory }) => {
-    const since = memory.hostSilentSince ?? Number.NEGATIVE_INFINITY;
+  const timedOut = nodes.find(({ host, memory }) => {
+    const since = memory.hostUnreachableSince ?? Number.NEGATIVE_INFINITY;
     return host.state === 'silent' && observedMs(group, since) < toleratedMs;
   });
-  if (silent === undefined || spec.units.length === 0) return undefined;
-  const message = `The switchover waits for the host of ${silent.name}, which has just stopped answering.`;
+  if (timedOut === undefined || spec.units.length === 0) return undefined;
+  const message = `The switchover waits for the host of ${timedOut.name}, which has just stopped answering.`;
   return { reason: Reason.OldPrimaryHostSilent, message };
 }

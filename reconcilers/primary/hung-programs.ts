@@ -59,7 +59,7 @@ function monitored(group: GroupFacts, primary: NodeFacts): Monitored[] {
  * Whether the heartbeat was stale at the last successful read of its source; anything later is unknown. A program that
  * writes less often than the spec says gets 1.5 times its usual interval.
  */
-const isSilent = ({ known, spec }: Monitored, times = 1): boolean =>
+const isOverdue = ({ known, spec }: Monitored, times = 1): boolean =>
   known.goodAt - (known.lagMs ?? 0) - known.movedAt >
   times * Math.max(spec.staleAfterSeconds * 1000, 1.5 * (known.paceMs ?? 0));
 
@@ -67,7 +67,7 @@ const isSilent = ({ known, spec }: Monitored, times = 1): boolean =>
 export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram[] {
   const all = monitored(group, primary);
   return all
-    .filter((program) => isSilent(program))
+    .filter((program) => isOverdue(program))
     .map((program) => {
       const { name, known } = program;
       // Steps on another node say nothing of this one, unless the primary has moved because of them.
@@ -102,8 +102,8 @@ function nextStep(
   if (record?.moved === true && record.restarts >= mostRestarts) return 'tell';
   // If all heartbeats of a source go stale at once, the source may be at fault, such as a database that refuses writes.
   const shared = all.filter((one) => sharedSource(one.name, one.spec) === sharedSource(name, spec));
-  const isDoubtful = shared.length > 1 && shared.every((one) => isSilent(one));
-  if (isDoubtful && !isSilent(program, 2)) return 'wait';
+  const isDoubtful = shared.length > 1 && shared.every((one) => isOverdue(one));
+  if (isDoubtful && !isOverdue(program, 2)) return 'wait';
   const { restarts = 0, lastStep } = record ?? {};
   // Backoff: the second restart comes as soon as the startup time is over, and the next step later.
   const pause = (startupSeconds + restarts * staleAfterSeconds) * 1000;

@@ -106,10 +106,10 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const others = othersThan(group.nodes, node);
   // A pod starts as a replica of itself. A standby without a running Redis has only its disk, too.
   if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica)) {
-    const silent = others.find(
+    const unreachable = others.find(
       (other) => other.redis.state !== 'refused' && isAwaited(group, other, replica),
     );
-    return silent && waitFor(silent, group, { name, data: replica, waitedMs });
+    return unreachable && waitFor(unreachable, group, { name, data: replica, waitedMs });
   }
   if (primary === undefined) return undefined;
   const { primaryReplicationId: own = primary.replicationId } = status;

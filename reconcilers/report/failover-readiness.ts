@@ -12,7 +12,7 @@ import { recordFile } from '../facts/programs/unit-folders.ts';
 import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
-import { hostTrouble } from '../facts/why-silent.ts';
+import { hostTrouble } from '../facts/why-unusable.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { withoutEchoes } from '../findings/causes.ts';
@@ -107,7 +107,7 @@ const unseenWatchdog: Check<Place> = ({ group: { spec }, node: { name, host, pow
   return { reason: Reason.OldPrimaryHostSilent, message };
 };
 
-const silentHost: Check<Place> = ({ group, node }) => {
+const unreachableHost: Check<Place> = ({ group, node }) => {
   const { name, host } = node;
   if (host.state === 'answers') return undefined;
   if (group.spec.units.length === 0) return unseenWatchdog({ group, node });
@@ -259,7 +259,7 @@ const checks: readonly Checks<Failover>[] = [
   anyNode(({ group, node }) => pendingPowerOff(group, node)),
   anyStandby(failingDisk),
   anyNode(unusableHost),
-  thePrimary(silentHost),
+  thePrimary(unreachableHost),
   anyNode(wrongLogin),
   anyNode(missingCommand),
   anyNode(({ group, node }) => whyNotWritten(node, group.status)),

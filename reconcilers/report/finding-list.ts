@@ -14,7 +14,7 @@ import {
   splitBrain,
 } from '../findings/group-state.ts';
 import { undoneChanges } from '../findings/manual-changes.ts';
-import { membershipFindings, silentDns } from '../findings/membership.ts';
+import { membershipFindings, unreachableDns } from '../findings/membership.ts';
 import { outdatedScripts } from '../findings/outdated-scripts.ts';
 import { overlappedPrograms } from '../findings/overlapped-programs.ts';
 import { persistenceFindings } from '../findings/persistence.ts';
@@ -54,7 +54,7 @@ interface Check {
 /** Every check, the most important first. Where several report the same fault, the first one gives the message. */
 const checks: readonly Check[] = [
   { find: ({ group }) => operatorRequests(group) },
-  { find: ({ group }) => unresolvedNames(group) ?? silentDns(group) },
+  { find: ({ group }) => unresolvedNames(group) ?? unreachableDns(group) },
   { keeps: 'PrimaryAvailable', find: primaryFaults },
   { keeps: 'UnitsPlaced', find: unitFaults },
   { keeps: 'ProgramsAlive', find: ({ group, primary }) => primary && whyNotAlive(group, primary) },

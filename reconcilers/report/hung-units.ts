@@ -96,10 +96,10 @@ function isOver(
 
 /** Why the programs beside the primary may not be working. Where that is uncertain, nothing is done. */
 export function whyNotAlive(group: GroupFacts, primary: NodeFacts): Found[] {
-  const silent = hungPrograms(group, primary);
-  const doubts = [...silent.filter(({ next }) => next === 'doubt').map(neverSeen), ...unreadable(group)];
+  const stale = hungPrograms(group, primary);
+  const doubts = [...stale.filter(({ next }) => next === 'doubt').map(neverSeen), ...unreadable(group)];
   return [
-    ...silent.filter(({ next }) => next !== 'doubt').map((hung) => hungFinding(group, primary, hung)),
+    ...stale.filter(({ next }) => next !== 'doubt').map((hung) => hungFinding(group, primary, hung)),
     ...notYetBack(group, primary),
     ...secondCopies(group, primary),
     ...doubts.map((doubt) => ({ ...doubt, isUncertain: true })),

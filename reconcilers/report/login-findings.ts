@@ -3,7 +3,7 @@ import { say } from '../facts/advice.ts';
 import { derive, nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { installNode } from '../facts/operator-command.ts';
-import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
+import { hostTrouble, redisTrouble } from '../facts/why-unusable.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 const reason = Reason.NewLoginFails;

@@ -58,12 +58,13 @@ export function whyNotCompared(
   { nodes, status }: GroupFacts,
   primary: NodeFacts | undefined,
 ): string | undefined {
-  const silent = nodes.filter(({ data }) => data === undefined).map(({ name }) => name);
-  if ((primary !== undefined && silent.length === 0) || isTrue(status, 'SettingsAlike')) return undefined;
+  const unreachable = nodes.filter(({ data }) => data === undefined).map(({ name }) => name);
+  if ((primary !== undefined && unreachable.length === 0) || isTrue(status, 'SettingsAlike'))
+    return undefined;
   const who =
-    silent.length === 0
+    unreachable.length === 0
       ? 'No primary is known'
-      : `${silent.join(', ')} ${forCount(silent.length, 'does', 'do')} not answer`;
+      : `${unreachable.join(', ')} ${forCount(unreachable.length, 'does', 'do')} not answer`;
   return `${who}, so the settings cannot be compared.`;
 }
 

@@ -43,7 +43,7 @@ export const hasRecentTimeout = (group: GroupFacts): boolean =>
     (node) =>
       (node.redis.state === 'silent' && !isLongGone(node, group)) ||
       (node.host.state === 'silent' &&
-        observedMs(group, node.memory.hostSilentSince ?? group.now) <= blockedMs),
+        observedMs(group, node.memory.hostUnreachableSince ?? group.now) <= blockedMs),
   );
 
 export function isLongGone({ spec, data, memory }: NodeFacts, group: GroupFacts): boolean {

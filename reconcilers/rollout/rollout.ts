@@ -10,7 +10,7 @@ import { unitLog } from '../facts/programs/unit-failures.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { type Clocks, instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
-import { hostTrouble } from '../facts/why-silent.ts';
+import { hostTrouble } from '../facts/why-unusable.ts';
 import { usualStartupSeconds } from '../plan/programs/warm-standby.ts';
 import { whyNotSwitchOver } from '../primary/guards.ts';
 import { Reason } from '../reasons.ts';

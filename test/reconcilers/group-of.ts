@@ -77,11 +77,11 @@ export interface NodeOptions {
 }
 
 /** A machine that answers nothing, and has not for so many seconds. */
-export const silentFor = (seconds: number): NodeOptions => ({
+export const unreachableFor = (seconds: number): NodeOptions => ({
   redis: { state: 'silent' },
   host: { state: 'silent' },
   memory: {
-    hostSilentSince: now - seconds * 1000,
+    hostUnreachableSince: now - seconds * 1000,
     redisDownSince: now - seconds * 1000,
     redisHeardAt: now - seconds * 1000,
   },
@@ -202,6 +202,6 @@ export const openSwitchover = (change: Partial<Transition> = {}): Status => ({
 
 /** A machine that has been unreachable for so long, and that no replica has acknowledged to since. */
 export const cutOff = (seconds: number): NodeOptions => {
-  const { memory, ...rest } = silentFor(seconds);
+  const { memory, ...rest } = unreachableFor(seconds);
   return { ...rest, memory: { ...memory, aloneSince: now - seconds * 1000 } };
 };

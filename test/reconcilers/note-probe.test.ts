@@ -7,7 +7,7 @@ import type { GroupOptions } from './group-of.ts';
 import { crashed, groupOf, machine, now, primaryView, replicaOf } from './group-of.ts';
 
 const before = (seconds: number): number => now - seconds * 1000;
-const silent = { redis: { state: 'silent' }, host: { state: 'silent' } } as const;
+const unreachable = { redis: { state: 'silent' }, host: { state: 'silent' } } as const;
 const known = (memory: NodeMemory) => ({ memory });
 const begunAt = before(1);
 
@@ -21,35 +21,35 @@ const cases: readonly (readonly [
 ])[] = [
   [
     'a host that falls silent may have got a renewal with this very look',
-    { ct100: silent },
+    { ct100: unreachable },
     'ct100',
-    'hostSilentSince',
+    'hostUnreachableSince',
     0,
   ],
   [
     'a host that stays silent is counted from the first such look',
-    { ct100: { ...silent, ...known({ hostSilentSince: before(9) }) } },
+    { ct100: { ...unreachable, ...known({ hostUnreachableSince: before(9) }) } },
     'ct100',
-    'hostSilentSince',
+    'hostUnreachableSince',
     9,
   ],
   [
     'a host that answers is not silent',
-    { ct100: known({ hostSilentSince: before(9) }) },
+    { ct100: known({ hostUnreachableSince: before(9) }) },
     'ct100',
-    'hostSilentSince',
+    'hostUnreachableSince',
     undefined,
   ],
   [
     'a Redis that falls silent was last heard at the look before',
-    { ct100: { ...silent, ...known({ redisHeardAt: before(2) }) } },
+    { ct100: { ...unreachable, ...known({ redisHeardAt: before(2) }) } },
     'ct100',
     'redisDownSince',
     2,
   ],
   [
     'nobody looked for a minute, which is not held against a silent Redis',
-    { ct100: { ...silent, ...known({ redisHeardAt: before(60) }) } },
+    { ct100: { ...unreachable, ...known({ redisHeardAt: before(60) }) } },
     'ct100',
     'redisDownSince',
     2.5,
@@ -125,7 +125,7 @@ const cases: readonly (readonly [
   ],
   [
     'a node is not known to be alone while another one is out of sight',
-    { ct101: silent },
+    { ct101: unreachable },
     'ct100',
     'aloneSince',
     undefined,
@@ -139,7 +139,7 @@ for (const [what, nodes = {}, name, field, seconds] of cases)
   });
 
 test('a probe that the controller delayed does not date the silence back to its start', () => {
-  const group = groupOf({ nodes: { ct100: { ...silent, ...known({ redisHeardAt: before(21) }) } } });
+  const group = groupOf({ nodes: { ct100: { ...unreachable, ...known({ redisHeardAt: before(21) }) } } });
   const nodes = group.nodes.map((node) => ({ ...node, redisAt: now }));
   assert.equal(noteProbe({ ...group, nodes, begunAt: before(20) }).nodes.ct100?.redisDownSince, before(4));
 });

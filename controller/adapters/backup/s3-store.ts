@@ -197,12 +197,12 @@ const uploadBlockBytes = 65_536;
 
 /** A fetch for the S3 library that throws on every error reply, and times out only when no data is transferred. */
 const s3Fetch =
-  (silenceMs: number, keys: readonly string[], closed: AbortSignal): typeof fetch =>
+  (idleMs: number, keys: readonly string[], closed: AbortSignal): typeof fetch =>
   async (url, init = {}) => {
     // The parts of an unfinished upload are billed, so even a closed store tries briefly to delete them.
     const isCleanup = closed.aborted && init.method === 'DELETE' && String(url).includes('uploadId=');
     const signal = isCleanup ? AbortSignal.timeout(1_000) : closed;
-    const response = await fetchUntilSilent(url, { ...init, signal }, silenceMs);
+    const response = await fetchUntilIdle(url, { ...init, signal }, idleMs);
     const isDownload = init.method === 'GET' && !String(url).includes('?');
     if (response.ok && isDownload) return response;
     const body = await response.text();
@@ -211,10 +211,10 @@ const s3Fetch =
     return new Response(body === '' ? null : body, response);
   };
 
-async function fetchUntilSilent(
+async function fetchUntilIdle(
   url: Parameters<typeof fetch>[0],
   init: RequestInit & { readonly signal: AbortSignal },
-  silenceMs: number,
+  idleMs: number,
 ): Promise<Response> {
   const abort = new AbortController();
   const signal = AbortSignal.any([init.signal, abort.signal]);
@@ -222,8 +222,8 @@ async function fetchUntilSilent(
   // The timer runs only while we wait for the store, not while the reader is busy.
   const timed = <T>(waiting: Promise<T>): Promise<T> => {
     timer = setTimeout(
-      () => abort.abort(new Error(`timed out after ${silenceMs / 1000} s without data`)),
-      silenceMs,
+      () => abort.abort(new Error(`timed out after ${idleMs / 1000} s without data`)),
+      idleMs,
     );
     return waiting.finally(() => clearTimeout(timer));
   };

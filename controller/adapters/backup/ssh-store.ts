@@ -133,12 +133,12 @@ async function* pipelined<T, R>(
   for (const reply of pending) yield await reply;
 }
 
-const silenceMs = 60_000;
+const timeoutMs = 60_000;
 
 /** Adds a timeout: ssh2 never answers a request that is made after the connection has closed. */
 function answered<T>(request: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`no reply for ${silenceMs / 1000} s`)), silenceMs);
+    const timer = setTimeout(() => reject(new Error(`no reply for ${timeoutMs / 1000} s`)), timeoutMs);
     void request.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

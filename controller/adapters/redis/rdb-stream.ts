@@ -8,7 +8,7 @@ import { ByteReader } from './transport/byte-reader.ts';
 import { tlsOptions } from './transport/tls-options.ts';
 
 /** Idle timeout (ms). A Redis that is preparing a snapshot sends an empty line each second. */
-const silenceMs = 60_000;
+const idleTimeoutMs = 60_000;
 
 const command = (...args: readonly string[]): string =>
   `*${args.length}\r\n${args.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
@@ -32,7 +32,7 @@ export async function openRdbStream(
     return new UnderstudyError('BackupFailed', `${host}:${port} gives no copy of its data: ${why}.`);
   };
   try {
-    socket.setTimeout(silenceMs, () => socket.destroy(new Error('it sent nothing for a minute')));
+    socket.setTimeout(idleTimeoutMs, () => socket.destroy(new Error('it sent nothing for a minute')));
     const reader = new ByteReader(socket);
     if (password !== undefined) {
       socket.write(command('AUTH', ...(username === undefined ? [] : [username]), password.reveal()));

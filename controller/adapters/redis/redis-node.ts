@@ -1,6 +1,6 @@
 import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import type { RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
-import { redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
+import { redisTrouble } from '../../../reconcilers/facts/why-unusable.ts';
 import type { History } from '../../../reconcilers/lineage/history.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 import type { SignOfLife } from '../../ports/sign-of-life.ts';

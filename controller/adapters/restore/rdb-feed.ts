@@ -66,7 +66,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
     }
   };
   const sockets = new Set<Socket>();
-  let silence: 'notConnected' | 'notTrusted' = 'notConnected';
+  let timeoutCause: 'notConnected' | 'notTrusted' = 'notConnected';
   const serve = (socket: Socket): void => {
     socket.on('error', () => undefined).setTimeout(connectMs, () => socket.destroy());
     // A replica whose connection breaks connects again, which reports the failure.
@@ -78,7 +78,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
     tls === undefined
       ? createServer(serve)
       : createTlsServer({ ...tls, handshakeTimeout: connectMs }, serve).on('tlsClientError', (_, socket) => {
-          silence = 'notTrusted';
+          timeoutCause = 'notTrusted';
           socket.destroy();
         });
   server.on('connection', (socket: Socket) => {
@@ -87,7 +87,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
   server.maxConnections = maxConnections;
   await once(server.listen({ ...listen, signal }), 'listening', { signal });
   server.on('error', onFailure);
-  const timer = setTimeout(() => isSent || onFailure(silence), connectMs);
+  const timer = setTimeout(() => isSent || onFailure(timeoutCause), connectMs);
   signal.addEventListener('abort', () => {
     clearTimeout(timer);
     for (const socket of sockets) socket.destroy();

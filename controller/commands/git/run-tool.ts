@@ -24,7 +24,7 @@ export interface Exit {
 }
 
 /** A large fetch may take any time, as long as it reports progress this often (ms). */
-const fetchSilenceMs = 30_000;
+const fetchIdleMs = 30_000;
 const maxErrorLength = 32_768;
 const maxOutputBytes = 8 * 2 ** 20;
 const noise =
@@ -40,7 +40,7 @@ function complaintIn(stderr: string): string {
 export function runTool(
   program: string,
   args: readonly string[],
-  { cwd, env, signal, sent = [], silenceMs = fetchSilenceMs }: Surroundings,
+  { cwd, env, signal, sent = [], silenceMs = fetchIdleMs }: Surroundings,
 ): Promise<Exit> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();

@@ -3,7 +3,7 @@ import type { Status } from '../../../crd/status.ts';
 import { joined, say } from '../../../reconcilers/facts/advice.ts';
 import { understudy } from '../../../reconcilers/facts/operator-command.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
-import { redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
+import { redisTrouble } from '../../../reconcilers/facts/why-unusable.ts';
 import { switchoverWaits } from '../../../reconcilers/primary/guards.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';

@@ -43,7 +43,7 @@ const commandTimeoutMs = 500;
 const patienceMs = 8_000;
 const pauseMs = 200;
 
-const silentHosts = ({ situation }: GroupView): readonly NodeObservation[] =>
+const unreachableHosts = ({ situation }: GroupView): readonly NodeObservation[] =>
   situation.observation.nodes.filter(({ host }) => host.state === 'silent');
 
 /** A Redis timed out although status has it as reachable. On a busy machine, this process may be the slow one. */
@@ -54,12 +54,12 @@ const hasUnconfirmedTimeout = ({ situation, recorded }: GroupView): boolean =>
   );
 
 const isProbablySlow = (view: GroupView): boolean =>
-  silentHosts(view).some(({ redis }) => redis.state === 'answers') ||
+  unreachableHosts(view).some(({ redis }) => redis.state === 'answers') ||
   (view.controllerRunning && hasUnconfirmedTimeout(view));
 
 /** Hosts that timed out although their machine is up and status has them as connected: this login is probably slow. */
 const hostsStillLoggingIn = (view: GroupView): readonly string[] =>
-  silentHosts(view)
+  unreachableHosts(view)
     .filter(({ redis }) => redis.state === 'answers')
     .map(({ name }) => name)
     .filter((name) => view.recorded.nodes?.some((node) => node.name === name && node.units !== undefined));
@@ -94,7 +94,7 @@ export class Prober {
   /** Probes a second time after a timeout: the first connection may be slow. */
   async probeWithRetry(): Promise<GroupView> {
     const view = await this.probe();
-    return silentHosts(view).length === 0 && !hasUnconfirmedTimeout(view) ? view : this.#probeAgain();
+    return unreachableHosts(view).length === 0 && !hasUnconfirmedTimeout(view) ? view : this.#probeAgain();
   }
 
   /**
@@ -217,7 +217,7 @@ function sinceDown({ currentPrimary, conditions }: Status, wall: Wall): Memory {
   if (currentPrimary === undefined || available === undefined || available.status === 'True')
     return emptyMemory;
   const since = instantOf(wall, available.lastTransitionTime);
-  return withNodeMemory(emptyMemory, currentPrimary, { redisDownSince: since, hostSilentSince: since });
+  return withNodeMemory(emptyMemory, currentPrimary, { redisDownSince: since, hostUnreachableSince: since });
 }
 
 /** Connects, probes and disconnects. It keeps retrying only while the result contradicts the running controller. */

@@ -165,7 +165,7 @@ async function connectNode(
     endpoint: { host, port },
     redis,
     noteRecord: (status) => membership?.noteRecord(status),
-    isDnsSilent: () => membership?.names.isSilent(host) === true,
+    isDnsUnreachable: () => membership?.names.isDnsUnreachable(host) === true,
     access: redis.access,
     newLogins: { redis: { attempt: () => redis.tryLogin() }, ...(hostLogin && { host: hostLogin }) },
     presence: presenceAt(redis, { ...common, host, port }),

@@ -12,7 +12,7 @@ import type { ConfigFileRoles } from './config-file-roles.ts';
 import type { PathProbes } from './path-probes.ts';
 
 /** How long (ms) a probe waits for a Redis or host that was unreachable last time, so that it does not delay the others. */
-const graceForSilentMs = 20;
+const unreachableGraceMs = 20;
 
 /** One probe in this many asks each Redis for everything. All nodes get it together, since their settings are compared. */
 const completeEvery = 5;
@@ -60,7 +60,7 @@ export class Observer {
       const isStretched = isLate && this.#clock.now() - now > oldAfterMs.timeout;
       const isOld = isStretched || absentMs(absences, since, Infinity) > oldAfterMs.absence;
       if (attempt === 1 && isLate && absentMs(absences, now, Infinity) > 0)
-        for (const probe of this.#probes.values()) probe.wasSilent = false;
+        for (const probe of this.#probes.values()) probe.wasUnreachable = false;
       else if (!isOld || attempt === mostAttempts)
         return absences.length === 0 ? seen : { ...seen, absences };
     }
@@ -105,7 +105,7 @@ export class Observer {
       host: machine,
       ...place,
       ...pulled,
-      ...(node.isDnsSilent?.() === true && { isDnsSilent: true }),
+      ...(node.isDnsUnreachable?.() === true && { isDnsUnreachable: true }),
       ...this.#files?.take(node, { redis }),
     };
   }
@@ -118,8 +118,8 @@ export class Observer {
     const probe = known ?? new Probe<T>();
     if (known === undefined) this.#probes.set(key, probe);
     const answer = probe.ask(begin, this.#clock.now());
-    if (!probe.wasSilent) return answer;
-    const grace = this.#clock.sleep(graceForSilentMs).then(() => probe.silence);
+    if (!probe.wasUnreachable) return answer;
+    const grace = this.#clock.sleep(unreachableGraceMs).then(() => probe.unreachableView);
     const first = await Promise.race([answer, grace]);
     if (first.state === 'silent') void answer.then(({ state }) => state !== 'silent' && this.onReturn());
     return first;
@@ -147,9 +147,9 @@ function eachServerOnce(nodes: readonly NodeObservation[]): readonly NodeObserva
 
 /** Probes one Redis or host. Only one request runs at a time, and a late answer goes to the next caller too. */
 class Probe<T extends { readonly state: string }> {
-  wasSilent = false;
+  wasUnreachable = false;
   /** The last result that was unreachable, with its cause. */
-  silence: T | { state: 'silent' } = { state: 'silent' };
+  unreachableView: T | { state: 'silent' } = { state: 'silent' };
   #pending: Promise<T> | undefined;
   pendingSince: number | undefined;
 
@@ -158,8 +158,8 @@ class Probe<T extends { readonly state: string }> {
     this.#pending ??= begin().then((view) => {
       this.#pending = undefined;
       this.pendingSince = undefined;
-      this.wasSilent = view.state === 'silent';
-      if (this.wasSilent) this.silence = view;
+      this.wasUnreachable = view.state === 'silent';
+      if (this.wasUnreachable) this.unreachableView = view;
       return view;
     });
     return this.#pending;

@@ -134,7 +134,7 @@ function nodeCard(groupView: GroupView, node: NodeObservation, history: LagHisto
 }
 
 /** The link's label for each state in which a standby's Redis cannot be probed. */
-const silences = {
+const downLabels = {
   refused: 'Redis is down',
   silent: 'unreachable',
   loading: 'loading data',
@@ -144,7 +144,7 @@ const silences = {
 } as const;
 
 function linkOf({ redis }: NodeObservation, lag: number | undefined): NonNullable<NodeCard['link']> {
-  if (redis.state !== 'answers') return { text: silences[redis.state], isUp: false };
+  if (redis.state !== 'answers') return { text: downLabels[redis.state], isUp: false };
   if (redis.role === 'primary') return { text: 'not a replica', isUp: false };
   if (redis.link !== 'up') return { text: `link ${redis.link}`, isUp: false };
   if (lag === undefined) return { text: 'replicating', isUp: true };

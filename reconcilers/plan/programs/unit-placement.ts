@@ -12,7 +12,7 @@ import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
 import { isCrashLooping, unitLog } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
 import { stampSecond } from '../../facts/time/wall-clock.ts';
-import { hostTrouble } from '../../facts/why-silent.ts';
+import { hostTrouble } from '../../facts/why-unusable.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
 import { unitsOutOfReach } from '../../fencing/units-set-up.ts';

@@ -100,9 +100,9 @@ export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
   const unansweredSince = memory.redisDownSince ?? now;
   const wasAbsent = hasGap(pass, memory.redisHeardAt, unansweredSince);
   const contacts = nodes.flatMap(({ follows, replica, memory: { heard } }) => {
-    const silentSeconds = replica?.linkDownSeconds ?? replica?.lastIoSeconds;
-    if (follows !== name || silentSeconds === undefined) return [];
-    return (wasAbsent ? undefined : heard?.at) ?? now - silentSeconds * 1000;
+    const unheardSeconds = replica?.linkDownSeconds ?? replica?.lastIoSeconds;
+    if (follows !== name || unheardSeconds === undefined) return [];
+    return (wasAbsent ? undefined : heard?.at) ?? now - unheardSeconds * 1000;
   });
   if (contacts.length === 0) return unansweredSince;
   const contact = Math.max(

@@ -30,7 +30,7 @@ export class Door {
     this.port = ports.own;
     this.#proxy = new FaultProxy(ports.target, {
       hosts,
-      identify: (address) => ({ source: nameOf(address), endsWhenSilent: nameOf(address) === asking }),
+      identify: (address) => ({ source: nameOf(address), endsWhenIdle: nameOf(address) === asking }),
       onConnection: (passage) => passage.is(this.#weatherOf(passage.source)),
     });
   }

@@ -160,7 +160,7 @@ class KeyWriter {
   }
 
   /** Time since, in ticks, up to `most` ms, and then by the long bounds. */
-  #silence(at: number | undefined, most: number): number {
+  #outageAge(at: number | undefined, most: number): number {
     return at === undefined ? -1 : this.#age(at, most) + this.#longAgo(at);
   }
 
@@ -217,12 +217,13 @@ class KeyWriter {
     this.#put(this.#ahead(redis.claimed));
     if (!isUp) return;
     if (redis.role === 'primary')
-      for (const name of this.#names) this.#put(this.#silence(redis.acknowledgedAt.get(name), longest.heard));
+      for (const name of this.#names)
+        this.#put(this.#outageAge(redis.acknowledgedAt.get(name), longest.heard));
     else {
       this.#put(
         redis.link,
         redis.wasUp ? 1 : 0,
-        this.#silence(redis.heardAt === 0 ? undefined : redis.heardAt, longest.heard),
+        this.#outageAge(redis.heardAt === 0 ? undefined : redis.heardAt, longest.heard),
       );
       if (redis.link === 'down') this.#put(this.#longAgo(redis.linkLostAt), this.#lostByItsEnd(redis));
       this.#put(redis.link === 'syncing' ? this.#left(redis.syncDoneAt) : 0);
@@ -378,15 +379,15 @@ class KeyWriter {
   /** Whether it was unreachable until the reported loss of its link. While it is unreachable, that is still open. */
   #mayHaveHung(name: string): string {
     const { memory, world } = this.#state;
-    const silentAt = memory.nodes[name]?.redisSilentAt;
+    const unreachableAt = memory.nodes[name]?.redisUnreachableAt;
     const { role, link, linkLostAt } = world.get(name);
-    if (silentAt === undefined) return '-';
-    return role === 'replica' && link === 'down' ? `${linkLostAt >= silentAt - 2_000}` : '?';
+    if (unreachableAt === undefined) return '-';
+    return role === 'replica' && link === 'down' ? `${linkLostAt >= unreachableAt - 2_000}` : '?';
   }
 
   /** Its time alone counts only from when its host became unreachable. */
-  #alone({ aloneSince, hostSilentSince }: NodeMemory): number {
-    if (aloneSince === undefined || hostSilentSince === undefined || aloneSince <= hostSilentSince)
+  #alone({ aloneSince, hostUnreachableSince }: NodeMemory): number {
+    if (aloneSince === undefined || hostUnreachableSince === undefined || aloneSince <= hostUnreachableSince)
       return aloneSince === undefined ? -1 : 0;
     return 1 + this.#age(aloneSince, longest.lease);
   }
@@ -419,7 +420,7 @@ class KeyWriter {
     // That it is closed to writes is seen: only what it was called before is not.
     if ((node.closed?.ids.length ?? 0) > 1) this.#put('c');
     this.#put(this.#age(node.redisDownSince, longest.silence), this.#age(node.redisHeardAt, tickMs));
-    this.#put(this.#age(node.hostSilentSince, longest.lease), this.#alone(node));
+    this.#put(this.#age(node.hostUnreachableSince, longest.lease), this.#alone(node));
     this.#put(this.#age(node.loadingSince, longest.silence), this.#age(node.busySince, longest.silence));
     this.#put(this.#age(node.reportedBusyAt, longest.silence));
     this.#put(
@@ -446,8 +447,8 @@ class KeyWriter {
       for (const [other, { until, isOver }] of Object.entries(node.replicaContact ?? {})) {
         const received = Math.max(until, node.reception?.[other]?.until ?? 0);
         this.#put(
-          this.#silence(until, longest.heard),
-          this.#silence(received, longest.heard),
+          this.#outageAge(until, longest.heard),
+          this.#outageAge(received, longest.heard),
           isOver ? 1 : 0,
         );
       }

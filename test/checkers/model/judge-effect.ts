@@ -188,8 +188,8 @@ function judgeCooldown(state: ModelState, from: ModelRedis, to: string): void {
   const isFailback = annotations[failbackAnnotation] === String(status.epoch ?? 0);
   if (primary === to && (status.lastRequestedPrimary !== to || isFailback)) return;
   if (last?.kind !== 'Failover' || status.transition?.to === to || world.get(to).role === 'primary') return;
-  const silentMs = world.now - (memory.nodes[from.name]?.redisDownSince ?? world.now);
-  if (world.now - Date.parse(last.completionTime) < cooldownMs && silentMs < doubledWaitMs)
+  const unreachableMs = world.now - (memory.nodes[from.name]?.redisDownSince ?? world.now);
+  if (world.now - Date.parse(last.completionTime) < cooldownMs && unreachableMs < doubledWaitMs)
     world.violate(`cooldown: a failover to ${to} follows the last one, though ${from.name} may recover`);
 }
 

@@ -320,8 +320,8 @@ export const leaderMeant = ({ currentPrimary, transition }: Status): string | un
   transition?.to ?? currentPrimary;
 
 function isPartial({ nodes }: Observation): boolean {
-  const silent = nodes.flatMap(({ redis, host }) => [redis.state === 'silent', host.state === 'silent']);
-  return silent.includes(true) && silent.includes(false);
+  const unreachable = nodes.flatMap(({ redis, host }) => [redis.state === 'silent', host.state === 'silent']);
+  return unreachable.includes(true) && unreachable.includes(false);
 }
 
 /** The state that follows a pass, and what happened in it. */

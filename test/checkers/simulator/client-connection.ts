@@ -231,8 +231,8 @@ export class HeldClient {
         this.#opening = undefined;
         resolve(opened);
       };
-      const silent: SimOpened = { kind: 'none', view: { state: 'silent' } };
-      const cancel = network.time.after(timeoutMs, () => process.run(() => settle(silent)));
+      const unreachable: SimOpened = { kind: 'none', view: { state: 'silent' } };
+      const cancel = network.time.after(timeoutMs, () => process.run(() => settle(unreachable)));
       network.time.after(2 * network.wayMs(), () => this.#arrive(settle));
     });
   }

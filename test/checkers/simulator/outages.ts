@@ -80,7 +80,7 @@ export class Outages {
     if (known === undefined) return this.#settledAt;
     // It reports that at its port, and what kept it from answering before counts as well: another load, for instance.
     if (ill === 'loading' || ill === 'busy') return known.outSince;
-    return isSilent(known.ill) && isSilent(ill) ? known.since : this.#settledAt;
+    return isUnreachable(known.ill) && isUnreachable(ill) ? known.since : this.#settledAt;
   }
 
   /** A controller kills it. The consequences are checked with that command. */
@@ -169,4 +169,4 @@ export class Outages {
  * A hung Redis and one that nobody reaches look the same from outside: a is unplugged, hangs for 3 s and goes on, and has been
  * unreachable since it was unplugged.
  */
-const isSilent = (ill: Ill): boolean => ill === 'hung' || ill === 'unreachable' || ill === 'stopping';
+const isUnreachable = (ill: Ill): boolean => ill === 'hung' || ill === 'unreachable' || ill === 'stopping';

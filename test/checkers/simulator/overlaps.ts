@@ -96,7 +96,7 @@ export class Overlaps {
     if (old.role !== 'primary' || !isThere(old)) return;
     const unfenced = this.#whyUnfenced(old, server, by);
     const goesByThen = old.process === 'hung' || old.countsAgainAt > stage.now;
-    if (unfenced === undefined && goesByThen && !late && sights.isHostSilent(by, from))
+    if (unfenced === undefined && goesByThen && !late && sights.isHostUnreachable(by, from))
       this.#allowance = resumed;
     const heardAt = sights.heardAt.get(from) ?? 0;
     this.#replaced.set(server.name, { name: from, incarnation: old.incarnation, heardAt, unfenced });

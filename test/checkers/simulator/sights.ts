@@ -14,7 +14,7 @@ export class Sights {
   readonly #incarnations = new Map<string, number>();
   /** Processes that have ended, and none has taken their place. */
   readonly #dead = new Set<string>();
-  readonly #hostSilent = new Map<string, Set<string>>();
+  readonly #hostUnreachable = new Map<string, Set<string>>();
   /** When any controller last heard a node. */
   readonly heardAt = new Map<string, number>();
 
@@ -37,8 +37,8 @@ export class Sights {
   probed(by: string, { nodes }: Observation, { at, servers }: { at: number; servers: Servers }): void {
     const own = this.#bySeat.get(by) ?? new Map<string, Data>();
     this.#bySeat.set(by, own);
-    const silent = nodes.filter(({ host }) => host.state !== 'answers').map(({ name }) => name);
-    this.#hostSilent.set(by, new Set(silent));
+    const unreachable = nodes.filter(({ host }) => host.state !== 'answers').map(({ name }) => name);
+    this.#hostUnreachable.set(by, new Set(unreachable));
     for (const { name, redis, host } of nodes) {
       const isThere = host.state === 'answers' && host.redisUnit?.state === 'running';
       if (isThere) this.#incarnations.set(name, servers.get(name)?.incarnation ?? 0);
@@ -84,7 +84,7 @@ export class Sights {
   }
 
   /** Whether the node's host failed to answer that process's last probe. */
-  isHostSilent(by: string, node: string): boolean {
-    return this.#hostSilent.get(by)?.has(node) === true;
+  isHostUnreachable(by: string, node: string): boolean {
+    return this.#hostUnreachable.get(by)?.has(node) === true;
   }
 }

@@ -263,12 +263,12 @@ export class Standstills {
    */
   #mayBeWiped(old: Server, leader: string): boolean {
     const { stage, sights } = this.#bench;
-    const isSilent = ({ name, process }: Server): boolean =>
+    const isUnreachable = ({ name, process }: Server): boolean =>
       process !== 'running' || !stage.reaches(leader, name);
     const hasFile = old.appendOnly;
     if (hasFile && sights.of(leader, old.name) !== undefined) return false;
     const others = [...stage.servers.values()].filter(
-      (server) => server !== old && (!hasFile || isSilent(server)),
+      (server) => server !== old && (!hasFile || isUnreachable(server)),
     );
     const mayBeThere = (server: Server): boolean => isThere(server) || !stage.machine(server.name).powered;
     return others.some((server) => mayBeThere(server) && server.data.offset > 0);

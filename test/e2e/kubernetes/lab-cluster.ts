@@ -14,7 +14,7 @@ import { LoopbackDoor } from './loopback-door.ts';
 
 const patienceMs = 60_000;
 /** A bot whose last tick is older than this does not run. */
-const silentMs = 500;
+const staleMs = 500;
 
 /** Two real hosts with Redis and bots, and a real API server that the lab's controller reaches on its own loopback. */
 export class LabCluster {
@@ -122,7 +122,7 @@ export class LabCluster {
     const now = monotonicMs();
     const alive = readBotRecords(this.lab, nodeNames).filter((record) => {
       const last = runsOf(record).at(-1);
-      return last !== undefined && !last.isStopped && now - last.toMs < silentMs;
+      return last !== undefined && !last.isStopped && now - last.toMs < staleMs;
     });
     const found = alive.map(({ bot, node }) => `quantshift-${bot}.service on ${node}`);
     const said: string[] = [];

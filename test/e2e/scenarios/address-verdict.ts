@@ -17,7 +17,7 @@ interface Doubt {
 }
 
 /** A host that has not answered for longer than this does not have the address. */
-const silentMs = 500;
+const staleMs = 500;
 
 /** Every time in which two hosts had the address: from the first question that both answered to the next that not both did. */
 function doubtsOf({ answers }: AddressRecord): Doubt[] {
@@ -45,7 +45,7 @@ export function addressProblems(
   changes: readonly TransitionRecord[],
 ): string[] {
   const { ip, answers, untilMs } = record;
-  const last = new Set(answers.filter(({ atMs }) => atMs > untilMs - silentMs).map(({ node }) => node));
+  const last = new Set(answers.filter(({ atMs }) => atMs > untilMs - staleMs).map(({ node }) => node));
   const lastly = [...last].join(' and ') || 'no host';
   return [
     ...doubtsOf(record)

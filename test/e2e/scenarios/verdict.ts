@@ -80,7 +80,7 @@ export interface Verdict {
 }
 
 /** A bot whose last tick is older than this does not run. */
-const silentMs = 500;
+const staleMs = 500;
 
 /** Compares what was seen with the rules that always hold, and with the end that the scenario expects. */
 export function judge(facts: Facts): Verdict {
@@ -173,7 +173,7 @@ function botProblems({ ending, records, atMs }: Facts): string[] {
   const wanted = ending.botsOn ?? ending.primary;
   return records.flatMap((record) => {
     const last = runsOf(record).at(-1);
-    const isRunning = last !== undefined && !last.isStopped && atMs - last.toMs < silentMs;
+    const isRunning = last !== undefined && !last.isStopped && atMs - last.toMs < staleMs;
     if (record.bot === ending.brokenBot && record.node === wanted) return [];
     if (isRunning === (record.node === wanted)) return [];
     return [`${record.bot} ${isRunning ? 'runs' : 'does not run'} on ${record.node}`];

@@ -66,9 +66,9 @@ test("a good answer ends a recorded failure, unless it came with a command's own
 });
 
 test('"off" is wrong only for a node that runs before and after it', async () => {
-  const silent = { state: 'silent' } as const;
+  const unreachable = { state: 'silent' } as const;
   const nodes = healthyNodes.map((node) =>
-    node.name === 'ct101' ? { ...node, redis: silent, host: silent } : node,
+    node.name === 'ct101' ? { ...node, redis: unreachable, host: unreachable } : node,
   );
   const dark = fencedView({}, { nodes });
   assert.deepEqual(await ailmentsOf(fencedView(), off), ['FenceWrong/ct101']);

@@ -4,7 +4,7 @@ import { machineFindings } from '../../../reconcilers/doctor/machine-checks.ts';
 import type { ExaminedNode } from '../../../reconcilers/doctor/patient.ts';
 import { printed } from '../../../reconcilers/facts/advice.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
-import { groupOf, type NodeOptions, silentFor } from '../group-of.ts';
+import { groupOf, type NodeOptions, unreachableFor } from '../group-of.ts';
 
 function finding(reason: string, exam: Partial<ExaminedNode>): Finding | undefined {
   const group = groupOf();
@@ -53,7 +53,13 @@ test('nodes whose clocks agree are not blamed for the clock of the controller', 
 });
 
 const unreachable: readonly (readonly [string, NodeOptions, string | undefined, RegExp, boolean])[] = [
-  ['a machine that is off', silentFor(60), undefined, /Nor can the controller: ct101 does not answer/, false],
+  [
+    'a machine that is off',
+    unreachableFor(60),
+    undefined,
+    /Nor can the controller: ct101 does not answer/,
+    false,
+  ],
   ['a Redis that the controller reaches', {}, '* -::*', /firewalls and the route/, false],
   ['a Redis bound to loopback', {}, '127.0.0.1 -::1', /not seem to listen/, true],
   ['a running Redis that refuses', { redis: { state: 'refused' } }, undefined, /not seem to listen/, true],

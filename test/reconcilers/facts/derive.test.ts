@@ -7,7 +7,7 @@ import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { endProcess, takesWrites } from '../../support/node/server.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
-import { ago, type GroupOptions, groupOf, openSwitchover, primaryView, silentFor } from '../group-of.ts';
+import { ago, type GroupOptions, groupOf, openSwitchover, primaryView, unreachableFor } from '../group-of.ts';
 
 const links = ({ name, follows, hearsPrimary, inSyncWith }: NodeFacts) => [
   name,
@@ -64,7 +64,7 @@ const confirmed = (node: string, epoch: number): GroupOptions => ({
 });
 const showing = (redis: RedisView): GroupOptions => ({
   ...fenced('PoweredOff'),
-  nodes: { ct100: { ...silentFor(60), redis } },
+  nodes: { ct100: { ...unreachableFor(60), redis } },
 });
 
 const forwarded = groupOf().spec.nodes.map((node) => ({
@@ -98,7 +98,10 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = 
 
 for (const [what, options, expected] of cases)
   test(`ct100 is ${expected === undefined ? 'not proved off' : `proved off (${expected})`} when ${what}`, () =>
-    assert.equal(nodeOf(groupOf({ nodes: { ct100: silentFor(60) }, ...options }), 'ct100').off, expected));
+    assert.equal(
+      nodeOf(groupOf({ nodes: { ct100: unreachableFor(60) }, ...options }), 'ct100').off,
+      expected,
+    ));
 
 /** A group of a and b under lease, and x, a replica of a that the spec does not name. */
 async function withOutsideReplica({ hasOldWatchdogs }: { hasOldWatchdogs: boolean }): Promise<SimGroup> {

@@ -115,16 +115,16 @@ test('one that uses nothing hangs, since it was first found so after its work', 
 });
 
 /** An unreachable Redis that is probed once a second, and uses this much processor time (s) between two probes. */
-const silentFor = (...used: readonly number[]) =>
+const unreachableFor = (...used: readonly number[]) =>
   used.reduce<NonNullable<ReturnType<typeof cpuNow>>>(
     (before, more) => cpuNow(before, uses(before.seconds + more), before.at + 1_000) ?? before,
     idle,
   );
 
 test('one that was long idle before it began to compute was not blocked until then', () => {
-  assert.equal(silentFor(0, 0, 0, 0, 0, 0, 1, 1).worksSince, 7_000);
-  assert.equal(silentFor(1, 1).worksSince, undefined);
-  assert.equal(silentFor(1, 0, 0, 1).worksSince, undefined, 'it waited for its disk');
+  assert.equal(unreachableFor(0, 0, 0, 0, 0, 0, 1, 1).worksSince, 7_000);
+  assert.equal(unreachableFor(1, 1).worksSince, undefined);
+  assert.equal(unreachableFor(1, 0, 0, 1).worksSince, undefined, 'it waited for its disk');
 });
 
 test('one whose host was silent for a while was blocked for no less time than its work took (seed 400977)', () => {

@@ -11,11 +11,11 @@ import {
   unitsEndedInMs,
 } from '../../../reconcilers/fencing/lease.ts';
 import type { GroupOptions } from '../group-of.ts';
-import { groupOf, now, primaryView, silentFor } from '../group-of.ts';
+import { groupOf, now, primaryView, unreachableFor } from '../group-of.ts';
 
 const before = (seconds: number): number => now - seconds * 1000;
 
-interface Silence {
+interface Outage {
   /** For how long (s) its host has been unreachable, */
   readonly host: number;
   /** its Redis, */
@@ -26,17 +26,17 @@ interface Silence {
   readonly memory?: NodeMemory;
 }
 
-function silentNode({ host, redis = host, replica, recorded = {}, ...rest }: Silence) {
+function unreachableNode({ host, redis = host, replica, recorded = {}, ...rest }: Outage) {
   const contact = replica === undefined ? 0 : replica;
   const memory: NodeMemory = {
-    hostSilentSince: before(host),
+    hostUnreachableSince: before(host),
     redisDownSince: before(redis),
     replicaContact: { ct101: { until: before(contact), isOver: true } },
     reception: { ct101: { until: before(contact) } },
     ...(replica === undefined ? {} : { aloneSince: before(replica) }),
     ...rest.memory,
   };
-  return nodeOf(groupOf({ nodes: { ct100: { ...silentFor(host), memory, recorded } } }), 'ct100');
+  return nodeOf(groupOf({ nodes: { ct100: { ...unreachableFor(host), memory, recorded } } }), 'ct100');
 }
 
 const armed = { state: 'armed', seconds: 15 } as const;
@@ -48,7 +48,7 @@ const sent = (seconds: number, killAfterSeconds: number) => ({
 });
 
 /** The lease lasts 15 s. Then: seconds until ct100 surely refuses writes, and until no program can run there. */
-const ends: readonly (readonly [string, Silence, number | undefined, number | undefined])[] = [
+const ends: readonly (readonly [string, Outage, number | undefined, number | undefined])[] = [
   ['it fell silent just now', { host: 0, replica: 0 }, 22, 22],
   ['it has been silent for 10 s', { host: 10, replica: 10 }, 12, 12],
   ['its lease is over', { host: 30, replica: 30 }, 0, 0],
@@ -131,9 +131,9 @@ const ends: readonly (readonly [string, Silence, number | undefined, number | un
 const inSeconds = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1000);
 const textOf = (seconds: number | undefined): string => (seconds === undefined ? 'never' : `in ${seconds} s`);
 
-for (const [what, silence, writes, programs] of ends)
+for (const [what, outage, writes, programs] of ends)
   test(`when ${what}, its writes end ${textOf(writes)} and its programs ${textOf(programs)}`, () => {
-    const node = silentNode(silence);
+    const node = unreachableNode(outage);
     assert.equal(inSeconds(refusesWritesInMs(node, now)), writes);
     assert.equal(inSeconds(unitsEndedInMs(node, now)), programs);
   });
@@ -141,14 +141,20 @@ for (const [what, silence, writes, programs] of ends)
 test('a replica that left before the lease can have run out keeps nothing going for longer', () => {
   const endsIn = (heardAgo: number) => {
     const sent = { hostHeardAt: before(heardAgo), leaseSent: 15 };
-    const memory = { hostSilentSince: before(20), aloneSince: before(10), ...sent };
-    return unitsEndedInMs(nodeOf(groupOf({ nodes: { ct100: { ...silentFor(20), memory } } }), 'ct100'), now);
+    const memory = { hostUnreachableSince: before(20), aloneSince: before(10), ...sent };
+    return unitsEndedInMs(
+      nodeOf(groupOf({ nodes: { ct100: { ...unreachableFor(20), memory } } }), 'ct100'),
+      now,
+    );
   };
   assert.deepEqual([endsIn(21), endsIn(25)], [3_000, 11_000]);
 });
 
 test('of a host that answers, no lease is counted: it can be asked itself', () => {
-  const node = nodeOf(groupOf({ nodes: { ct100: { memory: { hostSilentSince: before(60) } } } }), 'ct100');
+  const node = nodeOf(
+    groupOf({ nodes: { ct100: { memory: { hostUnreachableSince: before(60) } } } }),
+    'ct100',
+  );
   assert.deepEqual([refusesWritesInMs(node, now), unitsEndedInMs(node, now)], [undefined, undefined]);
 });
 
@@ -170,7 +176,7 @@ const runs: readonly (readonly [
 for (const [what, { beside, ...known }, runId, isRelied] of runs)
   test(`a watch ${isRelied ? 'ends' : 'may not end'} the writes of a node when ${what}`, () => {
     const redis = runId === undefined ? ({ state: 'silent' } as const) : primaryView({ runId });
-    const memory = { ...known, hostSilentSince: before(60), aloneSince: before(60) };
+    const memory = { ...known, hostUnreachableSince: before(60), aloneSince: before(60) };
     const recorded = { lease: { state: 'armed', seconds: 15, runId: beside } } as const;
     const probe = { redis, host: { state: 'silent' }, memory, recorded } as const;
     const node = nodeOf(groupOf({ nodes: { ct100: probe } }), 'ct100');

@@ -9,7 +9,7 @@ import {
   proofsElsewhere,
 } from '../../../reconcilers/fencing/proofs.ts';
 import type { GroupOptions } from '../group-of.ts';
-import { ago, cutOff, groupOf, machine, now, silentFor } from '../group-of.ts';
+import { ago, cutOff, groupOf, machine, now, unreachableFor } from '../group-of.ts';
 
 const fence = (proof: Fence['proof']): Fence => ({ node: 'ct100', proof, epoch: 3, time: ago(60) });
 const confirmed = (epoch: number) => ({ confirmedFenced: { node: 'ct100', epoch } });
@@ -29,10 +29,10 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined, strin
     undefined,
     undefined,
   ],
-  ['it is silent', { nodes: { ct100: silentFor(600) } }, undefined, undefined],
+  ['it is silent', { nodes: { ct100: unreachableFor(600) } }, undefined, undefined],
   [
     'it is silent, and the group has no programs',
-    { nodes: { ct100: silentFor(1) }, spec: { units: [] } },
+    { nodes: { ct100: unreachableFor(1) }, spec: { units: [] } },
     undefined,
     'Stopped',
   ],
@@ -46,13 +46,13 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined, strin
   ],
   [
     'a person has confirmed that it is off',
-    { nodes: { ct100: silentFor(1) }, overrides: confirmed(3) },
+    { nodes: { ct100: unreachableFor(1) }, overrides: confirmed(3) },
     'OperatorConfirmed',
     'OperatorConfirmed',
   ],
   [
     'a person confirmed that it was off in an earlier epoch',
-    { nodes: { ct100: silentFor(1) }, overrides: confirmed(2) },
+    { nodes: { ct100: unreachableFor(1) }, overrides: confirmed(2) },
     undefined,
     undefined,
   ],
@@ -64,7 +64,7 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined, strin
   ],
   [
     'a fence has switched it off',
-    { nodes: { ct100: silentFor(1) }, status: { fences: [fence('PoweredOff')] } },
+    { nodes: { ct100: unreachableFor(1) }, status: { fences: [fence('PoweredOff')] } },
     'PoweredOff',
     'PoweredOff',
   ],
@@ -85,7 +85,7 @@ for (const [what, options, off, stopped] of cases)
   });
 
 test('programs need a proof from every other node; one that this plan stops first gives it then', () => {
-  const group = groupOf({ nodes: { ct102: silentFor(1), ct103: {} } });
+  const group = groupOf({ nodes: { ct102: unreachableFor(1), ct103: {} } });
   const elsewhere = (stopping: readonly string[]) => {
     const { proofs, unproved } = proofsElsewhere(group, nodeOf(group, 'ct101'), stopping);
     return [proofs.map(({ node }) => node), unproved.map(({ name }) => name)];
@@ -96,7 +96,7 @@ test('programs need a proof from every other node; one that this plan stops firs
 
 test('a fence on record keeps its time while it holds, and is gone when the node answers', () => {
   const recorded = { fences: [fence('PoweredOff')] };
-  assert.deepEqual(currentFences(groupOf({ nodes: { ct100: silentFor(60) }, status: recorded })), [
+  assert.deepEqual(currentFences(groupOf({ nodes: { ct100: unreachableFor(60) }, status: recorded })), [
     fence('PoweredOff'),
   ]);
   assert.deepEqual(currentFences(groupOf({ status: recorded })), []);

@@ -9,7 +9,15 @@ import {
   replicaContactNow,
 } from '../../../reconcilers/fencing/replica-contact.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import { type GroupOptions, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
+import {
+  type GroupOptions,
+  groupOf,
+  machine,
+  now,
+  primaryView,
+  replicaOf,
+  unreachableFor,
+} from '../group-of.ts';
 
 const contact = (secondsAgo: number, isOver: boolean): ReplicaContact => ({
   ct101: { until: now - secondsAgo * 1000, isOver },
@@ -35,7 +43,7 @@ const cases: readonly (readonly [string, Seen, ReplicaContact | undefined, numbe
     ],
     [
       'it is silent, and may be beside ct100 behind the same broken wire',
-      silentFor(60),
+      unreachableFor(60),
       contact(60, true),
       0,
       'goes on',
@@ -83,7 +91,7 @@ for (const [what, seen, known, seconds, state] of cases)
   });
 
 test('a node that is proved off acknowledges nothing, and is not missing', () => {
-  const options = { nodes: { ct101: silentFor(60) } };
+  const options = { nodes: { ct101: unreachableFor(60) } };
   const others = (of: GroupOptions) => [nodeOf(groupOf(of), 'ct101')];
   const confirmed = { ...options, overrides: { confirmedFenced: { node: 'ct101', epoch: 3 } } };
   assert.equal(missingNode(others(options)), 'ct101');
@@ -126,7 +134,7 @@ const receptions = [
 for (const [what, position, redis, until] of receptions)
   test(`a node may have received the stream until ${until === now ? 'now' : 'an earlier probe'} when ${what}`, () => {
     const reception = { ct101: { until: earlier, ...(position === undefined ? {} : { position }) } };
-    const ct100 = { ...silentFor(5), memory: { reception } };
+    const ct100 = { ...unreachableFor(5), memory: { reception } };
     const group = groupOf({ nodes: { ct100, ct101: { redis } } });
     assert.equal(receptionNow(nodeOf(group, 'ct100'), [nodeOf(group, 'ct101')], now).ct101?.until, until);
   });

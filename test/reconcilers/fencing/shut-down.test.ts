@@ -21,10 +21,10 @@ const withoutRedis: NodeOptions = {
 /** The proof for ct101 a minute after this last probe, from its record alone. */
 function proofAfter(ct101: NodeOptions, options: GroupOptions = {}) {
   const [, recorded = {}] = nodeStatuses(groupOf({ ...options, nodes: { ct101 } }), 'ct100');
-  const silent = cutOff(60);
+  const unreachable = cutOff(60);
   const contact = { ct100: { until: now - 60_000, isOver: true } };
-  const memory = { ...silent.memory, replicaContact: contact, reception: contact };
-  const group = groupOf({ nodes: { ct101: { ...silent, memory, recorded } } });
+  const memory = { ...unreachable.memory, replicaContact: contact, reception: contact };
+  const group = groupOf({ nodes: { ct101: { ...unreachable, memory, recorded } } });
   return proofOfStop(nodeOf(group, 'ct101'), group);
 }
 

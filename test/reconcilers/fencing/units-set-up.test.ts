@@ -72,10 +72,13 @@ test('a program that runs where nobody may stop it is not started a second time,
     const nodes = before.observation.nodes.map((node) =>
       node.name === 'ct101' ? { ...node, host: { state: 'silent' as const } } : node,
     );
-    const silent = { ...before, status, observation: { nodes } };
-    assert.deepEqual(startsOf(silent), []);
-    assert.match(condition(silent, 'UnitsPlaced')?.message ?? '', /running on ct101 and not set up there/);
-    ({ status } = reconcile(silent));
+    const unreachable = { ...before, status, observation: { nodes } };
+    assert.deepEqual(startsOf(unreachable), []);
+    assert.match(
+      condition(unreachable, 'UnitsPlaced')?.message ?? '',
+      /running on ct101 and not set up there/,
+    );
+    ({ status } = reconcile(unreachable));
   }
 });
 

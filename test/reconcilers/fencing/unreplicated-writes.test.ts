@@ -12,7 +12,7 @@ import {
 } from '../../../reconcilers/fencing/unreplicated-writes.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupOptions } from '../group-of.ts';
-import { ago, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
+import { ago, groupOf, machine, now, primaryView, replicaOf, unreachableFor } from '../group-of.ts';
 
 const before = (seconds: number): number => now - seconds * 1000;
 const seen = (seconds: number, refusesAlone = false): LastSeen => ({
@@ -30,8 +30,8 @@ const ended = (seconds: number) => ({
   }),
 });
 /** ct100 answers nothing, and nothing shows when it ended. */
-const silent = (memory: NodeMemory = {}) => ({
-  ...silentFor(5),
+const unreachable = (memory: NodeMemory = {}) => ({
+  ...unreachableFor(5),
   memory: { redisDownSince: before(5), ...memory },
 });
 const linkDown = (linkDownSeconds: number) => ({
@@ -44,10 +44,10 @@ const farBehind = { inSync: false, lagBytes: 2_000_000 };
 /** For how long (s) ct100 may have taken writes that ct101 never got, and whether ct101 heard it to its end. */
 const cases: readonly (readonly [string, GroupOptions['nodes'], number, boolean])[] = [
   ['ct101 lost its link as ct100’s process ended', { ct100: ended(10), ct101: linkDown(10) }, 0, true],
-  ['ct101 heard ct100 a moment ago', { ct100: silent(), ct101: {} }, 0, true],
+  ['ct101 heard ct100 a moment ago', { ct100: unreachable(), ct101: {} }, 0, true],
   [
     'ct101 heard ct100 4 s ago, and ct100 may still run',
-    { ct100: silent(), ct101: { redis: replicaOf('ct100', { lastIoSeconds: 4 }) } },
+    { ct100: unreachable(), ct101: { redis: replicaOf('ct100', { lastIoSeconds: 4 }) } },
     4,
     false,
   ],
@@ -66,7 +66,7 @@ const cases: readonly (readonly [string, GroupOptions['nodes'], number, boolean]
   [
     'ct101 lost its link 30 s ago, and ct100 refused writes 4 s after that',
     {
-      ct100: silent({
+      ct100: unreachable({
         lastSeen: seen(90, true),
         redisDownSince: before(90),
         replicaContact: { ct101: { until: before(30), isOver: true } },
@@ -79,7 +79,7 @@ const cases: readonly (readonly [string, GroupOptions['nodes'], number, boolean]
   [
     'ct101 lost its link 30 s ago, and the controller kept the write fence of ct100 dormant 2 s longer',
     {
-      ct100: silent({
+      ct100: unreachable({
         lastSeen: seen(28, true),
         redisDownSince: before(28),
         replicaContact: { ct101: { until: before(30), isOver: true } },
@@ -91,13 +91,16 @@ const cases: readonly (readonly [string, GroupOptions['nodes'], number, boolean]
   ],
   [
     'ct101 lost its link 30 s ago, and this controller saw ct100’s offset 2 s ago',
-    { ct100: silent({ lastSeen: seen(2) }), ct101: linkDown(30) },
+    { ct100: unreachable({ lastSeen: seen(2) }), ct101: linkDown(30) },
     2,
     false,
   ],
   [
     'ct101 hung while its link broke',
-    { ct100: ended(60), ct101: { ...linkDown(5), memory: { ...heardAt(80), redisSilentAt: before(6) } } },
+    {
+      ct100: ended(60),
+      ct101: { ...linkDown(5), memory: { ...heardAt(80), redisUnreachableAt: before(6) } },
+    },
     20,
     false,
   ],
@@ -125,7 +128,7 @@ const cases: readonly (readonly [string, GroupOptions['nodes'], number, boolean]
     Number.POSITIVE_INFINITY,
     false,
   ],
-  ['ct101 does not answer', { ct100: ended(10), ct101: silentFor(5) }, Number.POSITIVE_INFINITY, false],
+  ['ct101 does not answer', { ct100: ended(10), ct101: unreachableFor(5) }, Number.POSITIVE_INFINITY, false],
   [
     'a person has promoted ct101, so its history tells',
     { ct100: ended(10), ct101: { redis: primaryView() } },
@@ -143,13 +146,13 @@ for (const [what, nodes = {}, seconds, toTheEnd] of cases)
   });
 
 const off = {
-  nodes: { ct100: silent() },
+  nodes: { ct100: unreachable() },
   status: { fences: [{ node: 'ct100', proof: 'PoweredOff' as const, epoch: 3, time: ago(20) }] },
 };
 
 /** How long ago (s) ct100 surely took its last write. */
 const lastWrites: readonly (readonly [string, GroupOptions, number])[] = [
-  ['nothing shows its end', { nodes: { ct100: silent() } }, 0],
+  ['nothing shows its end', { nodes: { ct100: unreachable() } }, 0],
   ['its process ended 10 s ago', { nodes: { ct100: ended(10) } }, 10],
   ['a fence switched it off 20 s ago', off, 20],
   [
@@ -171,7 +174,7 @@ test('a replica that heard the last PING counts as linked, although a silent hos
   const isLinked = (heardSeconds: number): boolean => {
     const memory = { lastSeen: seen(10), redisHeardAt: before(11.4) };
     const ct101 = { redis: replicaOf('ct100', { lastIoSeconds: heardSeconds }) };
-    const group = groupOf({ nodes: { ct100: { ...silentFor(10), memory }, ct101 } });
+    const group = groupOf({ nodes: { ct100: { ...unreachableFor(10), memory }, ct101 } });
     return heardSinceLastProbe(nodeOf(group, 'ct101'), nodeOf(group, 'ct100'), group);
   };
   assert.deepEqual([isLinked(14), isLinked(15)], [true, false]);

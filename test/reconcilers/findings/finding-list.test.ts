@@ -23,7 +23,7 @@ import {
   now,
   primaryView,
   replicaOf,
-  silentFor,
+  unreachableFor,
 } from '../group-of.ts';
 
 function judged(facts: GroupFacts) {
@@ -109,7 +109,7 @@ const cases: readonly (readonly [string, GroupOptions, ...string[]])[] = [
     { status: { preserved: [{ node: 'ct101', path: '/a.rdb', bytes: 1, epoch: 3 }] } },
     'warning DataPreserved ct101',
   ],
-  ['an unreachable standby', { nodes: { ct101: silentFor(60) } }, 'warning CandidateUnreachable ct101'],
+  ['an unreachable standby', { nodes: { ct101: unreachableFor(60) } }, 'warning CandidateUnreachable ct101'],
   [
     'a second primary',
     { nodes: { ct101: { redis: primaryView({ replicationId: 'other' }) } } },

@@ -8,7 +8,7 @@ import {
   type NodeOptions,
   primaryView,
   replicaOf,
-  silentFor,
+  unreachableFor,
 } from '../group-of.ts';
 
 const at = (host: string, port = 6379): AttachedReplica => ({
@@ -39,13 +39,17 @@ const cases: readonly (readonly [string, GroupOptions, RegExp])[] = [
   ],
   [
     'an outage of the standby does not resolve the finding',
-    { ...attached([at('x')], silentFor(60)), status: { findings: [listed] } },
+    { ...attached([at('x')], unreachableFor(60)), status: { findings: [listed] } },
     /\(x:6379\)/,
   ],
   ['a backup stream is no stranger', attached([at('ct101'), at('controller', 0)]), /^$/],
   ['a node under another address is no stranger', attached([at('nat', 7000)]), /^$/],
   ['the old connection of a node that reconnected is no stranger', attached([at('nat'), at('nat')]), /^$/],
-  ['an unreachable node under another address is no stranger', attached([at('nat')], silentFor(3)), /^$/],
+  [
+    'an unreachable node under another address is no stranger',
+    attached([at('nat')], unreachableFor(3)),
+    /^$/,
+  ],
 ];
 
 for (const [sentence, options, expected] of cases)

@@ -9,7 +9,15 @@ import type { Analysis } from '../../../reconcilers/primary/analysis.ts';
 import { simAddressUnit } from '../../support/node/held-address.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupOptions, NodeOptions } from '../group-of.ts';
-import { crashed, groupOf, machine, primaryView, replicaOf, silentFor, withFences } from '../group-of.ts';
+import {
+  crashed,
+  groupOf,
+  machine,
+  primaryView,
+  replicaOf,
+  unreachableFor,
+  withFences,
+} from '../group-of.ts';
 
 const textOf = (action: Effect): string => {
   const early = action.kind === 'repoint' && action.beforePromotion === true ? ' first' : '';
@@ -37,19 +45,19 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, readon
   [
     'ct100 may be alive: it is off before anybody else takes writes',
     'everything',
-    { nodes: { ct100: silentFor(5) }, spec: withFences },
+    { nodes: { ct100: unreachableFor(5) }, spec: withFences },
     ['fence ct100'],
   ],
   [
     'ct100 may be alive, and a timeout is enough: the promotion does not wait for the fence',
     'everything',
-    { nodes: { ct100: silentFor(5) }, spec: withFences, failover: bestEffort },
+    { nodes: { ct100: unreachableFor(5) }, spec: withFences, failover: bestEffort },
     ['fence ct100', 'promote ct101', 'persistRole ct101'],
   ],
   [
     'ct100 may be alive, and only refuses writes alone: no replica may come back to it',
     'everything',
-    { nodes: { ct100: silentFor(5), ct102: {} }, failover: bestEffort },
+    { nodes: { ct100: unreachableFor(5), ct102: {} }, failover: bestEffort },
     ['repoint ct102 first', 'promote ct101', 'persistRole ct101'],
   ],
 ];

@@ -9,16 +9,16 @@ import { endProcess } from '../../support/node/server.ts';
 import { isolate } from '../../support/world/events.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import type { GroupOptions } from '../group-of.ts';
-import { ago, fenceOf, groupOf, now, openSwitchover, silentFor, withFences } from '../group-of.ts';
+import { ago, fenceOf, groupOf, now, openSwitchover, unreachableFor, withFences } from '../group-of.ts';
 
 const before = (seconds: number): number => now - seconds * 1000;
 
 /** ct100 has been unreachable for so long, and no replica has acknowledged to it since. */
-const silent = (seconds: number, memory: NodeMemory = {}, recorded = {}) => ({
-  ...silentFor(seconds),
+const unreachable = (seconds: number, memory: NodeMemory = {}, recorded = {}) => ({
+  ...unreachableFor(seconds),
   recorded,
   memory: {
-    hostSilentSince: before(seconds),
+    hostUnreachableSince: before(seconds),
     redisDownSince: before(seconds),
     redisHeardAt: before(seconds),
     replicaContact: { ct101: { until: before(seconds), isOver: true } },
@@ -54,103 +54,110 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, string
   [
     'its process is dead, and its watch will stop the programs',
     'units',
-    { nodes: { ct100: silent(5) } },
+    { nodes: { ct100: unreachable(5) } },
     'nothing',
   ],
   [
     'its process is dead, and nothing stops the programs',
     'units',
-    { nodes: { ct100: silent(5, {}, noWatchdog) } },
+    { nodes: { ct100: unreachable(5, {}, noWatchdog) } },
     'waits: FencingMissing',
   ],
   [
     'it may be alive, and its lease runs',
     'everything',
-    { nodes: { ct100: silent(21) } },
+    { nodes: { ct100: unreachable(21) } },
     'waits: WaitingForLease',
   ],
   [
     'it may be alive, and its lease is over',
     'everything',
-    { nodes: { ct100: silent(22) } },
+    { nodes: { ct100: unreachable(22) } },
     'nothing, but no replica may return to it',
   ],
   [
     'it may be alive, and has refused writes without a replica for a second',
     'everything',
-    { nodes: { ct100: silent(6, refusesAlone) } },
+    { nodes: { ct100: unreachable(6, refusesAlone) } },
     'nothing, but no replica may return to it',
   ],
   [
     'it may be alive, and may not refuse writes yet',
     'everything',
-    { nodes: { ct100: silent(4, refusesAlone) } },
+    { nodes: { ct100: unreachable(4, refusesAlone) } },
     'waits: WaitingForLease',
   ],
   [
     'it may be alive with ct102, its replica, beside it',
     'everything',
-    { nodes: { ct100: silent(60, refusesAlone), ct102: silentFor(60) } },
+    { nodes: { ct100: unreachable(60, refusesAlone), ct102: unreachableFor(60) } },
     'waits: FencingMissing',
   ],
   [
     'it may be alive, and a replica outside the group keeps it writing',
     'everything',
-    { nodes: { ct100: silent(60, { aloneSince: before(60) }, keptWriting) } },
+    { nodes: { ct100: unreachable(60, { aloneSince: before(60) }, keptWriting) } },
     'waits: FencingMissing',
   ],
   [
     'it may be alive, and no watch runs there',
     'everything',
-    { nodes: { ct100: silent(600, {}, noWatchdog) } },
+    { nodes: { ct100: unreachable(600, {}, noWatchdog) } },
     'waits: FencingMissing',
   ],
   [
     'it may be alive, and the operator chose BestEffort',
     'everything',
-    { nodes: { ct100: silent(5, {}, noWatchdog) }, failover: { fencing: 'BestEffort' } },
+    { nodes: { ct100: unreachable(5, {}, noWatchdog) }, failover: { fencing: 'BestEffort' } },
     'nothing, but no replica may return to it',
   ],
   [
     'a person has confirmed that it is off',
     'everything',
-    { nodes: { ct100: silent(5) }, overrides: { confirmedFenced: { node: 'ct100', epoch: 3 } } },
+    { nodes: { ct100: unreachable(5) }, overrides: { confirmedFenced: { node: 'ct100', epoch: 3 } } },
     'nothing',
   ],
   [
     'it may be alive, and can be switched off',
     'everything',
-    { nodes: { ct100: silent(5) }, spec: withFences },
+    { nodes: { ct100: unreachable(5) }, spec: withFences },
     'outOfBand + waits: WaitingForLease',
   ],
   [
     'it can be switched off, and the operator chose BestEffort',
     'everything',
-    { nodes: { ct100: silent(5, {}, noWatchdog) }, spec: withFences, failover: { fencing: 'BestEffort' } },
+    {
+      nodes: { ct100: unreachable(5, {}, noWatchdog) },
+      spec: withFences,
+      failover: { fencing: 'BestEffort' },
+    },
     'outOfBand + nothing, but no replica may return to it',
   ],
   [
     'it can be switched off, and refuses writes already',
     'everything',
-    { nodes: { ct100: silent(6, refusesAlone) }, spec: withFences },
+    { nodes: { ct100: unreachable(6, refusesAlone) }, spec: withFences },
     'outOfBand + nothing, but no replica may return to it',
   ],
   [
     'it may be booting',
     'everything',
-    { nodes: { ct100: silent(5, { restartingAt: before(4) }) }, spec: withFences },
+    { nodes: { ct100: unreachable(5, { restartingAt: before(4) }) }, spec: withFences },
     'askWhetherOff + waits: WaitingForLease',
   ],
   [
     'it may be booting, and is not off',
     'everything',
-    { nodes: { ct100: silent(5, { restartingAt: before(4), askedIfOffAt: before(3) }) }, spec: withFences },
+    {
+      nodes: { ct100: unreachable(5, { restartingAt: before(4), askedIfOffAt: before(3) }) },
+      spec: withFences,
+    },
     'waits: WaitingForLease',
   ],
   [
     'it should have booted by now',
     'everything',
-    { nodes: { ct100: silent(5, { restartingAt: before(120) }) }, spec: withFences },
+    { nodes: { ct100: unreachable(5, { restartingAt: before(120) }) }, spec: withFences },
     'outOfBand + waits: WaitingForLease',
   ],
 ];

@@ -62,7 +62,7 @@ const branch = (replicationId: string, offset: number) => ({
 const emptied = (from: number, offset: number) => ({
   redis: primaryView({ ...branch('id-9', from), offset, keys: 0 }),
 });
-const silentHost = { host: { state: 'silent' } } as const;
+const unreachableHost = { host: { state: 'silent' } } as const;
 
 /** What is done with every other node while ct100 is primary, and why one does not replicate yet. */
 const replicas: readonly (readonly [string, GroupOptions, readonly string[], string?])[] = [
@@ -113,14 +113,14 @@ const replicas: readonly (readonly [string, GroupOptions, readonly string[], str
   ],
   [
     'that data cannot be copied: the host is silent',
-    { nodes: { ct101: { ...second, ...silentHost } } },
+    { nodes: { ct101: { ...second, ...unreachableHost } } },
     [],
     'PreserveImpossible',
   ],
   [
     'that data cannot be copied, and a person gives it up, also what its clients write meanwhile (seed 140753)',
     {
-      nodes: { ct101: { ...second, ...silentHost } },
+      nodes: { ct101: { ...second, ...unreachableHost } },
       overrides: { acceptDataOf: { node: 'ct100', epoch: 3 } },
       status: {
         internal: {
@@ -133,7 +133,7 @@ const replicas: readonly (readonly [string, GroupOptions, readonly string[], str
   [
     'that data cannot be copied, and a person has answered another question',
     {
-      nodes: { ct101: { ...second, ...silentHost } },
+      nodes: { ct101: { ...second, ...unreachableHost } },
       overrides: { acceptDataOf: { node: 'ct100', epoch: 3 } },
     },
     [],

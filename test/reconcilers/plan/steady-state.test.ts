@@ -12,7 +12,7 @@ import {
   openSwitchover,
   primaryView,
   replicaOf,
-  silentFor,
+  unreachableFor,
   withFences,
 } from '../group-of.ts';
 import { actionLabel } from './action-label.ts';
@@ -71,10 +71,10 @@ const cases: readonly (readonly [string, GroupOptions, readonly string[]])[] = [
   ],
   [
     'the programs wait for a silent node, which a fence can tell to be off',
-    { nodes: { ct100: idle, ct101: silentFor(5) }, spec: withFences },
+    { nodes: { ct100: idle, ct101: unreachableFor(5) }, spec: withFences },
     ['askWhetherOff ct101'],
   ],
-  ['ct101 is silent, and the programs run', { nodes: { ct101: silentFor(5) }, spec: withFences }, []],
+  ['ct101 is silent, and the programs run', { nodes: { ct101: unreachableFor(5) }, spec: withFences }, []],
   [
     'ct101’s settings are not known to be in its config file',
     { status: { configNotSaved: ['ct101'] } },
@@ -93,9 +93,9 @@ test('after a switchover by a process that died, the old primary is released bef
 });
 
 test('programs that wait for a silent node hold nothing else up, and the plan says why and when to look again', () => {
-  const silent = silentFor(5);
-  const memory = { ...silent.memory, aloneSince: now - 5_000 };
-  const nodes = { ct100: idle, ct101: { ...silent, memory }, ct102: { redis: replicaOf('ct101') } };
+  const unreachable = unreachableFor(5);
+  const memory = { ...unreachable.memory, aloneSince: now - 5_000 };
+  const nodes = { ct100: idle, ct101: { ...unreachable, memory }, ct102: { redis: replicaOf('ct101') } };
   const plan = around({ nodes });
   assert.deepEqual(plan.actions.map(actionLabel), ['repoint ct102']);
   assert.equal(plan.unitsBlocked?.reason, 'WaitingForLease');

@@ -6,7 +6,7 @@ import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { proofsByFence } from '../../../reconcilers/plan/power-off.ts';
 import { switchedOff, switchOn } from '../../../reconcilers/plan/switched-off.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
-import { ago, groupOf, now, openSwitchover, powerFence, silentFor } from '../group-of.ts';
+import { ago, groupOf, now, openSwitchover, powerFence, unreachableFor } from '../group-of.ts';
 
 interface Off {
   /** What is on record: who proved that ct101 is off. */
@@ -27,7 +27,7 @@ function groupWith({ proof, powerOn, memory = {}, status = {}, answers = false }
   const offByCommand = proof === 'PoweredOff';
   return groupOf({
     spec: { nodes },
-    nodes: { ct101: answers ? {} : { ...silentFor(60), memory } },
+    nodes: { ct101: answers ? {} : { ...unreachableFor(60), memory } },
     status: {
       fences,
       powerFences: [

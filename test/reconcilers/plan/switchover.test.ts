@@ -20,7 +20,7 @@ const stopping = {
     ),
   },
 };
-const hostSilent = { host: { state: 'silent' }, memory: { hostSilentSince: now - 1_000 } } as const;
+const hostUnreachable = { host: { state: 'silent' }, memory: { hostUnreachableSince: now - 1_000 } } as const;
 
 /** From ct100 to ct101: the steps, or what is waited for. */
 const cases: readonly (readonly [string, GroupOptions['nodes'], readonly string[] | string])[] = [
@@ -47,7 +47,7 @@ const cases: readonly (readonly [string, GroupOptions['nodes'], readonly string[
     ],
   ],
   ['the programs are still stopping', { ct100: stopping }, 'UnitsStopping'],
-  ['ct100’s host has just fallen silent', { ct100: hostSilent }, 'OldPrimaryHostSilent'],
+  ['ct100’s host has just fallen silent', { ct100: hostUnreachable }, 'OldPrimaryHostSilent'],
 ];
 
 test('a switchover waits for programs that are stopping, though the clients’ address stays where it is', () => {

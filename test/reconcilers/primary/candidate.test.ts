@@ -21,7 +21,7 @@ import { plainUnit } from '../../support/node/plain-unit.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { simSpec, units } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
-import { crashed, groupOf, now, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
+import { crashed, groupOf, now, openSwitchover, replicaOf, unreachableFor } from '../group-of.ts';
 import { withRedis } from '../with-redis.ts';
 
 const host: HostView = {
@@ -200,11 +200,11 @@ test('a link that went down while nobody looked may have been silent for repl-ti
     ...emptyMemory,
     nodes: { b: { heard: { of, at: -ago } } },
   });
-  const silent: RedisView = { state: 'silent' };
-  assert.equal(at(silent, emptyMemory), 'CandidateStalenessUnknown');
-  assert.equal(at(silent, observed('a:6379')), undefined);
-  assert.equal(at(silent, observed('z:1')), 'CandidateStalenessUnknown');
-  assert.equal(at(silent, emptyMemory, { 'repl-timeout': '10' }), undefined);
+  const unreachable: RedisView = { state: 'silent' };
+  assert.equal(at(unreachable, emptyMemory), 'CandidateStalenessUnknown');
+  assert.equal(at(unreachable, observed('a:6379')), undefined);
+  assert.equal(at(unreachable, observed('z:1')), 'CandidateStalenessUnknown');
+  assert.equal(at(unreachable, emptyMemory, { 'repl-timeout': '10' }), undefined);
   // A process that is gone took the link with it: also where there is no host to report when it exited.
   const refused: RedisView = { state: 'refused' };
   assert.equal(at(refused, emptyMemory), undefined);
@@ -254,19 +254,19 @@ function demoted(
 }
 
 test('a link that was found lost by a replica that may have hung until then tells nothing of how long it was silent (seed 1379)', () => {
-  const silent = (linkDownSeconds: number, redisSilentAt?: number) => {
+  const unreachable = (linkDownSeconds: number, redisUnreachableAt?: number) => {
     const redisUnit = { ...plainUnit('redis-server.service', 'stopped'), endedSeconds: 50 } as const;
-    const b: NodeMemory = redisSilentAt === undefined ? {} : { redisSilentAt };
+    const b: NodeMemory = redisUnreachableAt === undefined ? {} : { redisUnreachableAt };
     const bare = situation({ linkDownSeconds }, { memory: { ...emptyMemory, nodes: { b } } });
     const nodes = bare.observation.nodes.map((node) =>
       node.name === 'a' ? { ...node, host: { ...host, redisUnit } as HostView } : node,
     );
     return reason({ ...bare, observation: { nodes } });
   };
-  assert.equal(silent(0), undefined);
-  assert.equal(silent(0, -1_000), 'CandidateStalenessUnknown');
+  assert.equal(unreachable(0), undefined);
+  assert.equal(unreachable(0, -1_000), 'CandidateStalenessUnknown');
   // It was unreachable for the controller, and noticed the lost link meanwhile.
-  assert.equal(silent(20, -1_000), undefined);
+  assert.equal(unreachable(20, -1_000), undefined);
 });
 
 test('a demoted primary that came back without what it was seen to hold does not lead again unasked (seed 1931)', () => {
@@ -299,7 +299,7 @@ test('a recorded primary that came back empty does not replace the node that it 
     const redis: Partial<ReplicaView> = { replicationId: 'id-2', offset: 0, keys: 0, link: 'down', ...file };
     const lastSeen = { replicationId: 'id-1', offset: 4_000, time: isoTime(now - 900_000), ...file };
     const ct100 = { redis: replicaOf('ct101', redis), memory: { lastSeen } };
-    const group = groupOf({ nodes: { ct100, ct101: silentFor(100) } });
+    const group = groupOf({ nodes: { ct100, ct101: unreachableFor(100) } });
     const [node, from] = [nodeOf(group, 'ct100'), nodeOf(group, 'ct101')];
     const finding = whyNotTakeOver({ group, node, from, planned: false });
     assert.deepEqual([finding?.reason, finding?.asksForData], ['CandidateHistoryUnknown', true]);

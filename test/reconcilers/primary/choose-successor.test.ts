@@ -4,7 +4,15 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
 import type { GroupOptions } from '../group-of.ts';
-import { ago, crashed, groupOf, openSwitchover, primaryView, replicaOf, silentFor } from '../group-of.ts';
+import {
+  ago,
+  crashed,
+  groupOf,
+  openSwitchover,
+  primaryView,
+  replicaOf,
+  unreachableFor,
+} from '../group-of.ts';
 
 /** ct100 has crashed; these are its replicas. */
 const replicas = (ct101: Partial<ReplicaView>, ct102: Partial<ReplicaView>): GroupOptions => ({
@@ -145,7 +153,7 @@ test('a replica does not take over with less than another one that may lack rece
   const choice = (offset: number) => {
     const group = groupOf({
       nodes: {
-        ct100: silentFor(600),
+        ct100: unreachableFor(600),
         ct101: { redis: replicaOf('ct100', { link: 'down', linkDownSeconds: 590 }) },
         ct102: { redis: replicaOf('ct100', { offset }) },
       },

@@ -14,7 +14,7 @@ import {
   openSwitchover,
   primaryView,
   replicaOf,
-  silentFor,
+  unreachableFor,
 } from '../group-of.ts';
 
 const spec = { primary: 'ct101' };
@@ -141,7 +141,7 @@ test('a new primary that dies at once is replaced, though it had been primary be
 test('where a new primary falls silent and the old one is back, a person can go on with that one (seed 330180)', () => {
   const options = {
     status: openSwitchover({ kind: 'Failover', cause: 'PrimaryProcessDead' }),
-    nodes: { ct101: silentFor(60) },
+    nodes: { ct101: unreachableFor(60) },
     progress: { promotedAt: now - 70_000, promotedAs: 'own' },
     ledger: [{ replicationId: 'own', node: 'ct101', parent: { replicationId: 'id-1', offset: 5_000 } }],
   } satisfies GroupOptions;
@@ -156,7 +156,7 @@ test('after a person has said that a silent primary is off, status asks whether 
   const stray = primaryView({ replicationId: 'other', offset: 900, keys: 100 });
   const { blocked } = decidePrimary(
     groupOf({
-      nodes: { ct100: silentFor(60), ct101: { redis: stray } },
+      nodes: { ct100: unreachableFor(60), ct101: { redis: stray } },
       overrides: { confirmedFenced: { node: 'ct100', epoch: 3 } },
     }),
   );

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { heardEnough, isCloseBehind } from '../../../reconcilers/primary/enough-data.ts';
 import type { GroupOptions } from '../group-of.ts';
-import { ago, crashed, groupOf, now, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
+import { ago, crashed, groupOf, now, openSwitchover, replicaOf, unreachableFor } from '../group-of.ts';
 
 interface Options extends GroupOptions {
   readonly node?: string;
@@ -26,7 +26,7 @@ const seenWith = (offset: number, replicationId = 'id-1') => ({
   ct100: { ...crashed, memory: { lastSeen: { replicationId, offset, time: ago(1) } } },
 });
 const unheard = (seconds: number) => ({
-  ct100: silentFor(60),
+  ct100: unreachableFor(60),
   ct101: { redis: replicaOf('ct100', { lastIoSeconds: seconds }) },
 });
 /** From its append-only file, which names no history. */
@@ -51,7 +51,7 @@ const cameBackWith = (offset: number) => ({
 const late = (
   refusesAlone: boolean,
   exitedSeconds: number,
-  ct102?: ReturnType<typeof silentFor>,
+  ct102?: ReturnType<typeof unreachableFor>,
 ): Options => ({
   nodes: {
     ct100: {
@@ -80,7 +80,7 @@ const cases: readonly (readonly [string, Options, string | undefined])[] = [
   ['the controller is late, and ct100 may have run on alone', late(false, 0), 'CandidateStalenessUnknown'],
   [
     'the controller is late, and ct102 may have acknowledged writes',
-    late(true, 0, silentFor(120)),
+    late(true, 0, unreachableFor(120)),
     'CandidateStalenessUnknown',
   ],
   ['a person accepts that', { nodes: seenWith(1_005_001), accepted: true }, undefined],

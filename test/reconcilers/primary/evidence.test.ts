@@ -8,7 +8,7 @@ import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { copyWaitMs, evidenceOf, lostSince } from '../../../reconcilers/primary/evidence.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
-import { groupOf, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
+import { groupOf, now, primaryView, replicaOf, unreachableFor } from '../group-of.ts';
 
 /** `c` died, and is back with a new life from offset 500 on; `a` took that up and was promoted; `b` holds the old life. */
 function promoted(bHolds: number, returned = true): Situation {
@@ -116,7 +116,7 @@ test('a replica that has just fallen silent heard the primary until then, whatev
   });
   const group = groupOf({
     nodes: {
-      ct100: silentFor(3_600),
+      ct100: unreachableFor(3_600),
       ct101: { redis: promoted, memory: heard(180) },
       ct102: { redis: { state: 'silent' }, host: { state: 'silent' }, memory: heard(2) },
     },
@@ -125,9 +125,9 @@ test('a replica that has just fallen silent heard the primary until then, whatev
 });
 
 test('a primary that said a moment ago that it loads its data has been silent only since then (seed 230077)', () => {
-  const { memory } = silentFor(60);
+  const { memory } = unreachableFor(60);
   const group = groupOf({
-    nodes: { ct100: { ...silentFor(60), memory: { ...memory, reportedBusyAt: now - 500 } } },
+    nodes: { ct100: { ...unreachableFor(60), memory: { ...memory, reportedBusyAt: now - 500 } } },
   });
   assert.equal(evidenceOf(group, nodeOf(group, 'ct100')).heldMs.port, 500);
 });
@@ -143,7 +143,7 @@ test('a replica that was promoted by hand since the last look may have heard its
       redisHeardAt: now - probedSecondsAgo * 1000,
       heard: { of: 'ct100:6379', at: now - 5_000 },
     };
-    const group = groupOf({ nodes: { ct100: silentFor(60), ct101: { redis: promoted, memory } } });
+    const group = groupOf({ nodes: { ct100: unreachableFor(60), ct101: { redis: promoted, memory } } });
     return now - (lostSince(group, nodeOf(group, 'ct100')) ?? 0);
   };
   assert.equal(lost(4), 1_500);
@@ -172,7 +172,7 @@ for (const [sentence, redis, milliseconds] of cases)
   });
 
 test('a replica that shows 2 s of silence may be between two pings, so that alone does not last for 2 s', () => {
-  const silenceMs = (lastIoSeconds: number): number => {
+  const idleMs = (lastIoSeconds: number): number => {
     const group = groupOf({
       failover: { unreachableAfterSeconds: 2 },
       nodes: {
@@ -182,5 +182,5 @@ test('a replica that shows 2 s of silence may be between two pings, so that alon
     });
     return now - (lostSince(group, nodeOf(group, 'ct100')) ?? now);
   };
-  assert.deepEqual([1, 2, 3].map(silenceMs), [0, 1_500, 3_000]);
+  assert.deepEqual([1, 2, 3].map(idleMs), [0, 1_500, 3_000]);
 });

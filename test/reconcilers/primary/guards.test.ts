@@ -21,7 +21,7 @@ import {
   openSwitchover,
   primaryView,
   replicaOf,
-  silentFor,
+  unreachableFor,
 } from '../group-of.ts';
 
 const record = (seconds: number, change: Partial<TransitionRecord> = {}): TransitionRecord => ({
@@ -37,8 +37,8 @@ const record = (seconds: number, change: Partial<TransitionRecord> = {}): Transi
 
 const dead = { ct100: crashed };
 /** Unresponsive for longer than failover.unreachableAfterSeconds, but not for twice as long. */
-const silent = {
-  ct100: silentFor(6),
+const unreachable = {
+  ct100: unreachableFor(6),
   ct101: { redis: replicaOf('ct100', { link: 'down', linkDownSeconds: 6 }) },
 };
 const manual = { mode: 'Manual' } as const;
@@ -66,32 +66,36 @@ const failovers: readonly (readonly [string, GroupOptions, string | undefined])[
     undefined,
   ],
   ['ct100 has crashed 4 s after a failover', { status: failedOver(4) }, undefined],
-  ['ct100 is silent 7 s after a failover', { nodes: silent, status: failedOver(7) }, 'CoolingDown'],
-  ['ct100 is silent 10 s after a failover', { nodes: silent, status: failedOver(10) }, undefined],
+  ['ct100 is silent 7 s after a failover', { nodes: unreachable, status: failedOver(7) }, 'CoolingDown'],
+  ['ct100 is silent 10 s after a failover', { nodes: unreachable, status: failedOver(10) }, undefined],
   [
     'ct100 is silent 7 s after a failover, and confirmed to be off',
-    { nodes: silent, status: failedOver(7), overrides: { confirmedFenced: { node: 'ct100', epoch: 3 } } },
+    {
+      nodes: unreachable,
+      status: failedOver(7),
+      overrides: { confirmedFenced: { node: 'ct100', epoch: 3 } },
+    },
     undefined,
   ],
   [
     'a person asks for ct101 7 s after a failover',
-    { nodes: silent, status: failedOver(7), spec: askedFor },
+    { nodes: unreachable, status: failedOver(7), spec: askedFor },
     undefined,
   ],
   [
     'the last failover is an hour ahead, by a clock that was wrong',
-    { nodes: silent, status: failedOver(-3600) },
+    { nodes: unreachable, status: failedOver(-3600) },
     undefined,
   ],
   [
     'the last change was a switchover, 7 s ago',
-    { nodes: silent, status: { lastTransition: record(7, { kind: 'Switchover' }) } },
+    { nodes: unreachable, status: { lastTransition: record(7, { kind: 'Switchover' }) } },
     undefined,
   ],
   [
     'ct100 has restarted by itself since the failover 4 s ago',
     {
-      nodes: silent,
+      nodes: unreachable,
       status: {
         lastTransition: record(1, { kind: 'Adoption', cause: 'PrimaryRestartedStale' }),
         history: [record(1, { kind: 'Adoption', cause: 'PrimaryRestartedStale' }), record(4)],
@@ -120,7 +124,7 @@ for (const [what, options, reason] of failovers)
   });
 
 test('a failover that cools down is due again as soon as that is over', () => {
-  const group = groupOf({ nodes: silent, status: failedOver(9) });
+  const group = groupOf({ nodes: unreachable, status: failedOver(9) });
   const found = whyNotFailOver({ group, from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101') });
   assert.equal(found?.retryInMs, 1_000);
 });
@@ -144,8 +148,8 @@ const attempt = (change: object = {}) => ({
     ...change,
   },
 });
-const hostSilent = (seconds: number) => ({
-  ct100: { host: { state: 'silent' } as const, memory: { hostSilentSince: now - seconds * 1000 } },
+const hostUnreachable = (seconds: number) => ({
+  ct100: { host: { state: 'silent' } as const, memory: { hostUnreachableSince: now - seconds * 1000 } },
 });
 const linkDown = { ct101: { redis: replicaOf('ct100', { link: 'down' }) } };
 const writable = { ct100: { redis: primaryView({ config: { 'replica-read-only': 'no' } }) } };
@@ -164,18 +168,18 @@ const switchovers: readonly (readonly [string, GroupOptions, string | undefined]
   ['ct101 has lost its link', { nodes: linkDown }, 'CandidateLinkDown'],
   [
     'ct100’s host is silent, so its programs cannot be stopped',
-    { nodes: hostSilent(1) },
+    { nodes: hostUnreachable(1) },
     'OldPrimaryHostSilent',
   ],
   [
     'ct100’s host is silent, and there are no programs',
-    { nodes: hostSilent(1), spec: { units: [] } },
+    { nodes: hostUnreachable(1), spec: { units: [] } },
     undefined,
   ],
-  ['ct102 is silent, and may run programs', { nodes: { ct102: silentFor(5) } }, 'OldPrimaryHostSilent'],
+  ['ct102 is silent, and may run programs', { nodes: { ct102: unreachableFor(5) } }, 'OldPrimaryHostSilent'],
   [
     'ct102 is silent, and a person has confirmed that it is off',
-    { nodes: { ct102: silentFor(5) }, overrides: { confirmedFenced: { node: 'ct102', epoch: 3 } } },
+    { nodes: { ct102: unreachableFor(5) }, overrides: { confirmedFenced: { node: 'ct102', epoch: 3 } } },
     undefined,
   ],
   ['ct100 would take writes as a replica and drop them', { nodes: writable }, 'ReplicaWritable'],
@@ -186,12 +190,12 @@ const switchovers: readonly (readonly [string, GroupOptions, string | undefined]
   ],
   [
     'it is under way, and ct100’s host has been silent for 1 s',
-    { status: openSwitchover(), nodes: hostSilent(1) },
+    { status: openSwitchover(), nodes: hostUnreachable(1) },
     undefined,
   ],
   [
     'it is under way, and ct100’s host has been silent for 6 s',
-    { status: openSwitchover(), nodes: hostSilent(6) },
+    { status: openSwitchover(), nodes: hostUnreachable(6) },
     'OldPrimaryHostSilent',
   ],
   [
@@ -222,7 +226,7 @@ const cases: readonly (readonly [string, GroupOptions, number | undefined])[] = 
 
 for (const [what, options, retryInMs] of cases)
   test(`with an unreachable replica, a failover ${what}`, () => {
-    const nodes = { ct100: silentFor(10), ct102: silentFor(10) };
+    const nodes = { ct100: unreachableFor(10), ct102: unreachableFor(10) };
     const group = groupOf({ nodes, failover: { waitForReplicaSeconds: 30 }, ...options });
     assert.equal(
       whyNotFailOver({ group, from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101') })?.retryInMs,
@@ -235,7 +239,7 @@ test('the remaining replica may still take over after a long wait', () => {
   const nodes = {
     ct100: { redis: { state: 'refused' }, host: { state: 'none' }, recorded: { lease: undefined } },
     ct101: { redis },
-    ct102: silentFor(301),
+    ct102: unreachableFor(301),
   } as const;
   const takesOver = (waitForReplicaSeconds: number): boolean => {
     const group = groupOf({ nodes, failover: { waitForReplicaSeconds } });
@@ -245,7 +249,7 @@ test('the remaining replica may still take over after a long wait', () => {
 });
 
 /** ct100's program takes 90 s to stop, and one probe of its host gets no answer for so long (ms). */
-async function switchover(silentMs: number): Promise<SimGroup> {
+async function switchover(unreachableMs: number): Promise<SimGroup> {
   const group = await settledGroup(['ct100', 'ct101']);
   const { world } = group;
   const unit = [...world.host('ct100').units.values()][0];
@@ -258,7 +262,7 @@ async function switchover(silentMs: number): Promise<SimGroup> {
   };
   for (let count = 0; count < 10; count += 1) await pass();
   world.cut('@host', 'ct100', true);
-  for (let ms = 0; ms < silentMs; ms += 500) await pass();
+  for (let ms = 0; ms < unreachableMs; ms += 500) await pass();
   world.cut('@host', 'ct100', false);
   await pass();
   return group;

@@ -11,7 +11,7 @@ import {
 } from '../../../reconcilers/primary/remedy.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupOptions } from '../group-of.ts';
-import { ago, crashed, groupOf, machine, now, replicaOf, silentFor } from '../group-of.ts';
+import { ago, crashed, groupOf, machine, now, replicaOf, unreachableFor } from '../group-of.ts';
 
 const simNode = (name: string) => ({ name, redis: { host: name, port: 6379 } });
 const lastSeen = { replicationId: 'id-1', offset: 5_000, time: ago(5) };
@@ -25,7 +25,7 @@ const started = (seconds: number, count: number) => ({
   ...withFile,
   memory: { ...withFile.memory, redisStarts: { count, at: now - seconds * 1000 } },
 });
-const neverInSync = { ...silentFor(5), recorded: { inSync: false } };
+const neverInSync = { ...unreachableFor(5), recorded: { inSync: false } };
 
 /** ct100 is down, and nobody can take over: whose Redis is started. */
 const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = [
@@ -42,7 +42,7 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = 
   ],
   [
     'ct100 would come back with an old snapshot, and ct101, last in sync, is out of sight',
-    { nodes: { ct100: withoutFile, ct101: silentFor(5) } },
+    { nodes: { ct100: withoutFile, ct101: unreachableFor(5) } },
     undefined,
   ],
   [
@@ -68,7 +68,7 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = 
     'ct100',
   ],
   ['ct100 was killed', { nodes: { ct100: stopped({ result: 'signal' }) } }, 'ct100'],
-  ['ct100’s host is silent', { nodes: { ct100: silentFor(5) } }, undefined],
+  ['ct100’s host is silent', { nodes: { ct100: unreachableFor(5) } }, undefined],
   [
     'ct100 was started half a second ago for the first time',
     { nodes: { ct100: started(0.5, 1) } },
@@ -111,8 +111,8 @@ test('the message says who starts Redis again, with the command where that is a 
   assert.match(wayBack(group, node, remedy)?.message ?? '', /controller starts Redis on ct100 again/);
   assert.match(wayBack(group, node, undefined)?.message ?? '', command);
   assert.match(wayBack({ ...group, whyIdle: 'the group is paused' }, node, remedy)?.message ?? '', command);
-  const silent = groupOf({ nodes: { ct100: silentFor(5) } });
-  assert.equal(wayBack(silent, nodeOf(silent, 'ct100'), undefined), undefined);
+  const unreachable = groupOf({ nodes: { ct100: unreachableFor(5) } });
+  assert.equal(wayBack(unreachable, nodeOf(unreachable, 'ct100'), undefined), undefined);
 });
 
 test('a unit that ended in a timeout was stopped by a person, unless the controller has just started it', () => {

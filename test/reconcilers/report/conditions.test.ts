@@ -14,7 +14,7 @@ import {
   openSwitchover,
   primaryView,
   replicaOf,
-  silentFor,
+  unreachableFor,
 } from '../group-of.ts';
 
 interface Pass extends GroupOptions {
@@ -71,7 +71,7 @@ const cases: readonly (readonly [ConditionType, string, Pass, string])[] = [
   [
     'PrimaryAvailable',
     'only the controller cannot reach ct100',
-    { nodes: { ct100: silentFor(9) } },
+    { nodes: { ct100: unreachableFor(9) } },
     'Unknown PrimaryIsolatedFromController',
   ],
   ['PrimaryAsRequested', 'ct100 is asked for', {}, 'True AsRequested'],

@@ -4,7 +4,7 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { besideStandby, unfenced } from '../../../reconcilers/report/fencing-readiness.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 import type { GroupOptions } from '../group-of.ts';
-import { crashed, groupOf, machine, powerFence, silentFor } from '../group-of.ts';
+import { crashed, groupOf, machine, powerFence, unreachableFor } from '../group-of.ts';
 
 const noWatchdog = { recorded: { lease: { state: 'absent', seconds: 0 } as const } };
 const nodesWith = (ct100: object, ct101: object = {}) => {
@@ -43,7 +43,7 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = 
     { nodes: { ct100: noWatchdog }, failover: { fencing: 'BestEffort' } },
     undefined,
   ],
-  ['its watch runs, and ct101 is out of sight', { nodes: { ct101: silentFor(5) } }, 'FencingMissing'],
+  ['its watch runs, and ct101 is out of sight', { nodes: { ct101: unreachableFor(5) } }, 'FencingMissing'],
   ['a replica outside the spec would keep it writing', { nodes: { ct100: oldScript } }, 'FencingMissing'],
   ['the controller runs on its machine', { spec: nodesWith(local) }, 'ControllerBesidePrimary'],
   [

@@ -11,7 +11,7 @@ import {
   now,
   openSwitchover,
   replicaOf,
-  silentFor,
+  unreachableFor,
 } from '../group-of.ts';
 
 const node = { name: 'a', role: 'primary', reachable: true, lagBytes: 1, usedMemoryBytes: 5 } as const;
@@ -64,7 +64,7 @@ const analysed = (verdict: 'wait' | 'dead') =>
   }) as const;
 const downFor = (ms: number) => ({ ct100: { memory: { redisDownSince: now - ms } } });
 const lostSync = (seconds: number) => ({ memory: { lostSyncAt: now - seconds * 1000 } });
-const stalled = (seconds: number) => ({ ct101: { ...silentFor(seconds), ...lostSync(seconds) } });
+const stalled = (seconds: number) => ({ ct101: { ...unreachableFor(seconds), ...lostSync(seconds) } });
 const change = {
   kind: 'Switchover',
   from: 'ct100',

@@ -15,7 +15,7 @@ import {
   now,
   primaryView,
   replicaOf,
-  silentFor,
+  unreachableFor,
 } from '../group-of.ts';
 
 function reported(options: GroupOptions, actions: readonly Effect[] = []): Status {
@@ -123,7 +123,7 @@ const syncs: readonly (readonly [string, GroupOptions['nodes'], boolean | undefi
       2_000_000,
     ],
     ['ct100 came back without the data that it still holds', { ct100: cameBackEmpty }, true, undefined],
-    ['it does not answer', { ct101: silentFor(5) }, false, undefined],
+    ['it does not answer', { ct101: unreachableFor(5) }, false, undefined],
   ];
 
 for (const [what, nodes = {}, inSync, lagBytes] of syncs)
@@ -144,7 +144,7 @@ const leases: readonly (readonly [string, GroupOptions, number | undefined])[] =
     { nodes: { ct101: { ...lease60.ct101, ...sent(15).ct101 } } },
     15,
   ],
-  ['it is silent: as last seen', { nodes: { ct101: { ...silentFor(5), ...lease60.ct101 } } }, 60],
+  ['it is silent: as last seen', { nodes: { ct101: { ...unreachableFor(5), ...lease60.ct101 } } }, 60],
   [
     'no watch runs there',
     { nodes: { ct101: { host: machine('stopped', { lease: { state: 'absent' } }) } } },
@@ -171,7 +171,7 @@ test('a program that nobody may stop there stays on record when the host falls s
     seen?.units?.map(({ state }) => state),
     ['unmanaged', 'running'],
   );
-  assert.deepEqual(unitsOf({ nodes: { ct101: { ...silentFor(5), recorded: { units: seen.units } } } }), [
+  assert.deepEqual(unitsOf({ nodes: { ct101: { ...unreachableFor(5), recorded: { units: seen.units } } } }), [
     'unmanaged',
   ]);
 });

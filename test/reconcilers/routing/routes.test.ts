@@ -59,7 +59,7 @@ const follower = (
 const inTurn = (...steps: readonly Knowledge[]): Routes | undefined =>
   steps.reduce<Routes | undefined>((before, known) => routesOf(known, before), undefined);
 
-const silent = { state: 'silent' } as const;
+const unreachable = { state: 'silent' } as const;
 const refused = { state: 'refused' } as const;
 const standby = replicaOf('ct100');
 const fenced = primaryView({ config: { 'min-replicas-to-write': fenceValues.fenced } });
@@ -70,7 +70,7 @@ const annoyances: Readonly<Record<string, RedisView>> = {
   'cannot save': primaryView({ diskFailing: true }),
   'is out of memory': primaryView({ writeBlock: 'memory' }),
   'waits for its standby': { ...fenced, writeBlock: 'replicas' },
-  'misses a probe': silent,
+  'misses a probe': unreachable,
   'runs a long script': { state: 'busy' },
   'refuses only the controller': refused,
   'rejects the password': { state: 'unauthorised', detail: 'WRONGPASS' },
@@ -79,7 +79,7 @@ const annoyances: Readonly<Record<string, RedisView>> = {
 
 for (const [what, redis, link, obstacle] of [
   ['is healthy', primaryView(), standby, undefined],
-  ['has just missed a probe', silent, standby, 'unavailable'],
+  ['has just missed a probe', unreachable, standby, 'unavailable'],
   ['has lost its standby', primaryView(), refused, undefined],
   ['cannot save, but takes writes', primaryView({ diskFailing: true }), standby, undefined],
   ['answers MISCONF', primaryView({ diskFailing: true, writeBlock: 'disk' }), standby, 'disk'],
@@ -99,7 +99,7 @@ test('a primary that is cut off only from the controller is writable', () => {
     one.type === 'PrimaryAvailable' ? { ...one, status: 'Unknown' as const } : one,
   );
   const status = { ...healthy.status, conditions };
-  assert.equal(routesOf(follower(silent, standby, { status })).writeObstacle, undefined);
+  assert.equal(routesOf(follower(unreachable, standby, { status })).writeObstacle, undefined);
 });
 
 test('a controller that does not lead takes from status whether the primary is writable', () => {
@@ -157,8 +157,13 @@ test('once a failover is decided the old primary is only the outgoing one, until
     assert.equal(routes.outgoing, 'ct100');
   const alone = replicaOf('ct100', { link: 'down' });
   const outgoing = (redis: RedisView) => routesOf(follower(redis, alone, { status: known.status })).outgoing;
-  assert.equal(outgoing(silent), 'ct100');
-  for (const unsafe of [primaryView(), fenced, replicaOf('ct100'), { ...silent, isForeign: true }] as const)
+  assert.equal(outgoing(unreachable), 'ct100');
+  for (const unsafe of [
+    primaryView(),
+    fenced,
+    replicaOf('ct100'),
+    { ...unreachable, isForeign: true },
+  ] as const)
     assert.equal(outgoing(unsafe), undefined);
   const promoted = promotedRoutes(decided, 'ct101', known.status.epoch ?? 0);
   assert.deepEqual(
@@ -201,18 +206,18 @@ test('a promotion stands until the record follows, and falls with its transition
 });
 
 test('without the store, a controller follows a change that it sees, and does not go back', () => {
-  const replaced = [follower(primaryView(), standby), follower(silent, primaryView())];
+  const replaced = [follower(primaryView(), standby), follower(unreachable, primaryView())];
   assert.equal(inTurn(...replaced)?.primary, 'ct101');
-  assert.equal(inTurn(...replaced, follower(silent, silent))?.primary, 'ct101');
+  assert.equal(inTurn(...replaced, follower(unreachable, unreachable))?.primary, 'ct101');
   assert.equal(inTurn(...replaced, follower(primaryView(), primaryView()))?.primary, 'ct101');
 });
 
 test('without the store, a controller does not speak for a fenced primary that may have been replaced', () => {
-  for (const other of [silent, primaryView()]) {
+  for (const other of [unreachable, primaryView()]) {
     const { primary, isKnown } = routesOf(follower(fenced, other));
     assert.deepEqual({ primary, isKnown }, { primary: undefined, isKnown: false });
   }
-  assert.equal(routesOf(follower(primaryView(), silent)).primary, 'ct100');
+  assert.equal(routesOf(follower(primaryView(), unreachable)).primary, 'ct100');
 });
 
 const paused = (ct100: RedisView, ct101: RedisView): Knowledge =>
@@ -220,14 +225,14 @@ const paused = (ct100: RedisView, ct101: RedisView): Knowledge =>
 
 test('in a paused group, clients follow a change by hand, also once the old primary is off', () => {
   assert.equal(
-    inTurn(healthy, paused(replicaOf('ct101'), primaryView()), paused(silent, silent))?.primary,
+    inTurn(healthy, paused(replicaOf('ct101'), primaryView()), paused(unreachable, unreachable))?.primary,
     'ct101',
   );
-  assert.equal(inTurn(healthy, paused(silent, primaryView()))?.primary, 'ct101');
+  assert.equal(inTurn(healthy, paused(unreachable, primaryView()))?.primary, 'ct101');
 });
 
 test('a standby that was promoted beside a working primary gets no clients when that one misses probes', () => {
-  const missed = paused(silent, primaryView());
+  const missed = paused(unreachable, primaryView());
   assert.equal(inTurn(paused(primaryView(), primaryView()), missed, missed)?.primary, 'ct100');
 });
 
@@ -241,7 +246,7 @@ test('a controller that waits for another goes by its own probe, since its recor
 
 test('without a record, the only primary is named', () => {
   assert.equal(routesOf(follower(primaryView(), refused, { status: {} })).primary, 'ct100');
-  assert.equal(routesOf(follower(silent, standby, { status: {} })).primary, 'ct100');
+  assert.equal(routesOf(follower(unreachable, standby, { status: {} })).primary, 'ct100');
   assert.equal(routesOf(follower(primaryView(), primaryView(), { status: {} })).primary, undefined);
 });
 
@@ -252,8 +257,8 @@ const readers: readonly (readonly [string, boolean, RedisView, RedisView?])[] = 
   ['lags behind a busy primary', true, standby, primaryView({ offset: 9_000_000 })],
   ['lost its link just now', true, { ...unlinked, linkDownSeconds: 0 }],
   ['outlives its primary', true, unlinked, refused],
-  ['answers its primary, but not the controller', true, silent, primaryView({ replicas: [attached] })],
-  ['answers nobody', false, silent],
+  ['answers its primary, but not the controller', true, unreachable, primaryView({ replicas: [attached] })],
+  ['answers nobody', false, unreachable],
   ['lost its link long ago', false, unlinked],
   ['has restarted', false, replicaOf('ct100', { link: 'down', keys: 0 })],
   ['has restarted while the primary is down', false, replicaOf('ct100', { link: 'down', keys: 0 }), refused],

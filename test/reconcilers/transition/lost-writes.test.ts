@@ -17,7 +17,7 @@ import {
   openSwitchover,
   primaryView,
   replicaOf,
-  silentFor,
+  unreachableFor,
 } from '../group-of.ts';
 
 const endedAgo = (seconds: number) => ({
@@ -46,13 +46,13 @@ const unheard: readonly (readonly [string, Reason, GroupOptions['nodes'], number
   [
     'ct100 is silent, and ct101 last heard it 4 s ago',
     'PrimaryHostDown',
-    { ct100: silentFor(5), ct101: quietLink },
+    { ct100: unreachableFor(5), ct101: quietLink },
     5,
   ],
   [
     'nobody knows when ct101 last heard ct100',
     'PrimaryHostDown',
-    { ct100: silentFor(5), ct101: { redis: replicaOf('ct102') } },
+    { ct100: unreachableFor(5), ct101: { redis: replicaOf('ct102') } },
     undefined,
   ],
   ['ct100 answers, so it can be asked itself', 'PrimaryRestartedStale', {}, undefined],
@@ -134,7 +134,7 @@ for (const [what, change, bytes, isExact] of counts)
   test(`${bytes ?? 'an unknown number of'} bytes are recorded as lost when ${what}`, () => {
     const { transition } = failover(change);
     assert.ok(transition !== undefined);
-    const nodes = { ct100: silentFor(5), ct101: promoted };
+    const nodes = { ct100: unreachableFor(5), ct101: promoted };
     const ledger = [
       { replicationId: 'id-1', node: 'ct100', parent: { replicationId: 'id-0', offset: 5_000 } },
     ];

@@ -13,7 +13,7 @@ import {
   machine,
   openSwitchover,
   replicaOf,
-  silentFor,
+  unreachableFor,
 } from '../group-of.ts';
 
 const switchover: Change = {
@@ -88,7 +88,7 @@ test('a person who accepts unrelated data gives up all that the old primary had'
 test('a controller that never saw the old primary counts what its record has and the new one lacks (seed 170602)', () => {
   const loss = (offset: number) => {
     const options = { currentPrimary: 'ct100', primaryReplicationId: 'id-1', primaryLastSeen: lastSeen };
-    const nodes = { ct100: silentFor(30), ct101: { redis: replicaOf('ct100', { offset }) } };
+    const nodes = { ct100: unreachableFor(30), ct101: { redis: replicaOf('ct100', { offset }) } };
     const { lostBytes, lostBytesExact } = opened(failover, { status: { epoch: 3, ...options }, nodes });
     return [lostBytes, lostBytesExact];
   };

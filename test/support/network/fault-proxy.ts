@@ -16,7 +16,7 @@ export const onLoopback: ProxyHosts = { own: '127.0.0.1', target: '127.0.0.1' };
 interface Options {
   readonly hosts?: ProxyHosts;
   /** Names a client by its address. */
-  readonly identify?: (address: string) => { source: string; endsWhenSilent: boolean };
+  readonly identify?: (address: string) => { source: string; endsWhenIdle: boolean };
   readonly onConnection?: (connection: Passage) => void;
 }
 
@@ -89,7 +89,7 @@ export class FaultProxy {
       host: hosts.target,
       ...(hosts === onLoopback && { localAddress: address }),
     });
-    const peer = this.#options.identify?.(address) ?? { source: address, endsWhenSilent: false };
+    const peer = this.#options.identify?.(address) ?? { source: address, endsWhenIdle: false };
     const connection = new Passage(peer, client, server);
     this.connections.add(connection);
     for (const socket of [client, server])

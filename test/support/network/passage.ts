@@ -25,7 +25,7 @@ export class Passage {
   readonly #server: Socket;
   readonly #pairs: readonly (readonly [from: Socket, to: Socket])[];
   /** Its server knows within seconds that nobody is there: nothing is on its way to the client all the time. */
-  readonly #endsWhenSilent: boolean;
+  readonly #endsWhenIdle: boolean;
   #weather: Weather = fair;
   #isHeld = false;
   #stoppedAt: number | undefined;
@@ -41,12 +41,12 @@ export class Passage {
   onReply: (data: Buffer) => Buffer = (data) => data;
 
   constructor(
-    { source, endsWhenSilent }: { source: string; endsWhenSilent: boolean },
+    { source, endsWhenIdle }: { source: string; endsWhenIdle: boolean },
     client: Socket,
     server: Socket,
   ) {
     this.source = source;
-    this.#endsWhenSilent = endsWhenSilent;
+    this.#endsWhenIdle = endsWhenIdle;
     this.#client = client;
     this.#server = server;
     this.#pairs = [
@@ -105,7 +105,7 @@ export class Passage {
     const stoppedAt = this.#stoppedAt;
     this.#stoppedAt = undefined;
     if (stoppedAt !== undefined) {
-      if (this.#endsWhenSilent && performance.now() - stoppedAt > deadPeerMs) {
+      if (this.#endsWhenIdle && performance.now() - stoppedAt > deadPeerMs) {
         this.destroy();
         return;
       }

@@ -24,7 +24,7 @@ export interface SshFenceOptions {
   readonly keepMs?: number;
 }
 
-/** What the confirming command reports. `unusable`: it failed. `silent`: it did not finish, or was never sent. */
+/** What the confirming command reports. `unusable`: it failed. `unreachable`: it did not finish, or was never sent. */
 interface Answer {
   readonly state: 'off' | 'on' | 'unusable' | 'silent';
   readonly text: string;
@@ -239,17 +239,17 @@ export class SshFence implements FencePort {
   }
 
   async #logIn(deadline: Deadline, urgency: Urgency = 'routine'): Promise<SshSession | Unreached> {
-    const silent: Unreached = { state: 'silent', detail: `${this.#name} did not answer in time` };
-    if (this.#isClosed || deadline.left === 0) return silent;
+    const unreachable: Unreached = { state: 'silent', detail: `${this.#name} did not answer in time` };
+    if (this.#isClosed || deadline.left === 0) return unreachable;
     const opening = openSession({ ...this.#options.login, urgency }, undefined, this.#roundTrip);
-    const opened = await deadline.race(opening, silent);
+    const opened = await deadline.race(opening, unreachable);
     if (opened instanceof SshSession && deadline.left > 0 && !this.#isClosed) {
       this.#sessions.add(opened);
       void opened.ended.then(() => this.#sessions.delete(opened));
       return opened;
     }
     void opening.then((unused) => unused instanceof SshSession && unused.close());
-    return opened instanceof SshSession ? silent : opened;
+    return opened instanceof SshSession ? unreachable : opened;
   }
 }
 

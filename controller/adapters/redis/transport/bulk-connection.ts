@@ -5,7 +5,7 @@ import type { RedisNodeOptions } from '../options.ts';
 import { tlsOptions } from './tls-options.ts';
 
 const connectMs = 10_000;
-const silenceMs = 60_000;
+const idleTimeoutMs = 60_000;
 const longestLine = 65_536;
 const [dollar, star, carriageReturn, lineFeed] = [36, 42, 13, 10];
 
@@ -32,7 +32,7 @@ export class BulkConnection implements BulkClient {
     const [reply] = await client.send([
       password === undefined ? ['PING'] : ['AUTH', Buffer.from(username), Buffer.from(password)],
     ]);
-    client.#timeoutMs = silenceMs;
+    client.#timeoutMs = idleTimeoutMs;
     if (!/^-(WRONGPASS|NOAUTH)/.test(String(reply))) return client;
     client.close();
     throw new Error(String(reply).slice(1));

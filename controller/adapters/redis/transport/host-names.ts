@@ -9,7 +9,7 @@ type Resolve = (host: string) => Promise<LookupAddress[]>;
 /** After this long (ms) without an answer, a connection goes to the last known address. */
 const patienceMs = 100;
 /** One lost packet costs a resolver 5 s, so only a longer wait (ms) is reported. */
-const silenceMs = 6_000;
+const unreachableMs = 6_000;
 
 interface Name {
   last?: LookupAddress[];
@@ -59,11 +59,11 @@ export class HostNames {
   }
 
   /** Whether the name server has stopped answering. Until it answers, each call makes sure that it is being asked. */
-  isSilent(host: string): boolean {
+  isDnsUnreachable(host: string): boolean {
     const name = this.#names.get(host);
     if (name?.unansweredSince === undefined) return false;
     this.#ask(host, name).catch(() => undefined);
-    return performance.now() - name.unansweredSince >= silenceMs;
+    return performance.now() - name.unansweredSince >= unreachableMs;
   }
 
   #nameOf(host: string): Name {

@@ -7,7 +7,7 @@ import { expiredSeconds } from '../../../ports/presence.ts';
 
 const replyMs = 1_000;
 /** The result of `ask` after a timeout. No path contains this character, so it cannot be a real reply. */
-const silent = '\0';
+const timedOut = '\0';
 
 /** The path with its folder's links resolved. Synchronous, like the check of the locks in that folder: it runs twice a second. */
 function realPathOf(path: string): string {
@@ -66,9 +66,9 @@ async function ask(path: string, event: 'connect' | 'data', ms = replyMs): Promi
       socket.once(event, (data?: Buffer) => done(data?.toString() ?? ''));
       socket.on('close', () => done(undefined));
       // EAGAIN: the queue of unaccepted connections is full.
-      socket.on('error', (error) => done(codeOf(error) === 'EAGAIN' ? silent : undefined));
+      socket.on('error', (error) => done(codeOf(error) === 'EAGAIN' ? timedOut : undefined));
       // If this process was the slow one, the reply is read first.
-      socket.on('timeout', () => setImmediate(done, silent));
+      socket.on('timeout', () => setImmediate(done, timedOut));
     });
     socket.destroy();
     if (reply !== undefined) return reply;
@@ -82,11 +82,11 @@ export async function isControllerRunning(path: string): Promise<boolean> {
 }
 
 /** Whether that controller is running but unresponsive, because its event loop is blocked. */
-export async function isControllerSilent(path: string): Promise<boolean> {
-  return (await ask(path, 'data', expiredSeconds * 1000)) === silent;
+export async function isControllerHung(path: string): Promise<boolean> {
+  return (await ask(path, 'data', expiredSeconds * 1000)) === timedOut;
 }
 
 export async function announcedStateDir(path: string): Promise<string | undefined> {
   const reply = await ask(path, 'data');
-  return reply === silent ? undefined : reply;
+  return reply === timedOut ? undefined : reply;
 }

@@ -37,7 +37,7 @@ export const membersIn = (rows: readonly Row[], group: string): Member[] =>
 /** After this long (ms), a controller that cannot see beats, or has shut down, is no longer expected back. */
 const returnMs = 60_000;
 /** A crash of the database advances every sequence once. So a beat after a longer gap than this (ms) proves nothing. */
-const silenceMs = 15_000;
+const longestGapMs = 15_000;
 /** How often (ms) missing sequences are created. A fault starts that time again: a restore may be about to create them. */
 const reinstallMs = 600_000;
 /** The shorter retry delay (ms) after a lock timeout. */
@@ -126,8 +126,8 @@ export class Roster {
     for (const [kind, { changedAt }] of this.#sightings) {
       const row = this.#mirror.get({ group: this.#group, kind });
       if (row === undefined) this.#sightings.delete(kind);
-      const isSilent = kind !== this.#ownKind && performance.now() - changedAt > this.#forgetMs;
-      if (row === undefined || !isSilent || this.#memberOf(row)?.node !== undefined) continue;
+      const isStale = kind !== this.#ownKind && performance.now() - changedAt > this.#forgetMs;
+      if (row === undefined || !isStale || this.#memberOf(row)?.node !== undefined) continue;
       // One attempt for each process: the role may lack the right.
       this.#sightings.delete(kind);
       await this.#mirror.remove(row);
@@ -138,7 +138,7 @@ export class Roster {
     const member = this.#memberOf(row);
     if (row === undefined || member === undefined) return;
     const [{ revision }, at, last] = [row, performance.now(), this.#sightings.get(row.kind)];
-    const isAlive = last !== undefined && (revision !== last.revision || at - last.changedAt < silenceMs);
+    const isAlive = last !== undefined && (revision !== last.revision || at - last.changedAt < longestGapMs);
     const heard = isAlive ? { identity: member.identity, at } : last?.heard;
     this.#sightings.set(row.kind, { revision, changedAt: at, heard });
   }

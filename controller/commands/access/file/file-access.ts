@@ -9,7 +9,7 @@ import { parseFailoverGroup } from '../../../../crd/parse.ts';
 import { readStatus } from '../../../../crd/read-status.ts';
 import { FileSecrets } from '../../../adapters/secrets/file-secrets.ts';
 import { unitText } from '../../../adapters/secrets/secret-path.ts';
-import { isControllerRunning, isControllerSilent } from '../../../adapters/stores/file/announcement.ts';
+import { isControllerHung, isControllerRunning } from '../../../adapters/stores/file/announcement.ts';
 import { findStateDir, recordFileOf, unrenamedRecord } from '../../../adapters/stores/file/find-state.ts';
 import { hashOf } from '../../../adapters/stores/file/group-record.ts';
 import { preparedDraftOf } from '../../../adapters/stores/file/prepared-drafts.ts';
@@ -90,7 +90,7 @@ async function stored(
     commandOptions: await optionsHere(file, name),
     controllerAdvice: fileAdvice(path),
     isControllerRunning: () => hasLocalController(file),
-    isUnresponsive: () => onFileOrFolder(file, isControllerSilent),
+    isUnresponsive: () => onFileOrFolder(file, isControllerHung),
   };
 }
 

@@ -49,7 +49,7 @@ export async function rotatePasswordCommand(
   return reportProgress(target);
 }
 
-const silentNodes = async (target: GroupAccess): Promise<readonly string[]> =>
+const unreachableNodes = async (target: GroupAccess): Promise<readonly string[]> =>
   ((await target.record()).status.nodes ?? []).filter(({ reachable }) => !reachable).map(({ name }) => name);
 
 async function whyNotRevoked(target: GroupAccess): Promise<string | undefined> {
@@ -60,11 +60,11 @@ async function whyNotRevoked(target: GroupAccess): Promise<string | undefined> {
 async function begin(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {
   const running = blocker(await recordedAfterBackup(terminal, target), 'password')?.message;
   if (running !== undefined) throw new UnderstudyError('AlreadyRunning', `Nothing was changed. ${running}`);
-  const [silent] = await silentNodes(target);
-  if (silent !== undefined)
+  const [unreachable] = await unreachableNodes(target);
+  if (unreachable !== undefined)
     throw new UnderstudyError(
       'AlreadyRunning',
-      `Redis on ${silent} does not answer, so it could not be given a new password. Nothing was changed.`,
+      `Redis on ${unreachable} does not answer, so it could not be given a new password. Nothing was changed.`,
     );
   await renewPassword(terminal, target, options.timeout);
 }
@@ -114,8 +114,8 @@ async function reportProgress(target: GroupAccess): Promise<CommandOutcome> {
 async function howFar({ formerUntil }: Rotation, target: GroupAccess): Promise<string> {
   if (formerUntil !== undefined)
     return `Every node takes the new password, and the former one too until ${formatTime(formerUntil)}.`;
-  const silent = await silentNodes(target);
-  const who = silent.length === 0 ? '' : ` (${silent.join(', ')} does not answer)`;
+  const unreachable = await unreachableNodes(target);
+  const who = unreachable.length === 0 ? '' : ` (${unreachable.join(', ')} does not answer)`;
   return `Not every node uses the new password yet${who}: all take the former one until then.`;
 }
 
@@ -153,10 +153,10 @@ async function finish(
     await target.request(endFormerAnnotation, () => '');
     return reportRefused(target, requestedAt);
   }
-  const silent = (await silentNodes(target)).join(', ') || 'a node';
+  const unreachable = (await unreachableNodes(target)).join(', ') || 'a node';
   const text =
     (await whyNotRevoked(target)) ??
-    `The former password ends as soon as every node answers. Missing: ${silent}.`;
+    `The former password ends as soon as every node answers. Missing: ${unreachable}.`;
   return timedOut(text, { message: text });
 }
 

@@ -35,7 +35,7 @@ import { describeFault, EventLog } from '../../../serve/telemetry/event-log.ts';
 import { performTask } from '../../operations/tasks/perform-task.ts';
 import { FollowerProbe } from '../follower-probe.ts';
 import { runTerm } from '../run-term.ts';
-import { expectingSilence, keepingLogins } from './leader-nodes.ts';
+import { expectUnreachable, keepingLogins } from './leader-nodes.ts';
 import { PeerFindings, secretMismatch, secretReport } from './peer-findings.ts';
 
 export interface ContenderOptions {
@@ -205,7 +205,7 @@ export class GroupContender {
       ...{ secrets, commandTimeoutMs, probeMs, log, identity, specSource, namesOf: this.#options.namesOf },
       store: new PostgresStore(mirror, { group: key, identity }),
       firstMemory: (now) => this.#sightings.memory(now),
-      connect: expectingSilence(over(logins.connect), seen),
+      connect: expectUnreachable(over(logins.connect), seen),
       performTask: (task, context) => performTask(task, context, { over, portFindings, ...shared }),
       findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
       emit: (event) => {

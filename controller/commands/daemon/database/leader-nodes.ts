@@ -60,7 +60,7 @@ export function keepingLogins(
  * A new leader does not wait for a machine that was unreachable a moment ago: the primary may be refusing writes until
  * the first pass. Later probes treat an unreachable node in the same way.
  */
-export function expectingSilence(connect: ConnectGroup, seen: readonly NodeObservation[]): ConnectGroup {
+export function expectUnreachable(connect: ConnectGroup, seen: readonly NodeObservation[]): ConnectGroup {
   const lost = new Set(
     seen
       .filter(({ redis, host }) => redis.state === 'silent' && host.state !== 'answers')

@@ -188,7 +188,7 @@ export class Replica {
 }
 
 /** An outage is one log line, not one a second: a fault is logged again only after a pause of this length (ms). */
-const faultSilenceMs = 30_000;
+const faultQuietMs = 30_000;
 
 /** Logs the API server's faults, separately for each collection. */
 class FaultLog {
@@ -202,7 +202,7 @@ class FaultLog {
   note(resource: string, { code, message }: ApiFault): void {
     const last = this.#last.get(resource);
     const at = performance.now();
-    const known = last?.code === code && at - last.at < faultSilenceMs;
+    const known = last?.code === code && at - last.at < faultQuietMs;
     this.#last.set(resource, { code, at });
     this.#log.write(known ? 'debug' : 'warn', 'API server fault', {
       reason: code,
@@ -213,7 +213,7 @@ class FaultLog {
 
 /** A healthy Kubernetes watch is never idle for more than 25 s: then the server closes it, and a new one begins. */
 const longestHealthyMs = 30_000;
-const longestSilenceMs = 60_000;
+const longestStaleMs = 60_000;
 
 /** Whether a mirror of this age (ms) is still in sync with the API server. */
 export const isMirrorFresh = (staleMs: number | undefined): boolean =>
@@ -222,6 +222,6 @@ export const isMirrorFresh = (staleMs: number | undefined): boolean =>
 /** Why a replica is not ready when its mirror of the groups is this old (ms); undefined when it is ready. */
 export function whyNotReady(staleMs: number | undefined): string | undefined {
   if (staleMs === undefined) return 'the groups have not been listed yet';
-  if (staleMs <= longestSilenceMs) return undefined;
+  if (staleMs <= longestStaleMs) return undefined;
   return `the API server has said nothing about the groups for ${Math.round(staleMs / 1000)} s`;
 }

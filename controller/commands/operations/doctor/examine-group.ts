@@ -62,7 +62,7 @@ export async function examineGroup(
   const group = derive({ ...view.situation, status: view.decision.status });
   const primary = view.decision.verdict.current;
   const script = (await NodeScript.read()).version;
-  const askable = all.map((node) => withoutSilentRedis(node, group));
+  const askable = all.map((node) => withoutUnreachableRedis(node, group));
   const [nodes, fences] = await Promise.all([
     Promise.all(askable.map((node) => examined(node, group, { primary, script, all }))),
     askFences(all, group, async () => derive((await prober.probe()).situation)),
@@ -85,7 +85,7 @@ export async function examineGroup(
 }
 
 /** Drops direct access to a Redis that timed out. A frozen one accepts connections, so each query would time out too. */
-function withoutSilentRedis(node: GroupNode, group: GroupFacts): GroupNode {
+function withoutUnreachableRedis(node: GroupNode, group: GroupFacts): GroupNode {
   const { direct: _, ...rest } = node;
   return nodeOf(group, node.name).redis.state === 'silent' ? rest : node;
 }

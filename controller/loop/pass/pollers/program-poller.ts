@@ -41,7 +41,7 @@ export class ProgramPoller {
 }
 
 /** A heartbeat is polled this many times per `staleAfterSeconds`, and at least every `rarestMs`. */
-const asksPerSilence = 6;
+const pollsPerTimeout = 6;
 const rarestMs = 10_000;
 /** The longest poll interval (ms) while the next heartbeat would end an outage. */
 const awaitedMs = 250;
@@ -83,7 +83,7 @@ export class HeartbeatPoller {
       if (heartbeat === undefined) return [];
       const periodMs = Math.min(
         isAwaited ? awaitedMs : rarestMs,
-        (heartbeat.staleAfterSeconds * 1000) / asksPerSilence,
+        (heartbeat.staleAfterSeconds * 1000) / pollsPerTimeout,
       );
       // After an edit, a reading of the old source must not prove the new one.
       const poll = this.#polls.of(name, sourceOf(heartbeat));

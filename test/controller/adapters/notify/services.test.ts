@@ -78,8 +78,8 @@ test('a service that says when to come back is left alone until then, and no ans
     retryAfterMs: 2_000,
   });
   await service.be('away');
-  const silent = await send(message);
-  assert.deepEqual(silent, { kind: 'failed', problem: 'nothing listens there (ECONNREFUSED).' });
+  const unreachable = await send(message);
+  assert.deepEqual(unreachable, { kind: 'failed', problem: 'nothing listens there (ECONNREFUSED).' });
 });
 
 /** Answers every request with this text. */
@@ -110,13 +110,13 @@ test('what a service repeats of its secret URL is not shown', async (t) => {
 });
 
 test('while a DNS server is silent, a sink takes no thread that the connections to Redis need', async (t) => {
-  const silent = createSocket('udp4').bind(0, '127.0.0.1');
-  await once(silent, 'listening');
-  t.after(() => silent.close());
-  const asked = once(silent, 'message');
+  const unreachable = createSocket('udp4').bind(0, '127.0.0.1');
+  await once(unreachable, 'listening');
+  t.after(() => unreachable.close());
+  const asked = once(unreachable, 'message');
   const lookUp = lookUpBy(() => {
     const resolver = new Resolver({ timeout: 200, tries: 1 });
-    resolver.setServers([`127.0.0.1:${silent.address().port}`]);
+    resolver.setServers([`127.0.0.1:${unreachable.address().port}`]);
     return resolver;
   });
   const found = promisify(lookUp)('hooks.example.org', { all: true });

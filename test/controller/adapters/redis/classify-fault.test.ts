@@ -5,7 +5,7 @@ import {
   viewOfConnectError,
   viewOfErrorReply,
 } from '../../../../controller/adapters/redis/transport/classify-fault.ts';
-import { redisTrouble } from '../../../../reconcilers/facts/why-silent.ts';
+import { redisTrouble } from '../../../../reconcilers/facts/why-unusable.ts';
 
 test('a host name that is gone with its machine is silence, as a machine without a name is', () => {
   for (const code of ['ENOTFOUND', 'EAI_AGAIN']) {

@@ -34,10 +34,10 @@ test('doctor reports a backup directory that cannot be listed, until it is repai
 });
 
 test('doctor reports an S3 store that never answers', async (t) => {
-  const silent = createServer((socket) => socket.on('error', () => undefined).resume());
-  await once(silent.listen(0, '127.0.0.1'), 'listening');
-  t.after(() => silent.close());
-  const endpoint = `http://127.0.0.1:${(silent.address() as AddressInfo).port}/backups`;
+  const unreachable = createServer((socket) => socket.on('error', () => undefined).resume());
+  await once(unreachable.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => unreachable.close());
+  const endpoint = `http://127.0.0.1:${(unreachable.address() as AddressInfo).port}/backups`;
   const keys = 'accessKeyIdFrom: {file: FOLDER/key}, secretAccessKeyFrom: {file: FOLDER/key}';
   const stage = await backedUp(t, `{s3: {endpoint: "${endpoint}", region: auto, ${keys}}}`);
   assert.match((await storeProblems(stage)).join(), /^The next backup will fail: .*timed out/);

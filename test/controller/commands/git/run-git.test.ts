@@ -68,14 +68,14 @@ test('a push moves the primary, a bad one is notified, and a silent server preve
   await first.stop();
   assert.match(String((await jsonOf(['sync', ...state], [3])).message), /its --git options/);
 
-  const silent = createServer((socket) => socket.on('error', () => undefined).resume()).listen(
+  const unreachable = createServer((socket) => socket.on('error', () => undefined).resume()).listen(
     0,
     '127.0.0.1',
   );
-  t.after(() => silent.close());
-  await once(silent, 'listening');
-  const second = run(...state, '--git', `git://127.0.0.1:${(silent.address() as AddressInfo).port}/r`);
-  const [socket] = await once(silent, 'connection');
+  t.after(() => unreachable.close());
+  await once(unreachable, 'listening');
+  const second = run(...state, '--git', `git://127.0.0.1:${(unreachable.address() as AddressInfo).port}/r`);
+  const [socket] = await once(unreachable, 'connection');
   await until(choice, 'a pass', ({ source }) => source?.url.startsWith('git:') === true);
   await stage.b.kill();
   const { status } = await until(choice, 'a failover', ({ currentPrimary }) => currentPrimary === 'a');

@@ -5,7 +5,7 @@ import { Observer } from '../../../../controller/loop/pass/observe.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { RedisNodePort } from '../../../../controller/ports/redis-node.ts';
 import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
-import { redisTrouble } from '../../../../reconcilers/facts/why-silent.ts';
+import { redisTrouble } from '../../../../reconcilers/facts/why-unusable.ts';
 import { serverView } from '../../../support/world/server-view.ts';
 
 /** A node whose answers come when the test gives them. */

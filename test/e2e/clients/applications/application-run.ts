@@ -14,7 +14,7 @@ type Role = Queue | 'producer';
 /** The mean time between two jobs of the busy worker. */
 const paceMs = 200;
 /** Three times BullMQ's wait after a lost connection, which is the longest of the four. */
-const silenceMs = 45_000;
+const noAnswerMs = 45_000;
 
 /** One event in one round, until the next begins. */
 interface Period {
@@ -134,7 +134,7 @@ export class ApplicationRun {
   /** Sends a job every second, since a single one may be lost. */
   async #works(queue: Queue): Promise<boolean> {
     const first = this.#jobs.length;
-    for (let waited = 0; waited < silenceMs && !this.#isStopped; waited += 1_000) {
+    for (let waited = 0; waited < noAnswerMs && !this.#isStopped; waited += 1_000) {
       this.#enqueue(queue);
       await delay(1_000);
       if (this.#jobs.slice(first).some((job) => job.queue === queue && job.runs > 0)) return true;

@@ -10,7 +10,7 @@ import {
   startSettings,
 } from './edits.ts';
 import { lostNode, partitionOfPrimary, partitionOfThree, partitionWithLeader } from './nodes.ts';
-import { apiAway, noController, recoveredKey, silentDns } from './outages.ts';
+import { apiAway, noController, recoveredKey, unreachableDns } from './outages.ts';
 import {
   alpine,
   assignedUser,
@@ -125,7 +125,7 @@ export const alone: readonly Lane[] = [
     // Without a cooldown, each failover is as quick as a first one.
     kind: fromChart('pair', { spec: { failover: { cooldownSeconds: 0 } } }),
     events: {
-      'silent-dns': silentDns,
+      'silent-dns': unreachableDns,
       'recovered-key': recoveredKey,
       'no-controller': noController,
       'api-away': apiAway,

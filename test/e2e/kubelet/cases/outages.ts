@@ -9,7 +9,7 @@ import { placeLeader, replaceLeader, understudyInPod, withoutController } from '
 import { type PodGroup, patience } from '../pod-group.ts';
 import { crash, failover, type PodEvent, replaced } from './scene.ts';
 
-export const silentDns: PodEvent = {
+export const unreachableDns: PodEvent = {
   moves: true,
   play: (scene) =>
     whileFrozen('coredns', async () => {

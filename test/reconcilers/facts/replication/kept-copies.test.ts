@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { HostCopy, ServerView } from '../../../../reconcilers/facts/observation.ts';
 import { copyHolding, preservedCopies } from '../../../../reconcilers/facts/replication/kept-copies.ts';
 import type { GroupOptions } from '../../group-of.ts';
-import { ago, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../../group-of.ts';
+import { ago, groupOf, machine, now, primaryView, replicaOf, unreachableFor } from '../../group-of.ts';
 
 const copy: HostCopy = {
   path: '/copies/3',
@@ -81,7 +81,7 @@ test('status lists every copy while it is on a disk, and those of a silent host 
   const known = { node: 'ct101', path: '/copies/2', bytes: 7, epoch: 2 };
   const paths = (nodes: GroupOptions['nodes'] = {}) =>
     preservedCopies(groupOf({ nodes, status: { preserved: [known] } })).map(({ path }) => path);
-  assert.deepEqual(paths({ ct101: silentFor(5) }), ['/copies/2']);
+  assert.deepEqual(paths({ ct101: unreachableFor(5) }), ['/copies/2']);
   assert.deepEqual(paths({ ct101: onDisk() }), ['/copies/3']);
   assert.deepEqual(paths({ ct100: onDisk() }), ['/copies/3', '/copies/2']);
 });

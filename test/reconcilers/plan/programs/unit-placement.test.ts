@@ -12,7 +12,16 @@ import { arrangeAround } from '../../../../reconcilers/plan/steady-state.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { units } from '../../../support/world/sim-group.ts';
 import type { GroupOptions } from '../../group-of.ts';
-import { ago, cutOff, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../../group-of.ts';
+import {
+  ago,
+  cutOff,
+  groupOf,
+  machine,
+  now,
+  primaryView,
+  replicaOf,
+  unreachableFor,
+} from '../../group-of.ts';
 
 const [first = '', second = ''] = units;
 const unitsAs = (change: Partial<UnitView>) =>
@@ -60,7 +69,7 @@ const starts: readonly (readonly [string, GroupOptions, string])[] = [
   ['ct100’s lease is over', { nodes: { ct100: cutOff(22) } }, 'LeaseExpired'],
   [
     'ct100 is silent, and a replica there may keep its lease going',
-    { nodes: { ct100: silentFor(60) } },
+    { nodes: { ct100: unreachableFor(60) } },
     'waits: UnitsNotProvedStopped',
   ],
   [
@@ -70,25 +79,25 @@ const starts: readonly (readonly [string, GroupOptions, string])[] = [
   ],
   [
     'a person has confirmed that ct100 is off',
-    { nodes: { ct100: silentFor(1) }, overrides: { confirmedFenced: { node: 'ct100', epoch: 3 } } },
+    { nodes: { ct100: unreachableFor(1) }, overrides: { confirmedFenced: { node: 'ct100', epoch: 3 } } },
     'OperatorConfirmed',
   ],
   [
     'a fence has switched ct100 off',
     {
-      nodes: { ct100: silentFor(1) },
+      nodes: { ct100: unreachableFor(1) },
       status: { fences: [{ node: 'ct100', proof: 'PoweredOff', epoch: 3, time: ago(1) }] },
     },
     'PoweredOff',
   ],
   [
     'fencing is BestEffort, and ct100 has been silent for 19 s',
-    { nodes: { ct100: silentFor(19) }, failover: { fencing: 'BestEffort' } },
+    { nodes: { ct100: unreachableFor(19) }, failover: { fencing: 'BestEffort' } },
     'waits: UnitsNotProvedStopped',
   ],
   [
     'fencing is BestEffort, and ct100 has been silent for 20 s',
-    { nodes: { ct100: silentFor(20) }, failover: { fencing: 'BestEffort' } },
+    { nodes: { ct100: unreachableFor(20) }, failover: { fencing: 'BestEffort' } },
     'no proof',
   ],
   [

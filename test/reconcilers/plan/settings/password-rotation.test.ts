@@ -17,7 +17,7 @@ type Password = 'former' | 'both' | 'accepted' | 'only';
 /** ct101 takes these passwords, and would log in to ct100 with the right one or not. */
 const standby = (password: Password, replicationLogin: 'right' | 'wrong' = 'right') =>
   replicaOf('ct100', { password, replicationLogin });
-const silent: RedisView = { state: 'silent' };
+const unreachable: RedisView = { state: 'silent' };
 const begun = { startTime: ago(90) };
 const until = (seconds: number) => ({ ...begun, formerUntil: ago(seconds) });
 
@@ -60,7 +60,14 @@ const cases: readonly (readonly [
     ['retire ct100', 'retire ct101'],
     until(0),
   ],
-  ['the clients have had their time, and ct101 does not answer', 'accepted', silent, until(0), [], until(0)],
+  [
+    'the clients have had their time, and ct101 does not answer',
+    'accepted',
+    unreachable,
+    until(0),
+    [],
+    until(0),
+  ],
   [
     'ct101 returns with a password that was revoked',
     'only',

@@ -39,11 +39,11 @@ test('a name that no longer exists has no address, but one whose lookup has fail
 test('a silence is reported once it outlasts a lost packet, and until the next answer', async (t) => {
   const { names, questions } = nameServer();
   await names.addressesOf('node');
-  assert.equal(names.isSilent('node'), false);
+  assert.equal(names.isDnsUnreachable('node'), false);
   const later = performance.now() + 6_000;
   t.mock.method(performance, 'now', () => later);
-  assert.equal(names.isSilent('node'), true);
+  assert.equal(names.isDnsUnreachable('node'), true);
   questions[0]?.resolve(before);
   await turn();
-  assert.equal(names.isSilent('node'), false);
+  assert.equal(names.isDnsUnreachable('node'), false);
 });

@@ -128,7 +128,7 @@ const later =
   'const now = performance.now.bind(performance); let more = 0; performance.now = () => now() %2B more; process.on("SIGUSR2", () => { more = 600_000; });';
 
 /** An API server that lists no groups, once, and then says nothing any more. */
-async function fallsSilent(context: TestContext): Promise<string> {
+async function stopsAnswering(context: TestContext): Promise<string> {
   let lists = 0;
   const server = createServer(({ url = '' }, response) => {
     if (url.includes('watch=true') || !url.includes('/failovergroups')) return;
@@ -148,7 +148,7 @@ async function startReplica(context: TestContext, ...more: readonly string[]) {
   const folder = temporaryFolder(context);
   const kubeconfig = join(folder, 'kubeconfig');
   const config = new KubeConfig();
-  const cluster = { name: 'one', server: await fallsSilent(context), skipTLSVerify: true };
+  const cluster = { name: 'one', server: await stopsAnswering(context), skipTLSVerify: true };
   config.loadFromClusterAndUser(cluster, { name: 'one', token: 'none' });
   await writeFile(kubeconfig, config.exportConfig());
   const place = `127.0.0.1:${await freePort()}`;

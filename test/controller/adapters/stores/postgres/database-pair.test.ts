@@ -31,10 +31,10 @@ test('a connection string names a pair of servers', async (t) => {
   });
 
   await t.test('one that is silent does not use up the time of a command', async (t) => {
-    const silent = createServer((socket) => t.after(() => socket.destroy())).listen(0, '127.0.0.1');
-    t.after(() => void silent.close());
-    await once(silent, 'listening');
-    const ask = await connect([(silent.address() as AddressInfo).port, first.port], false);
+    const unreachable = createServer((socket) => t.after(() => socket.destroy())).listen(0, '127.0.0.1');
+    t.after(() => void unreachable.close());
+    await once(unreachable, 'listening');
+    const ask = await connect([(unreachable.address() as AddressInfo).port, first.port], false);
     assert.equal(await ask(), first.port);
   });
 

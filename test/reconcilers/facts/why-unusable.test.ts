@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
-import { hostTrouble, redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
+import { hostTrouble, redisTrouble } from '../../../reconcilers/facts/why-unusable.ts';
 import { groupView, machine, replicaOf } from '../../controller/commands/cli/view-fixture.ts';
 
 const refusing: HostView = { state: 'unusable', detail: 'root@10.92.3.27 does not take the key.' };
