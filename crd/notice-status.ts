@@ -35,7 +35,7 @@ const noticeSchema = z
   })
   .describe('A notification');
 
-const troubleSchema = z
+const alertSchema = z
   .strictObject({
     subject: z.string().describe('Identifies the problem'),
     reason: z.string().describe('Reason of the finding that is its cause. Empty once that is gone'),
@@ -90,16 +90,13 @@ export const noticesSchema = z
   .strictObject({
     last: z.int().min(0).describe('ID of the newest notification'),
     outbox: z.array(noticeSchema).optional().describe('Notifications not yet delivered to every sink'),
-    troubles: z
-      .array(troubleSchema)
-      .optional()
-      .describe('Active problems. Webhooks have entries of their own'),
+    troubles: z.array(alertSchema).optional().describe('Active problems. Webhooks have entries of their own'),
     incident: incidentSchema.optional(),
     failing: z.array(failingSinkSchema).optional().describe('Sinks whose deliveries fail'),
   })
   .describe('Delivery state of notifications (spec.notify)');
 
 export type Notice = z.infer<typeof noticeSchema>;
-export type Trouble = z.infer<typeof troubleSchema>;
+export type AlertRecord = z.infer<typeof alertSchema>;
 export type FailingSink = z.infer<typeof failingSinkSchema>;
 export type Incident = z.infer<typeof incidentSchema> & Internal['incident'];

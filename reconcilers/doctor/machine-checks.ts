@@ -1,7 +1,7 @@
 import { runOn } from '../facts/advice.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { redisTrouble } from '../facts/why-unusable.ts';
+import { redisProblem } from '../facts/why-unusable.ts';
 import { outdatedScript } from '../findings/outdated-scripts.ts';
 import type { Finding } from '../reasons.ts';
 import type { ExaminedNode, Patient } from './patient.ts';
@@ -118,7 +118,7 @@ const reach: MachineCheck = ({ facts: { name }, machine }, { nodes, group }) => 
     };
   const cause =
     redis.state === 'silent' || redis.state === 'refused'
-      ? `Nor can the controller: ${peer} ${redisTrouble(redis)}.`
+      ? `Nor can the controller: ${peer} ${redisProblem(redis)}.`
       : `The controller can, so check the firewalls and the route from ${name} to ${address}.`;
   return { reason: 'reach', message: `${fact} ${cause}` };
 };

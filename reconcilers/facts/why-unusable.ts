@@ -1,16 +1,16 @@
 import type { HostView, RedisView } from './observation.ts';
 
 /** Why a Redis cannot be used, as text that follows the node's name: 'does not answer'. */
-export function redisTrouble(redis: RedisView): string {
+export function redisProblem(redis: RedisView): string {
   if (redis.state === 'refused')
     return `has no running Redis: ${redis.byUnit === true ? 'its unit is not active' : 'nothing listens on its port'}`;
   if (redis.state === 'unusable' && redis.sameServerAs !== undefined)
     return `has the address of ${redis.sameServerAs}'s Redis: fix its redis.host and redis.port in spec.nodes`;
   const why = 'detail' in redis && redis.detail !== undefined ? ` (${redis.detail})` : '';
-  return `${troubles[redis.state]}${why}`;
+  return `${problems[redis.state]}${why}`;
 }
 
-const troubles: Readonly<Record<Exclude<RedisView['state'], 'refused'>, string>> = {
+const problems: Readonly<Record<Exclude<RedisView['state'], 'refused'>, string>> = {
   answers: 'answers',
   silent: 'does not answer',
   loading: 'is still loading its data',
@@ -30,7 +30,7 @@ const cures: Readonly<Partial<Record<RedisView['state'], string>>> = {
 };
 
 /** Why a node's host gives no information. A host that refuses the login needs another fix than an unreachable one. */
-export function hostTrouble(node: string, host: HostView): string {
+export function hostProblem(node: string, host: HostView): string {
   if (host.state === 'unusable') return `${node}'s host answers, but cannot be used (${host.detail})`;
   return host.state === 'none' ? `${node} has no ssh in the spec` : `${node}'s host does not answer`;
 }

@@ -1,10 +1,10 @@
 /** People and webhooks are notified of an alert at different times, so each audience has its own entry in status. */
-import type { Trouble } from '../../crd/notice-status.ts';
-import { type Context, type Draft, troublesAfter } from './trouble-record.ts';
-import { separateTroublesIn } from './troubles.ts';
+import type { AlertRecord } from '../../crd/notice-status.ts';
+import { alertsAfter, type Context, type Draft } from './alert-record.ts';
+import { separateAlertsIn } from './alerts.ts';
 
 export interface Alerts {
-  readonly troubles: readonly Trouble[];
+  readonly troubles: readonly AlertRecord[];
   readonly drafts: readonly Draft[];
 }
 
@@ -16,15 +16,15 @@ function narrowed(context: Context, isWebhook: boolean): Context {
   const { status, recipients } = context;
   const isOwn = (name: string): boolean =>
     recipients.some((one) => one.name === name && one.isWebhook) === isWebhook;
-  const troubles = (status.notices?.troubles ?? []).flatMap((trouble) => {
-    if (trouble.told === undefined) return isWebhook ? [] : [trouble];
-    if (trouble.told.length === 0) return isWebhook ? [trouble] : [];
-    const notified = trouble.told.filter(isOwn);
-    return notified.length === 0 ? [] : [{ ...trouble, told: notified }];
+  const alerts = (status.notices?.troubles ?? []).flatMap((alert) => {
+    if (alert.told === undefined) return isWebhook ? [] : [alert];
+    if (alert.told.length === 0) return isWebhook ? [alert] : [];
+    const notified = alert.told.filter(isOwn);
+    return notified.length === 0 ? [] : [{ ...alert, told: notified }];
   });
   return {
     ...context,
-    status: { ...status, notices: { last: 0, ...status.notices, troubles } },
+    status: { ...status, notices: { last: 0, ...status.notices, troubles: alerts } },
     recipients: recipients.filter(({ name }) => isOwn(name)),
   };
 }
@@ -34,7 +34,7 @@ export const forPeople = (context: Context): Context => narrowed(context, false)
 /** No incident delays these, and no summary replaces them. */
 export function webhookAlerts(context: Context): Alerts {
   if (!context.recipients.some(({ isWebhook }) => isWebhook)) return { troubles: [], drafts: [] };
-  const { troubles, drafts } = troublesAfter(narrowed(context, true), separateTroublesIn);
+  const { troubles, drafts } = alertsAfter(narrowed(context, true), separateAlertsIn);
   return { troubles: troubles.map(({ summarised: _none, ...one }) => ({ told: [], ...one })), drafts };
 }
 

@@ -1,4 +1,4 @@
-import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
+import type { AlertRecord, Incident, Notice } from '../../crd/notice-status.ts';
 import type { TransitionRecord } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
 import { hasNothingToRestore } from '../facts/replication/snapshot-comparisons.ts';
@@ -7,14 +7,14 @@ import { Reason } from '../reasons.ts';
 import { causeText, describeChange, downtimeFigure, lossTexts, sentences } from '../report/change-lines.ts';
 import { formatTime } from '../report/quantities.ts';
 import { isWatchdogStop } from '../transition/history.ts';
-import { allClear, type Context, orderOf, otherProblems } from './trouble-record.ts';
-import { isAftermath, isAlarming } from './troubles.ts';
+import { allClear, type Context, orderOf, otherProblems } from './alert-record.ts';
+import { isAftermath, isAlarming } from './alerts.ts';
 
 /** An incident's last notification: what happened, the downtime, the loss, and the next steps. `remaining`: open alerts. */
 export function summaryOf(
   incident: Incident,
   context: Context,
-  remaining: readonly Trouble[],
+  remaining: readonly AlertRecord[],
 ): Pick<Notice, 'title' | 'text' | 'severity'> {
   const { status, wall } = context;
   const { findings = [], history = [], preserved = [] } = status;

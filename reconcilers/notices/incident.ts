@@ -6,10 +6,10 @@ import { isPending } from '../facts/replication/snapshot-comparisons.ts';
 import { type Clocks, instantOf, stamp } from '../facts/time/wall-clock.ts';
 import { causeText, outageDowntime, sentences } from '../report/change-lines.ts';
 import type { News } from '../report/occurrences.ts';
+import { alertsAfter, type Context, calmMs, type Draft, hasOutage, orderOf } from './alert-record.ts';
+import { alertsIn, isAftermath, isDisruption } from './alerts.ts';
 import { type Alerts, forPeople, joined, webhookAlerts } from './audiences.ts';
 import { summaryOf } from './incident-summary.ts';
-import { type Context, calmMs, type Draft, hasOutage, orderOf, troublesAfter } from './trouble-record.ts';
-import { isAftermath, isDisruption, troublesIn } from './troubles.ts';
 
 interface Notified extends Alerts {
   readonly incident: Incident | undefined;
@@ -63,20 +63,20 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
   incident &&= followed(incident, context);
   if (incident !== undefined && isOver(incident, context)) return closed(incident, drafts, context);
   const { troubles, drafts: alerts } = joined(
-    troublesAfter({ ...people, incident }),
+    alertsAfter({ ...people, incident }),
     webhookAlerts(context),
     context,
   );
   for (const alert of alerts) {
-    const trouble = troubles.find(({ subject, as }) => subject === alert.subject && as !== undefined);
-    const [cause] = (troublesIn(status.findings ?? []).get(alert.subject) ?? []).filter(isDisruption);
-    if (trouble === undefined || cause === undefined) continue;
+    const entry = troubles.find(({ subject, as }) => subject === alert.subject && as !== undefined);
+    const [cause] = (alertsIn(status.findings ?? []).get(alert.subject) ?? []).filter(isDisruption);
+    if (entry === undefined || cause === undefined) continue;
     // An outage names its own cause.
     const isStory = incident === undefined && !hasOutage(status);
     const title = `The alert was "${alert.title}" (${cause.reason}, ${cause.subject})`;
     const event = isStory ? { id: alert.subject, title, isChange: false } : undefined;
     incident = noted(
-      incident ?? begun(context, trouble.since),
+      incident ?? begun(context, entry.since),
       alert,
       alert.to.filter(isPerson),
       event,
@@ -197,7 +197,7 @@ function followed({ wellSince, ...incident }: Incident, { status, now, wall }: C
 /** For people, the summary resolves the sink's alert, if it has one. For a webhook it is an event of its own. */
 function closed(incident: Incident, earlier: readonly Draft[], context: Context): Notified {
   const people = forPeople(context);
-  const { troubles, drafts } = troublesAfter({ ...people, status: withSummarised(incident, people) });
+  const { troubles, drafts } = alertsAfter({ ...people, status: withSummarised(incident, people) });
   const webhooks = webhookAlerts(context);
   const { title, text, severity } = summaryOf(incident, context, [...troubles, ...webhooks.troubles]);
   const isLast = ({ state, subject }: Draft): boolean =>
@@ -238,6 +238,6 @@ function withSummarised({ sinks }: Incident, { status, recipients }: Context): S
   const summarised = recipients
     .filter(({ name, keepsAlerts }) => !keepsAlerts && sinks.some((sink) => sink.name === name))
     .map(({ name }) => name);
-  const troubles = notices?.troubles?.map((one) => (isAftermath(one) ? { ...one, summarised } : one));
-  return notices === undefined ? status : { ...status, notices: { ...notices, troubles } };
+  const entries = notices?.troubles?.map((one) => (isAftermath(one) ? { ...one, summarised } : one));
+  return notices === undefined ? status : { ...status, notices: { ...notices, troubles: entries } };
 }

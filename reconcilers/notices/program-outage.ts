@@ -6,8 +6,8 @@ import { causeText } from '../report/change-lines.ts';
 import { lacksWrites } from '../report/downtime/faults.ts';
 import { formatTime } from '../report/quantities.ts';
 import { isPlanned } from '../transition/change.ts';
-import { type Context, orderOf } from './trouble-record.ts';
-import { isAlarming, topicOf } from './troubles.ts';
+import { type Context, orderOf } from './alert-record.ts';
+import { isAlarming, topicOf } from './alerts.ts';
 
 /** These have notifications of their own. */
 const announced: readonly string[] = [Reason.RestoreInProgress, Reason.ProgramHung, Reason.StoppedByWatch];

@@ -1,7 +1,7 @@
 /** Reminds people of unresolved problems, with one message for each sink (docs/design/status.md#reminders). */
 
 import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { Trouble } from '../../crd/notice-status.ts';
+import type { AlertRecord } from '../../crd/notice-status.ts';
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { Reminders } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
@@ -11,9 +11,9 @@ import { findingId, underCauses } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
 import { isFromPass } from '../report/unconnected.ts';
+import { type Context, type Draft, titleOf } from './alert-record.ts';
+import { alertsIn, isAlarming, topicOf } from './alerts.ts';
 import type { Recipient } from './recipients.ts';
-import { type Context, type Draft, titleOf } from './trouble-record.ts';
-import { isAlarming, topicOf, troublesIn } from './troubles.ts';
 
 const dayMs = 86_400_000;
 export const reminderPeriodMs = { critical: dayMs, warning: 7 * dayMs } as const;
@@ -29,7 +29,7 @@ interface Problem {
   readonly findings: readonly [ReportedFinding, ...ReportedFinding[]];
   readonly since: string;
   /** Absent: it has no alert. */
-  readonly trouble?: Trouble;
+  readonly alert?: AlertRecord;
 }
 
 interface Reminded {
@@ -37,8 +37,8 @@ interface Reminded {
   readonly drafts: readonly Draft[];
 }
 
-/** `troubles`: the recorded alerts after this pass. */
-export function remindersOf(troubles: readonly Trouble[], context: Context): Reminded {
+/** `entries`: the recorded alerts after this pass. */
+export function remindersOf(entries: readonly AlertRecord[], context: Context): Reminded {
   const { status, now, wall } = context;
   const recipients = context.recipients.filter(({ wantsReminders }) => wantsReminders);
   if (recipients.length === 0) return { reminders: undefined, drafts: [] };
@@ -48,7 +48,7 @@ export function remindersOf(troubles: readonly Trouble[], context: Context): Rem
   const findings = isFromPass(status) || quiet.length > 0 ? quiet.map(onRecord) : noted;
   const steps = recipients.flatMap((recipient) => {
     const { name, kinds } = recipient;
-    const known = troubles.filter(
+    const known = entries.filter(
       ({ told, summarised }) => told?.includes(name) || summarised?.includes(name),
     );
     if (known.length === 0 && findings.length === 0) return [];
@@ -69,21 +69,23 @@ export function remindersOf(troubles: readonly Trouble[], context: Context): Rem
 const onRecord = ({ findings: [finding], since }: Problem) => ({ id: findingId(finding), since });
 
 /** An update of the alert counts as a reminder of it. A time in the future postpones nothing. */
-function isDue({ severity, since, trouble }: Problem, remindedTime: string, clocks: Clocks): boolean {
-  const times = [remindedTime, trouble?.as?.alert?.time ?? since];
+function isDue({ severity, since, alert }: Problem, remindedTime: string, clocks: Clocks): boolean {
+  const times = [remindedTime, alert?.as?.alert?.time ?? since];
   return times.every((time) => clocks.now - pastInstantOf(clocks, time) >= reminderPeriodMs[severity]);
 }
 
 /** An alert that stays open only because its node cannot be checked gets no reminder. */
-function alertedProblems(troubles: readonly Trouble[], { findings = [] }: Status): Problem[] {
-  if (troubles.length === 0) return [];
-  const standing = troublesIn(findings);
-  return troubles.flatMap((trouble): Problem[] => {
-    const [cause, ...others] = standing.get(trouble.subject) ?? [];
+function alertedProblems(entries: readonly AlertRecord[], { findings = [] }: Status): Problem[] {
+  if (entries.length === 0) return [];
+  const standing = alertsIn(findings);
+  return entries.flatMap((entry): Problem[] => {
+    const [cause, ...others] = standing.get(entry.subject) ?? [];
     if (cause === undefined) return [];
     const severity = [cause, ...others].some((one) => one.severity === 'critical') ? 'critical' : 'warning';
-    const { since, as: { kind } = topicOf(cause) } = trouble;
-    return [{ kind, severity, title: titleOf(cause, others), findings: [cause, ...others], since, trouble }];
+    const { since, as: { kind } = topicOf(cause) } = entry;
+    return [
+      { kind, severity, title: titleOf(cause, others), findings: [cause, ...others], since, alert: entry },
+    ];
   });
 }
 
@@ -117,12 +119,12 @@ function draftsFor(
   context: Context,
 ): Draft[] {
   const alerts = problems.flatMap((problem): Draft[] => {
-    const { as: sent, subject = '' } = problem.trouble ?? {};
+    const { as: sent, subject = '' } = problem.alert ?? {};
     if (!keepsAlerts || sent === undefined) return [];
     return [{ ...sent, state: 'firing', subject, text: described(problem, context), to: [name] }];
   });
   const [first, ...others] = problems
-    .filter(({ trouble }) => !alerts.some(({ subject }) => subject === trouble?.subject))
+    .filter(({ alert }) => !alerts.some(({ subject }) => subject === alert?.subject))
     .sort((one, other) => reminderPeriodMs[one.severity] - reminderPeriodMs[other.severity]);
   return first === undefined ? alerts : [...alerts, { ...digest(first, others, context), to: [name] }];
 }

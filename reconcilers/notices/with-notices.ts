@@ -9,11 +9,11 @@ import type { Situation } from '../facts/situation.ts';
 import { instantOf, stamp } from '../facts/time/wall-clock.ts';
 import { withFields } from '../fields.ts';
 import { type News, type Occurrence, occurrencesOf, type Target } from '../report/occurrences.ts';
+import type { Draft } from './alert-record.ts';
 import { notificationsOf } from './incident.ts';
 import { withProgramOutage } from './program-outage.ts';
 import { recipientsOf } from './recipients.ts';
 import { remindersOf } from './reminders.ts';
-import type { Draft } from './trouble-record.ts';
 
 /** Upper limit for queued notifications, because status has to stay small. The oldest are dropped first. */
 export const longestOutbox = 100;

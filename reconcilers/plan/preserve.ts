@@ -12,7 +12,7 @@ import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
 import { isExpendable, isSidelined } from '../facts/replication/restoring.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
-import { hostTrouble } from '../facts/why-unusable.ts';
+import { hostProblem } from '../facts/why-unusable.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { dataOffer } from '../primary/stale-primary.ts';
@@ -119,7 +119,7 @@ function whyNoCopy(node: NodeFacts, view: ServerView, under: Preserving | undefi
   if (disk === undefined)
     return host.state === 'none'
       ? 'there is no place for a snapshot of it. Set spec.backup.to, or spec.divergedData.'
-      : `${hostTrouble(name, host)}, so its data cannot be copied there. Bring that host back.`;
+      : `${hostProblem(name, host)}, so its data cannot be copied there. Bring that host back.`;
   if (lacksRoom(disk, view))
     return `${host.state === 'none' ? 'the disk with its snapshots' : "its host's disk"} has no room for a copy. Free space there (df -h), or dismiss its older snapshots.`;
   return under === undefined || under.failures === 0

@@ -13,7 +13,7 @@ import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
-import { hostTrouble, redisTrouble } from '../facts/why-unusable.ts';
+import { hostProblem, redisProblem } from '../facts/why-unusable.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
 import { historyOf } from '../lineage/history.ts';
@@ -167,10 +167,10 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
       message: `Because of a restore, ${name} has other data than ${from.name}, and cannot take over.`,
     };
   if (data === undefined) {
-    const trouble = `${name} ${redisTrouble(node.redis)}.`;
+    const problem = `${name} ${redisProblem(node.redis)}.`;
     const remedy =
       from.primary === undefined ? howToStart(node) : (standbyWayBack(group, node) ?? howToWake(node, from));
-    const advice = remedy === undefined ? { message: trouble } : say`${trouble} ${remedy}`;
+    const advice = remedy === undefined ? { message: problem } : say`${problem} ${remedy}`;
     return { reason: Reason.CandidateUnreachable, ...advice };
   }
   if (node.isLeaving && name !== from.name)
@@ -202,7 +202,7 @@ export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | un
   if (host.state !== 'answers')
     return {
       reason: Reason.CandidateHostSilent,
-      message: `${hostTrouble(name, host)}, so its units can neither be started nor checked.`,
+      message: `${hostProblem(name, host)}, so its units can neither be started nor checked.`,
     };
   return (
     whyNotSetUp(group, node) ??

@@ -9,7 +9,7 @@ import type { HostView } from '../facts/observation.ts';
 import { confirmOff } from '../facts/operator-command.ts';
 import { awaitsPowerOff } from '../facts/power-fence.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { redisTrouble } from '../facts/why-unusable.ts';
+import { redisProblem } from '../facts/why-unusable.ts';
 import { withFields } from '../fields.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { blocker } from '../requests/exclusions.ts';
@@ -89,7 +89,7 @@ function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): A
   }
   const filled = (field: string) => {
     if (field === 'node') return name;
-    if (field === 'trouble') return redisTrouble(node.redis);
+    if (field === 'trouble') return redisProblem(node.redis);
     return field === 'failedSave' ? failedSave(spec, node) : redisCommand(spec, node, field.split(' '));
   };
   const { message: template } = analysis;

@@ -12,7 +12,7 @@ import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { journaledStart } from '../facts/replication/node-journal.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf, isDataAccepted } from '../facts/situation.ts';
-import { redisCure, redisTrouble } from '../facts/why-unusable.ts';
+import { redisCure, redisProblem } from '../facts/why-unusable.ts';
 import { hasOutlasted, isAheadOf, lacksMostOf, writersSince } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import type { Finding } from '../reasons.ts';
@@ -269,12 +269,12 @@ function hasKeptItsData({ primary, host }: NodeFacts): boolean {
 
 function awaitsAll(group: GroupFacts, unreachable: readonly NodeFacts[]): Finding {
   const mark = markOfMovedNodes(group);
-  const troubles = unreachable.map(({ name, redis }) =>
-    `${name} ${redisTrouble(redis)}. ${redisCure(redis)}`.trim(),
+  const problems = unreachable.map(({ name, redis }) =>
+    `${name} ${redisProblem(redis)}. ${redisCure(redis)}`.trim(),
   );
   const advice =
     mark === undefined
-      ? say`No primary is recorded yet, and none can be chosen until every node answers: ${troubles.join(' ')}`
+      ? say`No primary is recorded yet, and none can be chosen until every node answers: ${problems.join(' ')}`
       : say`No primary is recorded yet. All nodes carry the mark of one group, which knew them under other addresses. If they are this group's servers, and no other controller manages them, run: ${understudy(group, 'accept-mark', mark)}`;
   return { reason: Reason.NoPrimaryKnown, ...advice };
 }

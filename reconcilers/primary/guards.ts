@@ -6,7 +6,7 @@ import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { epochOf } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, isInFuture, stampSecond } from '../facts/time/wall-clock.ts';
-import { hostTrouble } from '../facts/why-unusable.ts';
+import { hostProblem } from '../facts/why-unusable.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { longestRetryMs } from '../transition/failed-attempt.ts';
@@ -120,7 +120,7 @@ const unitsCanBeStopped: Check<Switchover> = ({ group, to }) => {
     (node) => node.activeUnits === undefined && proofOfFence(node, group.now) === undefined,
   );
   if (unreachable === undefined) return undefined;
-  const message = `${hostTrouble(unreachable.name, unreachable.host)}, so nothing proves that its units are stopped.`;
+  const message = `${hostProblem(unreachable.name, unreachable.host)}, so nothing proves that its units are stopped.`;
   return { reason: Reason.OldPrimaryHostSilent, subject: unreachable.name, message };
 };
 

@@ -15,7 +15,7 @@ import { Reason } from '../reasons.ts';
 import { mayStart } from '../requests/exclusions.ts';
 import { successorsOf } from './choose-successor.ts';
 import { whyNotSwitchOver } from './guards.ts';
-import { type Trouble, wouldMoveHelp } from './node-trouble.ts';
+import { type ProgramProblem, wouldMoveHelp } from './program-problem.ts';
 import { begunRequest, type Request } from './request.ts';
 
 /** A program that runs beside the primary and has written no heartbeat for too long. */
@@ -135,7 +135,7 @@ export function failedPrograms(group: GroupFacts, primary: NodeFacts): FailedPro
   return failingPrograms(primary, now).map((program) => ({ ...program, next: nextFor(program) }));
 }
 
-type Failing = Pick<Trouble, 'name' | 'since'>;
+type Failing = Pick<ProgramProblem, 'name' | 'since'>;
 
 /** A program that crashes sooner than this (ms) cannot start. A later crash may come from its work. */
 const startMs = 3_000;
@@ -149,7 +149,7 @@ const isAlone = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
       failingPrograms(node, group.now).some((one) => one.name === name),
   );
 
-function failure(group: GroupFacts, node: NodeFacts, { name, since }: Failing): Trouble {
+function failure(group: GroupFacts, node: NodeFacts, { name, since }: Failing): ProgramProblem {
   const run = node.memory.unitRuns?.[name];
   const isRefused = node.memory.unitStarts?.refusal !== undefined;
   // A worker with an empty queue exits at once on any node.
@@ -157,16 +157,16 @@ function failure(group: GroupFacts, node: NodeFacts, { name, since }: Failing): 
   return { name, since, isNothingWorking: cannotStart && isAlone(group, node, name) };
 }
 
-function hang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungProgram): Trouble {
+function hang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungProgram): ProgramProblem {
   const cannotStart = since < instantOf(group.wall, record?.lastStep ?? '');
   return { name, since, isNothingWorking: cannotStart && isAlone(group, node, name) };
 }
 
-const betterNodes = (group: GroupFacts, from: NodeFacts, trouble: Trouble): NodeFacts[] =>
-  successorsOf(group, from).filter((to) => wouldMoveHelp({ group, from, to, trouble }));
+const betterNodes = (group: GroupFacts, from: NodeFacts, problem: ProgramProblem): NodeFacts[] =>
+  successorsOf(group, from).filter((to) => wouldMoveHelp({ group, from, to, problem }));
 
 /** Since when (ms) restarts have not helped a program. Its check is then due on every node, to compare the nodes. */
-export function troubleSince(group: GroupFacts, primary: NodeFacts, unit: string): number | undefined {
+export function problemSince(group: GroupFacts, primary: NodeFacts, unit: string): number | undefined {
   const stuck = [...failedPrograms(group, primary), ...hungPrograms(group, primary)];
   return stuck.find(({ name, next }) => name === unit && next === 'stay')?.since;
 }

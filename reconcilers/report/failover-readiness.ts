@@ -12,7 +12,7 @@ import { recordFile } from '../facts/programs/unit-folders.ts';
 import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
-import { hostTrouble } from '../facts/why-unusable.ts';
+import { hostProblem } from '../facts/why-unusable.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { withoutEchoes } from '../findings/causes.ts';
@@ -103,7 +103,7 @@ const failingDisk: Check<Place> = ({ group, node }) => {
 const unseenWatchdog: Check<Place> = ({ group: { spec }, node: { name, host, powerFence } }) => {
   if (host.state === 'answers' || host.state === 'none' || leaseSecondsOf(spec) === 0) return undefined;
   if (isDependable(powerFence) || spec.failover.fencing === 'BestEffort') return undefined;
-  const message = `${hostTrouble(name, host)}, so nothing shows that its watchdog runs. If its machine failed, the failover might wait for an operator.`;
+  const message = `${hostProblem(name, host)}, so nothing shows that its watchdog runs. If its machine failed, the failover might wait for an operator.`;
   return { reason: Reason.OldPrimaryHostSilent, message };
 };
 
@@ -113,8 +113,8 @@ const unreachableHost: Check<Place> = ({ group, node }) => {
   if (group.spec.units.length === 0) return unseenWatchdog({ group, node });
   const message =
     hasWatchdog(node) || isDependable(node.powerFence)
-      ? `${hostTrouble(name, host)}, so its units can start on another node only after its ${isDependable(node.powerFence) ? 'fence has acted' : 'lease has expired'}.`
-      : `${hostTrouble(name, host)}, so nothing would prove that its units have stopped there, and they could not start on another node.`;
+      ? `${hostProblem(name, host)}, so its units can start on another node only after its ${isDependable(node.powerFence) ? 'fence has acted' : 'lease has expired'}.`
+      : `${hostProblem(name, host)}, so nothing would prove that its units have stopped there, and they could not start on another node.`;
   return { reason: Reason.OldPrimaryHostSilent, message };
 };
 

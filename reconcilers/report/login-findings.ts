@@ -3,7 +3,7 @@ import { say } from '../facts/advice.ts';
 import { derive, nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { installNode } from '../facts/operator-command.ts';
-import { hostTrouble, redisTrouble } from '../facts/why-unusable.ts';
+import { hostProblem, redisProblem } from '../facts/why-unusable.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 const reason = Reason.NewLoginFails;
@@ -12,8 +12,8 @@ export function loginFindings(group: GroupFacts): Finding[] {
   return Object.entries(group.reports.failedLogins ?? {}).flatMap(([name, { redis, host }]) => {
     const found: Finding[] = [];
     if (redis !== undefined) {
-      const trouble = redis.state === 'refused' ? 'refuses connections to its port' : redisTrouble(redis);
-      const message = `The open connection to Redis on ${name} works, but a new one would not: ${name} ${trouble}. Fix that before Redis or the controller restarts.`;
+      const problem = redis.state === 'refused' ? 'refuses connections to its port' : redisProblem(redis);
+      const message = `The open connection to Redis on ${name} works, but a new one would not: ${name} ${problem}. Fix that before Redis or the controller restarts.`;
       found.push({ reason, subject: `${name}/redis`, message });
     }
     if (host !== undefined) {
@@ -21,7 +21,7 @@ export function loginFindings(group: GroupFacts): Finding[] {
         host.state === 'unusable' && (host.refusesKey === true || host.isOutdated === true)
           ? say` If sshd and the account allow that user, set the login up again: ${installNode(group, name)}`
           : '';
-      const why = host.detail ?? hostTrouble(name, host);
+      const why = host.detail ?? hostProblem(name, host);
       const advice = say`The open SSH connection to ${name} works, but a new one would not: ${why.replace(/\.$/, '')}. Fix that before ${name} or the controller restarts.${command}`;
       found.push({ reason, subject: `${name}/ssh`, ...advice });
     }

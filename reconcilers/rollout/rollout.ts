@@ -10,7 +10,7 @@ import { unitLog } from '../facts/programs/unit-failures.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { type Clocks, instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
-import { hostTrouble } from '../facts/why-unusable.ts';
+import { hostProblem } from '../facts/why-unusable.ts';
 import { usualStartupSeconds } from '../plan/programs/warm-standby.ts';
 import { whyNotSwitchOver } from '../primary/guards.ts';
 import { Reason } from '../reasons.ts';
@@ -150,7 +150,7 @@ function judgeStep(group: GroupFacts, open: Rollout): 'done' | 'waiting' | Endin
   const isWaiting = result !== 'done' && 'waitsFor' in result;
   if (!isWaiting) return result;
   if (observedMs(group, instantOf(group.wall, open.stepTime)) <= limitMs) return 'waiting';
-  const host = node.host.state === 'answers' ? '' : ` ${hostTrouble(node.name, node.host)}.`;
+  const host = node.host.state === 'answers' ? '' : ` ${hostProblem(node.name, node.host)}.`;
   return failed(`Timed out after ${limitMs / 1000} s waiting for ${result.waitsFor}${host}`);
 }
 

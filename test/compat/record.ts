@@ -58,7 +58,7 @@ const formats = [
   ['a backup in two parts', 'controller/adapters/backup/join-parts.ts', recordParts],
   ['a fence order', 'crd/status/power-fence-status.ts', recordFenceOrder],
   ['bookkeeping', 'crd/status/internal-status.ts', recordBookkeeping],
-  ['meaning', 'reconcilers/notices/trouble-record.ts', recordMeaning],
+  ['meaning', 'reconcilers/notices/with-notices.ts', recordMeaning],
   ['the public surface', 'package.json', recordSurface],
 ] as const;
 

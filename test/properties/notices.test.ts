@@ -5,7 +5,7 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Notice } from '../../crd/notice-status.ts';
 import { noticeKinds, type SinkSpec } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
-import { isAftermath, isDisruption, troublesIn } from '../../reconcilers/notices/troubles.ts';
+import { alertsIn, isAftermath, isDisruption } from '../../reconcilers/notices/alerts.ts';
 import type { WorldEvent } from '../support/world/events.ts';
 import { anything, happen, healEverything } from '../support/world/events.ts';
 import { answerQuestions } from '../support/world/operator.ts';
@@ -287,7 +287,7 @@ test('whatever stands is reminded of within its period, at most once a day, and 
         const { findings = [], notices } = group.status;
         const letters = postman.arrived.get('chat') ?? [];
         for (const { subject, told, as } of notices?.troubles ?? []) {
-          const standing = troublesIn(findings).get(subject);
+          const standing = alertsIn(findings).get(subject);
           if (standing === undefined || !told?.includes('chat')) continue;
           const last = letters.findLast((one) => [subject, 'reminder'].includes(one.subject))?.at ?? 0;
           const isCritical =

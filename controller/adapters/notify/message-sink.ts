@@ -1,4 +1,4 @@
-import type { Notice, Trouble } from '../../../crd/notice-status.ts';
+import type { AlertRecord, Notice } from '../../../crd/notice-status.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
 import { Attempts } from './attempts.ts';
@@ -106,9 +106,9 @@ export class MessageSink implements Sink {
   }
 
   /** A lost repetition does no harm: the next one comes before the alert expires. */
-  #repeat(group: string, troubles: readonly Trouble[]): void {
+  #repeat(group: string, alerts: readonly AlertRecord[]): void {
     const { name, clock } = this.#context;
-    const firing = troubles.flatMap(({ told = [], as, subject, since }): Message[] =>
+    const firing = alerts.flatMap(({ told = [], as, subject, since }): Message[] =>
       as === undefined || !told.includes(name)
         ? []
         : [{ ...as, subject, state: 'firing', time: since, group, id: '' }],

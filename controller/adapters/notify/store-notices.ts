@@ -77,7 +77,7 @@ export class StoreNotices {
     }
     const delivered = this.#sink.report?.delivered ?? [];
     this.#outbox = this.#outbox.filter(({ id }) => !delivered.includes(id)).slice(-maxQueued);
-    const troubles = [this.#firing ?? []].flat().map(({ kind, severity, title, text, time, alert }) => ({
+    const alerts = [this.#firing ?? []].flat().map(({ kind, severity, title, text, time, alert }) => ({
       subject,
       reason: Reason.StoreUnavailable,
       since: time,
@@ -87,7 +87,7 @@ export class StoreNotices {
     }));
     this.#sink.offer({
       ...stored,
-      status: { notices: { last: this.#lastId, outbox: this.#outbox, troubles } },
+      status: { notices: { last: this.#lastId, outbox: this.#outbox, troubles: alerts } },
     });
   }
 

@@ -1,6 +1,6 @@
 import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import type { RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
-import { redisTrouble } from '../../../reconcilers/facts/why-unusable.ts';
+import { redisProblem } from '../../../reconcilers/facts/why-unusable.ts';
 import type { History } from '../../../reconcilers/lineage/history.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 import type { SignOfLife } from '../../ports/sign-of-life.ts';
@@ -166,7 +166,7 @@ export class RedisNode implements Required<RedisNodePort> {
   async checkedOptions(): Promise<RedisNodeOptions> {
     const { host, tls } = this.#options;
     const opened = await this.#held.get(this.#deadline(checkTimeoutMs).patient());
-    if (opened.kind === 'none') throw new Error(`it ${redisTrouble(opened.view)}`);
+    if (opened.kind === 'none') throw new Error(`it ${redisProblem(opened.view)}`);
     const secure = tls && { tls: { serverName: host, ...tls } };
     return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
   }

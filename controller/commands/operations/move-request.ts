@@ -3,7 +3,7 @@ import type { Status } from '../../../crd/status.ts';
 import { joined, say } from '../../../reconcilers/facts/advice.ts';
 import { understudy } from '../../../reconcilers/facts/operator-command.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
-import { redisTrouble } from '../../../reconcilers/facts/why-unusable.ts';
+import { redisProblem } from '../../../reconcilers/facts/why-unusable.ts';
 import { switchoverWaits } from '../../../reconcilers/primary/guards.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
@@ -75,7 +75,7 @@ export function whyRefused(view: GroupView, request: MoveRequest): RequestRefusa
 function unreachable(situation: Situation, to: string): RequestRefusal | undefined {
   const redis = situation.observation.nodes.find(({ name }) => name === to)?.redis ?? { state: 'silent' };
   if (redis.state === 'answers') return undefined;
-  return { reason: Reason.CandidateUnreachable, message: `${to} ${redisTrouble(redis)}.` };
+  return { reason: Reason.CandidateUnreachable, message: `${to} ${redisProblem(redis)}.` };
 }
 
 /** The situation as it would be with the request stored. */

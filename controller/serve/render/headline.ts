@@ -21,12 +21,12 @@ export function headlines(account: Account, spec: FailoverGroupSpec, now: number
   );
   const critical = account.findings.filter((one) => isCritical(one) && !leading.includes(one));
   // Two are enough for a fault and for what blocks its repair.
-  const trouble = troubleOf(account, spec, now, critical.slice(0, 2));
+  const problem = problemOf(account, spec, now, critical.slice(0, 2));
   const summary = summaryOf(account, spec);
   const caveat = leading.length > 0 ? '' : caveatOf(account);
   const state: Headline =
-    trouble !== undefined
-      ? { level: critical.length > 0 ? 'bad' : 'warn', text: trouble }
+    problem !== undefined
+      ? { level: critical.length > 0 ? 'bad' : 'warn', text: problem }
       : caveat === undefined
         ? { level: 'good', text: say`Healthy: ${summary}` }
         : { level: 'warn', text: caveat === '' ? say`${summary}` : say`${summary} ${caveat}` };
@@ -36,7 +36,7 @@ export function headlines(account: Account, spec: FailoverGroupSpec, now: number
 const isCritical = ({ severity }: ReportedFinding): boolean => severity === 'critical';
 
 /** undefined: the requested primary works, its standbys are in sync, and its programs run. */
-function troubleOf(
+function problemOf(
   account: Account,
   spec: FailoverGroupSpec,
   now: number,

@@ -5,7 +5,7 @@ import { failedChecks } from '../../facts/programs/failed-checks.ts';
 import { clockErrorMs } from '../../facts/programs/rehearsal.ts';
 import { rolloutAt, rolloutChecks } from '../../facts/programs/rolling-out.ts';
 import { mayRepair, type Repair } from '../../facts/repairs.ts';
-import { troubleSince } from '../../primary/hung-programs.ts';
+import { problemSince } from '../../primary/hung-programs.ts';
 import { isRetryDue } from '../retries.ts';
 
 /** After a change, a check waits until the last one is this old (ms): some files change all the time. */
@@ -23,7 +23,7 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): Repairing {
   const repairs: Repair[] = [];
   const checked = spec.units.flatMap((unit) => {
     const { name, check } = unit;
-    return check === undefined ? [] : [{ unit, check, since: troubleSince(group, primary, name) }];
+    return check === undefined ? [] : [{ unit, check, since: problemSince(group, primary, name) }];
   });
   for (const node of nodes) {
     if (node.host.state !== 'answers') continue;
@@ -48,7 +48,7 @@ function turnOf(
   { memory }: NodeFacts,
   { check, checkEverySeconds = 3_600 }: UnitSpec,
   now: number,
-  troubleAt = Number.NEGATIVE_INFINITY,
+  problemAt = Number.NEGATIVE_INFINITY,
 ): 'due' | 'retry' | undefined {
   const { rehearsedAt = Number.NEGATIVE_INFINITY } = memory;
   const { checks, changedAt = Number.NEGATIVE_INFINITY } = memory.rehearsal ?? {};
@@ -57,7 +57,7 @@ function turnOf(
   const { endedAt, failingSince } = last;
   const isShown = endedAt !== undefined && endedAt > rehearsedAt - clockErrorMs;
   if (now - rehearsedAt < beginsMs && !isShown) return undefined;
-  if (endedAt === undefined || endedAt < troubleAt) return 'due';
+  if (endedAt === undefined || endedAt < problemAt) return 'due';
   const sinceMs = now - endedAt;
   if (sinceMs >= checkEverySeconds * 1000 || (endedAt < changedAt && sinceMs >= changesMs)) return 'due';
   // A failed check blocks every switchover, even if its cause lasted only a moment.

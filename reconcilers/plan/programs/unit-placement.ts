@@ -12,7 +12,7 @@ import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
 import { isCrashLooping, unitLog } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
 import { stampSecond } from '../../facts/time/wall-clock.ts';
-import { hostTrouble } from '../../facts/why-unusable.ts';
+import { hostProblem } from '../../facts/why-unusable.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
 import { unitsOutOfReach } from '../../fencing/units-set-up.ts';
@@ -178,7 +178,7 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   if (host.state !== 'answers')
     return {
       reason: Reason.UnitsNotRunning,
-      message: `${hostTrouble(name, host)}, so it is not known whether its units run.`,
+      message: `${hostProblem(name, host)}, so it is not known whether its units run.`,
     };
   const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
   const once = units.find(({ runsOnce }) => runsOnce === true);

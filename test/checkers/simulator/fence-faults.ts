@@ -1,6 +1,6 @@
 import { goOn, hang, takesWrites } from '../../support/node/server.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
-import type { FenceTrouble } from './hypervisor.ts';
+import type { FenceProblem } from './hypervisor.ts';
 import { fenceOf } from './sim-fence-port.ts';
 
 export const fenceFaultKinds = [
@@ -19,24 +19,24 @@ export type FenceFaultKind = (typeof fenceFaultKinds)[number];
 export function fenceFaults(context: FaultContext): Readonly<Record<FenceFaultKind, Fault>> {
   const peerOf = (name: string): string => context.stage.options.names.find((one) => one !== name) ?? name;
   return {
-    fenceRefused: (name) => trouble(context, name, 'refused'),
-    fenceLocked: (name) => trouble(context, name, 'locked'),
-    fenceDead: (name) => trouble(context, name, 'dead'),
-    fenceLate: (name) => trouble(context, name, 'late'),
-    fenceOnCopy: (name) => trouble(context, name, 'copy'),
+    fenceRefused: (name) => breakFence(context, name, 'refused'),
+    fenceLocked: (name) => breakFence(context, name, 'locked'),
+    fenceDead: (name) => breakFence(context, name, 'dead'),
+    fenceLate: (name) => breakFence(context, name, 'late'),
+    fenceOnCopy: (name) => breakFence(context, name, 'copy'),
     swapFences: (name) => misdirect(context, { [name]: peerOf(name), [peerOf(name)]: name }),
     duplicateFence: (name) => misdirect(context, { [name]: peerOf(name) }),
     suspend: (name) => suspend(context, name),
   };
 }
 
-function trouble(context: FaultContext, name: string, kind: FenceTrouble): void {
-  const { troubles } = context.network.hypervisor;
+function breakFence(context: FaultContext, name: string, kind: FenceProblem): void {
+  const { problems } = context.network.hypervisor;
   context.note(`the fence of ${name}: ${kind}`);
-  troubles.set(name, kind);
+  problems.set(name, kind);
   context.mendLater(() => {
     context.note(`the fence of ${name} works`);
-    troubles.delete(name);
+    problems.delete(name);
   });
 }
 

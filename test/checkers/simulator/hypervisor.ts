@@ -7,7 +7,7 @@ import type { SimTime } from './sim-time.ts';
  * What is wrong with the fence of a machine. refused: it rejects our key. locked: it answers, but a backup blocks the stop.
  * dead: nothing answers. late: a stop takes 30 s. copy: it knows only a stopped copy of the machine.
  */
-export type FenceTrouble = 'refused' | 'locked' | 'dead' | 'late' | 'copy';
+export type FenceProblem = 'refused' | 'locked' | 'dead' | 'late' | 'copy';
 
 const lateStopMs = 30_000;
 const bootMs = 10_000;
@@ -32,7 +32,7 @@ interface SavedState {
 /** The device behind all fences. */
 export class Hypervisor {
   /** By machine. */
-  readonly troubles = new Map<string, FenceTrouble>();
+  readonly problems = new Map<string, FenceProblem>();
   readonly powerOffs: PowerOff[] = [];
   readonly #time: SimTime;
   readonly #stage: Stage;

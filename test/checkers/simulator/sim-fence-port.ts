@@ -2,7 +2,7 @@ import type { FencePort } from '../../../controller/ports/fence.ts';
 import { type FenceSpec, fenceLimitMs } from '../../../crd/spec/fence-spec.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { alreadyOff, done, lost, stillPowered, switchedOff } from '../../support/node/outcomes.ts';
-import type { FenceTrouble } from './hypervisor.ts';
+import type { FenceProblem } from './hypervisor.ts';
 import type { HostOptions } from './sim-host-port.ts';
 
 /** Not drawn by chance, so that a fence leaves the other messages of a run as they are. */
@@ -40,30 +40,30 @@ export class SimFencePort implements FencePort {
       watcher.effect(`${process.name}: ${machine} is switched off`);
       network.hypervisor.switchOff({ machine, meant: node, isLate }, process.name);
     };
-    return this.#send({ heldMs: process.leaving(), takesMs: powerOffMs }, (trouble) => {
-      if (trouble === 'locked') return locked;
-      if (trouble === 'copy' || !network.hypervisor.isOn(machine)) return alreadyOff;
+    return this.#send({ heldMs: process.leaving(), takesMs: powerOffMs }, (problem) => {
+      if (problem === 'locked') return locked;
+      if (problem === 'copy' || !network.hypervisor.isOn(machine)) return alreadyOff;
       watcher.ending(node, process.name);
-      if (trouble === 'late') network.hypervisor.stopLate(machine, () => switchOff(true));
+      if (problem === 'late') network.hypervisor.stopLate(machine, () => switchOff(true));
       else switchOff(false);
       process.carriedOut();
-      return trouble === 'late' ? undefined : switchedOff;
+      return problem === 'late' ? undefined : switchedOff;
     });
   }
 
   isOff(): Promise<Outcome> {
     const { hypervisor } = this.#options.network;
-    return this.#send({ heldMs: 0, takesMs: wayMs }, (trouble) =>
-      trouble !== 'copy' && hypervisor.isOn(this.#machine) ? stillPowered : done,
+    return this.#send({ heldMs: 0, takesMs: wayMs }, (problem) =>
+      problem !== 'copy' && hypervisor.isOn(this.#machine) ? stillPowered : done,
     );
   }
 
   powerOn(): Promise<Outcome> {
     const { process, network, watcher } = this.#options;
     const machine = this.#machine;
-    return this.#send({ heldMs: process.leaving(), takesMs: wayMs }, (trouble) => {
-      if (trouble === 'locked') return locked;
-      if (trouble === 'copy') return done;
+    return this.#send({ heldMs: process.leaving(), takesMs: wayMs }, (problem) => {
+      if (problem === 'locked') return locked;
+      if (problem === 'copy') return done;
       watcher.effect(`${process.name}: ${machine} is switched on`);
       network.hypervisor.switchOn(machine, () => {
         watcher.effect(`${machine} has booted`);
@@ -79,16 +79,16 @@ export class SimFencePort implements FencePort {
   /** If `apply` returns no outcome, the call times out. */
   #send(
     { heldMs, takesMs }: Readonly<Record<'heldMs' | 'takesMs', number>>,
-    apply: (trouble: FenceTrouble | undefined) => Outcome | undefined,
+    apply: (problem: FenceProblem | undefined) => Outcome | undefined,
   ): Promise<Outcome> {
     const { process, network } = this.#options;
     const { time, stage, hypervisor } = network;
     const arrive = (): Outcome | undefined => {
-      const trouble = hypervisor.troubles.get(this.#machine);
+      const problem = hypervisor.problems.get(this.#machine);
       const isSent = heldMs === 0 || process.isAlive;
-      if (!isSent || trouble === 'dead' || !stage.reaches(`${process.name}/fence`, this.#machine))
+      if (!isSent || problem === 'dead' || !stage.reaches(`${process.name}/fence`, this.#machine))
         return undefined;
-      return trouble === 'refused' ? keyRefused : apply(trouble);
+      return problem === 'refused' ? keyRefused : apply(problem);
     };
     return new Promise((resolve) => {
       time.after(heldMs + wayMs, () => {

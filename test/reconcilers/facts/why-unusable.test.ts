@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
-import { hostTrouble, redisTrouble } from '../../../reconcilers/facts/why-unusable.ts';
+import { hostProblem, redisProblem } from '../../../reconcilers/facts/why-unusable.ts';
 import { groupView, machine, replicaOf } from '../../controller/commands/cli/view-fixture.ts';
 
 const refusing: HostView = { state: 'unusable', detail: 'root@10.92.3.27 does not take the key.' };
@@ -25,16 +25,16 @@ test('a host that answers and refuses the login is not called silent', () => {
   assert.doesNotMatch(messagesWith(refusing), /nor its host answers/);
   assert.match(messagesWith({ state: 'silent' }), /nor its host answers/);
   assert.match(
-    hostTrouble('ct100', refusing),
+    hostProblem('ct100', refusing),
     /answers, but cannot be used \(root@10\.92\.3\.27 does not take/,
   );
-  assert.doesNotMatch(hostTrouble('ct100', { state: 'silent' }), /answers/);
+  assert.doesNotMatch(hostProblem('ct100', { state: 'silent' }), /answers/);
 });
 
 test('a Redis that answers and refuses the password is not called silent', () => {
   assert.equal(
-    redisTrouble({ state: 'unauthorised', detail: 'it refuses the password or the user' }),
+    redisProblem({ state: 'unauthorised', detail: 'it refuses the password or the user' }),
     "refuses the group's password (it refuses the password or the user)",
   );
-  assert.equal(redisTrouble({ state: 'silent' }), 'does not answer');
+  assert.equal(redisProblem({ state: 'silent' }), 'does not answer');
 });

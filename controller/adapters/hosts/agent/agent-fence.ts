@@ -10,7 +10,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { CappedDeadline, Deadline } from '../../time/deadline.ts';
 import { remoteText } from '../ssh/remote-text.ts';
 import { commandResult } from './command-result.ts';
-import { connectionTrouble } from './connection-trouble.ts';
+import { connectionProblem } from './connection-problem.ts';
 import { type AgentRun, findAgent, notInstalled, runAgent } from './run-agent.ts';
 
 export interface AgentFenceOptions extends Pick<SecretsPort, 'inCluster'> {
@@ -132,7 +132,7 @@ export class AgentFence implements FencePort {
     if (agent.name !== 'fence_pve' || ip === undefined || !isPort || deadline.left < handshakeMs)
       return message;
     const api = { host: ip.replace(/^\[|\]$/g, ''), port, verifies: isFalse(insecure), trustStore };
-    return `${message} ${await connectionTrouble(api, new Deadline(handshakeMs))}`;
+    return `${message} ${await connectionProblem(api, new Deadline(handshakeMs))}`;
   }
 
   #run({ path, lines, deadline }: Call, action: string, limit = deadline): Promise<AgentRun> {

@@ -12,7 +12,7 @@ export const emptyWrite = ['setrange', 'understudy:trial', 0, ''] as const;
 
 /** The time (ms) between two trials at rest, and while something is wrong. */
 const restMs = 5_000;
-const troubleMs = 500;
+const suspectMs = 500;
 /** How long (ms) a trial waits for its answer. */
 const answerMs = 800;
 /** Each denied write adds to the server's ACL LOG, so the next one is sent only after this long (ms). */
@@ -55,7 +55,7 @@ export class WriteTrial {
       return view;
     }
     const isSuspect = this.#block !== undefined || this.#unanswered > 0 || view.diskFailing;
-    const isDue = (this.#last?.left ?? 0) <= (isSuspect ? restMs - troubleMs : 0);
+    const isDue = (this.#last?.left ?? 0) <= (isSuspect ? restMs - suspectMs : 0);
     const fence = requiredReplicas(view);
     if (isDue && !this.#isRunning) void this.#run(fence);
     const isOutdated = this.#block === 'replicas' && this.#fence !== fence;

@@ -15,7 +15,7 @@ const pollMs = 200;
 /** A write counts as slow above this (ms). With much slower commits, a leader cannot keep its lease. */
 const slowMs = 1_000;
 /** How long (ms) a slow or failed write counts as recent. */
-const troubleMs = 15_000;
+const degradedMs = 15_000;
 
 /** These rows are never deleted, and their revisions only grow. A lower one shows that the database was restored. */
 const isDurable = ({ kind }: RowKey): boolean => kind === 'spec' || kind === 'status';
@@ -32,7 +32,7 @@ export class Mirror {
   #polling: Promise<void> | undefined;
   #hasSchema = false;
   #readAt = Number.NEGATIVE_INFINITY;
-  #troubledAt = Number.NEGATIVE_INFINITY;
+  #degradedAt = Number.NEGATIVE_INFINITY;
 
   constructor(table: Table, options: MirrorOptions = {}) {
     this.table = table;
@@ -46,8 +46,8 @@ export class Mirror {
   }
 
   /** Whether a write or a beat has recently failed, or been slow. */
-  get isTroubled(): boolean {
-    return performance.now() - this.#troubledAt < troubleMs;
+  get isDegraded(): boolean {
+    return performance.now() - this.#degradedAt < degradedMs;
   }
 
   /** Loads the copy and begins to poll. `onPoll` gets the fault of each poll, if any. */
@@ -136,10 +136,10 @@ export class Mirror {
   async #timed<T>(write: Promise<T>): Promise<T> {
     const sentAt = performance.now();
     const result = await write.catch((cause: unknown) => {
-      this.#troubledAt = performance.now();
+      this.#degradedAt = performance.now();
       throw cause;
     });
-    if (performance.now() - sentAt > slowMs) this.#troubledAt = performance.now();
+    if (performance.now() - sentAt > slowMs) this.#degradedAt = performance.now();
     return result;
   }
 

@@ -56,7 +56,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
     const row = this.#mirror.get(this.#key);
     if (row?.beat === undefined) return this.#mirror.put(this.#key, record, condition);
     // Most beats need no commit, so they would hide that a status could not be saved.
-    const beats = this.#mayBeat() && !this.#mirror.isTroubled;
+    const beats = this.#mayBeat() && !this.#mirror.isDegraded;
     const deadline = new Deadline(condition.limitMs);
     const isBeating = beats && beatsIn(row.value) === true && row.revision === condition.expected;
     const renewed = isBeating ? await this.#mirror.beat(row, condition.limitMs) : undefined;

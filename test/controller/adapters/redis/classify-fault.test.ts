@@ -5,7 +5,7 @@ import {
   viewOfConnectError,
   viewOfErrorReply,
 } from '../../../../controller/adapters/redis/transport/classify-fault.ts';
-import { redisTrouble } from '../../../../reconcilers/facts/why-unusable.ts';
+import { redisProblem } from '../../../../reconcilers/facts/why-unusable.ts';
 
 test('a host name that is gone with its machine is silence, as a machine without a name is', () => {
   for (const code of ['ENOTFOUND', 'EAI_AGAIN']) {
@@ -30,7 +30,7 @@ test('a Redis whose connections are all in use is told as that, with what helps'
   const view = viewOfErrorReply('ERR max number of clients reached');
   const detail = 'all its connections are in use: end some clients there, and then raise maxclients';
   assert.deepEqual(view, { state: 'unusable', detail });
-  assert.equal(redisTrouble(view), `cannot be used (${detail})`);
+  assert.equal(redisProblem(view), `cannot be used (${detail})`);
 });
 
 test('what is wrong with TLS is told with the setting or the file that mends it', () => {

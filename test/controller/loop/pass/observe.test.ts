@@ -5,7 +5,7 @@ import { Observer } from '../../../../controller/loop/pass/observe.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { RedisNodePort } from '../../../../controller/ports/redis-node.ts';
 import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
-import { redisTrouble } from '../../../../reconcilers/facts/why-unusable.ts';
+import { redisProblem } from '../../../../reconcilers/facts/why-unusable.ts';
 import { serverView } from '../../../support/world/server-view.ts';
 
 /** A node whose answers come when the test gives them. */
@@ -68,7 +68,7 @@ test('two addresses that lead to one server are one node: it would be made a rep
   const [a, b, c] = (await probe).nodes.map(({ redis }) => redis);
   assert.deepEqual([a?.state, c?.state], ['answers', 'answers']);
   assert.deepEqual(b, { state: 'unusable', detail: 'it is the same server as a', sameServerAs: 'a' });
-  assert.match(redisTrouble(b ?? view), /the address of a's Redis.*fix its redis\.host/);
+  assert.match(redisProblem(b ?? view), /the address of a's Redis.*fix its redis\.host/);
 });
 
 test('every fifth look asks all nodes for everything at once, since their settings are compared', async () => {

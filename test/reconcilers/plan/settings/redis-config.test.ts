@@ -6,7 +6,7 @@ import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
 import { derive } from '../../../../reconcilers/facts/derive.ts';
 import { emptyMemory, nodeMemory } from '../../../../reconcilers/facts/memory.ts';
 import { noteOutcome } from '../../../../reconcilers/note-outcome.ts';
-import { isAlarming } from '../../../../reconcilers/notices/troubles.ts';
+import { isAlarming } from '../../../../reconcilers/notices/alerts.ts';
 import { refuseConfig, refusedSetting } from '../../../../reconcilers/plan/settings/redis-config.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import { settledGroup } from '../../../support/world/sim-steps.ts';

@@ -22,7 +22,7 @@ export async function beatingLease(t: TestContext, servers: Servers, prepare = '
   await stage.sql(prepare);
   const mirror = stage.mirror();
   // A slow machine would otherwise turn beats into writes.
-  const troubled = t.mock.getter(mirror, 'isTroubled', () => false);
+  const failing = t.mock.getter(mirror, 'isDegraded', () => false);
   await mirror.allowBeats(ownKey);
   const lease = new RowLease(mirror, 'one');
   const renew = async (): Promise<void> =>
@@ -35,5 +35,13 @@ export async function beatingLease(t: TestContext, servers: Servers, prepare = '
   };
   await renew();
   await renew();
-  return { stage, mirror, lease, renew, beats, troubled, follower: new RowLease(stage.mirror(), 'one') };
+  return {
+    stage,
+    mirror,
+    lease,
+    renew,
+    beats,
+    troubled: failing,
+    follower: new RowLease(stage.mirror(), 'one'),
+  };
 }

@@ -4,7 +4,7 @@ import { retriedWithinMs } from '../facts/programs/unit-failures.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 
 /** A program that hangs or fails on the primary's node. */
-export interface Trouble {
+export interface ProgramProblem {
   readonly name: string;
   /** When it began (ms). */
   readonly since: number;
@@ -16,24 +16,24 @@ interface Comparison {
   readonly group: GroupFacts;
   readonly from: NodeFacts;
   readonly to: NodeFacts;
-  readonly trouble: Trouble;
+  readonly problem: ProgramProblem;
 }
 
 /** Files are hashed every 30 s, and a deployment may be on its way to the other node (ms). */
 const deploymentMs = 60_000;
 
-const specOf = ({ group, trouble }: Comparison) => group.spec.units.find(({ name }) => name === trouble.name);
+const specOf = ({ group, problem }: Comparison) => group.spec.units.find(({ name }) => name === problem.name);
 
 /** The guards of a switchover require the unit on the other node. */
-const isMissingHere = ({ from, trouble }: Comparison): boolean =>
-  missingUnit([trouble.name], from) !== undefined;
+const isMissingHere = ({ from, problem }: Comparison): boolean =>
+  missingUnit([problem.name], from) !== undefined;
 
 function checkFailsOnlyHere(comparison: Comparison): boolean {
-  const { from, to, trouble } = comparison;
+  const { from, to, problem } = comparison;
   const check = specOf(comparison)?.check;
   const resultOn = ({ memory }: NodeFacts): string | undefined => {
     const last = check === undefined ? undefined : memory.rehearsal?.checks[check];
-    return (last?.endedAt ?? 0) >= trouble.since ? last?.state : undefined;
+    return (last?.endedAt ?? 0) >= problem.since ? last?.state : undefined;
   };
   return resultOn(from) === 'failed' && resultOn(to) === 'passed';
 }
@@ -48,10 +48,10 @@ function filesDiffer(comparison: Comparison): boolean {
 }
 
 /** Whether the problem began right after a failover from `to`, where the program worked. A failover has no trial. */
-function beganWithFailover({ group, to, trouble }: Comparison): boolean {
+function beganWithFailover({ group, to, problem }: Comparison): boolean {
   const last = group.status.lastTransition;
   if (last?.kind !== 'Failover' || last.from !== to.name) return false;
-  const afterMs = trouble.since - instantOf(group.wall, last.startTime);
+  const afterMs = problem.since - instantOf(group.wall, last.startTime);
   return afterMs >= 0 && afterMs < retriedWithinMs;
 }
 
@@ -67,4 +67,4 @@ const evidence: readonly ((comparison: Comparison) => boolean)[] = [
  * third party would follow it there, so something must tell the two nodes apart.
  */
 export const wouldMoveHelp = (comparison: Comparison): boolean =>
-  comparison.trouble.isNothingWorking || evidence.some((shows) => shows(comparison));
+  comparison.problem.isNothingWorking || evidence.some((shows) => shows(comparison));

@@ -157,12 +157,12 @@ test('troubles that a release stored are not sent again, and resolve', () => {
     told: ['slack'],
     as,
   });
-  const troubles = [
+  const alerts = [
     stored('protection', 'CandidateUnreachable'),
     stored('MaxClientsNear/b', 'MaxClientsNear warning'),
     stored('NoRoomForCopy/a', 'NoRoomForCopy warning'),
   ];
-  const run = timeline({ notices: { last: 3, troubles } });
+  const run = timeline({ notices: { last: 3, troubles: alerts } });
   assert.deepEqual(
     run(100, [standbyDown, maxClients]).map(({ subject }) => subject),
     ['NoRoomForCopy/a'],

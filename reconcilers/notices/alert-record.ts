@@ -1,13 +1,13 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
+import type { AlertRecord, Incident, Notice } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isAnswer } from '../facts/operator-command.ts';
 import { type Clocks, instantOf, stamp, type Wall } from '../facts/time/wall-clock.ts';
 import { criticalGraceMs, findingId, isLatent, underCauses, wholeGroup } from '../findings/reported.ts';
 import { hasMoved, Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
-import type { Recipient } from './recipients.ts';
 import {
+  alertsIn,
   isAftermath,
   isAlarming,
   isDisruption,
@@ -15,8 +15,8 @@ import {
   standbyIsOut,
   topicOf,
   topicsWith,
-  troublesIn,
-} from './troubles.ts';
+} from './alerts.ts';
+import type { Recipient } from './recipients.ts';
 
 /** A notification before it gets its ID and time. */
 export type Draft = Omit<Notice, 'id' | 'time'>;
@@ -46,20 +46,20 @@ export const orderOf = (wall: Wall, time: string | undefined): number =>
   time === undefined ? Number.NEGATIVE_INFINITY : instantOf(wall, time);
 
 interface Step {
-  readonly trouble?: Trouble;
+  readonly alert?: AlertRecord;
   readonly draft?: Draft;
 }
 
 /** The alerts after this pass, and the notifications that are due. */
-export function troublesAfter(
+export function alertsAfter(
   context: Context,
-  grouped: (findings: readonly ReportedFinding[]) => Standing = troublesIn,
-): { troubles: Trouble[]; drafts: Draft[] } {
+  grouped: (findings: readonly ReportedFinding[]) => Standing = alertsIn,
+): { troubles: AlertRecord[]; drafts: Draft[] } {
   const { findings = [], notices: { troubles: before = [] } = {} } = context.status;
   if (findings.length === 0 && before.length === 0) return { troubles: [], drafts: [] };
   const standing = grouped(findings);
   const steps = [...new Set([...before.map(({ subject }) => subject), ...standing.keys()])].map((subject) => {
-    const known = before.find((trouble) => trouble.subject === subject);
+    const known = before.find((entry) => entry.subject === subject);
     const [cause, ...others] = standing.get(subject) ?? [];
     if (cause !== undefined)
       return lasting(resumed(known, subject, cause, context), [cause, ...others], context);
@@ -67,53 +67,53 @@ export function troublesAfter(
     return ending({ ...differing(known, context), reason: '' }, known.as, standing, context);
   });
   return {
-    troubles: steps.flatMap(({ trouble }) => trouble ?? []),
+    troubles: steps.flatMap(({ alert }) => alert ?? []),
     drafts: steps.flatMap(({ draft }) => draft ?? []),
   };
 }
 
 /** Resolved before any sink was notified. It is remembered, so that an alert that flaps for hours is eventually sent. */
-function unnotified(known: Trouble | undefined, { now, wall }: Clocks): Step {
+function unnotified(known: AlertRecord | undefined, { now, wall }: Clocks): Step {
   if (known === undefined) return {};
   const wellSince = known.wellSince ?? stamp(wall, now);
   const lasted = instantOf(wall, wellSince) - instantOf(wall, known.since);
   return lasted < shortestMs || now - instantOf(wall, wellSince) >= rememberedMs
     ? {}
-    : { trouble: { ...known, wellSince } };
+    : { alert: { ...known, wellSince } };
 }
 
 /** A gap before the first notification does not count towards the grace period, and only a brief one towards the length. */
 function resumed(
-  known: Trouble | undefined,
+  known: AlertRecord | undefined,
   subject: string,
   { reason }: ReportedFinding,
   { now, wall }: Clocks,
-): Trouble {
+): AlertRecord {
   if (known === undefined) return { subject, reason, since: stamp(wall, now), reasonSince: stamp(wall, now) };
-  const { wellSince, ...trouble } = known;
+  const { wellSince, ...entry } = known;
   if (known.as !== undefined)
-    return { ...trouble, reason, reasonSince: known.reason === '' ? known.since : known.reasonSince };
+    return { ...entry, reason, reasonSince: known.reason === '' ? known.since : known.reasonSince };
   const gap = wellSince === undefined ? 0 : now - instantOf(wall, wellSince);
   const later = (time: string): string => stamp(wall, instantOf(wall, time) + gap);
   const since = gap < calmMs ? known.since : later(known.since);
-  return { ...trouble, reason, since, reasonSince: later(known.reasonSince) };
+  return { ...entry, reason, since, reasonSince: later(known.reasonSince) };
 }
 
 /** Notes when a sent alert began to differ from its notification. Until then, reasonSince equals since. */
-const differing = (trouble: Trouble, { now, wall }: Clocks): Trouble =>
-  trouble.reasonSince === trouble.since ? { ...trouble, reasonSince: stamp(wall, now) } : trouble;
+const differing = (entry: AlertRecord, { now, wall }: Clocks): AlertRecord =>
+  entry.reasonSince === entry.since ? { ...entry, reasonSince: stamp(wall, now) } : entry;
 
 /** Earlier releases recorded only the reason. */
-const wasNotified = ({ toldReason }: Trouble, finding: ReportedFinding): boolean =>
+const wasNotified = ({ toldReason }: AlertRecord, finding: ReportedFinding): boolean =>
   [findingId(finding), finding.reason].some((word) => ` ${toldReason} `.includes(` ${word} `));
 
 /** The reason of the notified cause, then the parts of its subject. */
-const notifiedCause = ({ subject, toldReason = '' }: Trouble): string[] =>
+const notifiedCause = ({ subject, toldReason = '' }: AlertRecord): string[] =>
   (subject.includes('/') ? subject : (toldReason.split(' ')[0] ?? '')).split('/');
 
 /** Fires at each sink after its grace period. A new cause, severity or finding updates all that were notified. */
 function lasting(
-  known: Trouble,
+  known: AlertRecord,
   findings: readonly [ReportedFinding, ...ReportedFinding[]],
   context: Context,
 ): Step {
@@ -127,11 +127,11 @@ function lasting(
     notifiedCause(known)[0] !== cause.reason ||
     findings.some((one) => !wasNotified(known, one));
   const unchanged = { ...known, reasonSince: known.since };
-  const trouble = sent === undefined ? known : isChanged ? differing(known, context) : unchanged;
+  const entry = sent === undefined ? known : isChanged ? differing(known, context) : unchanged;
   const downSince = subject === 'units' && severity === 'critical' ? context.programsDownSince : undefined;
   const due = recipients.filter(({ name, kinds, afterMs }) => {
     const isNotified = told.includes(name);
-    const since = isNotified || sent === undefined ? trouble.reasonSince : trouble.since;
+    const since = isNotified || sent === undefined ? entry.reasonSince : entry.since;
     const usualMs = graceMs ?? (severity === 'critical' ? criticalGraceMs : afterMs);
     const waitMs = Math.max(usualMs, isHeld(known, findings, name, context) ? heldMs : 0);
     const isWanted = isNotified ? isChanged : kinds.includes(kind) && !known.summarised?.includes(name);
@@ -141,7 +141,7 @@ function lasting(
     );
     return isWanted && now - from >= waitMs;
   });
-  if (due.length === 0) return { trouble };
+  if (due.length === 0) return { alert: entry };
   const all = recipients.filter((one) => due.includes(one) || told.includes(one.name));
   // A long text is truncated, so new findings come before those already sent.
   others.sort((one, other) => Number(wasNotified(known, one)) - Number(wasNotified(known, other)));
@@ -160,7 +160,7 @@ function lasting(
   const { title: _title, text: _text, ...replaces } = sent ?? as;
   const to = (isChanged ? all : due).map(({ name }) => name);
   return {
-    trouble: {
+    alert: {
       ...unchanged,
       toldReason: findings.map(findingId).join(' '),
       told: all.map(({ name }) => name),
@@ -181,7 +181,7 @@ const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
 
 /** Whether the sink knows of the incident, and these findings are only its next stage. */
 function isHeld(
-  known: Trouble,
+  known: AlertRecord,
   findings: readonly ReportedFinding[],
   name: string,
   context: Context,
@@ -216,7 +216,7 @@ export function titleOf(cause: ReportedFinding, others: readonly ReportedFinding
   return `${traitsOf(cause.reason).title ?? title}${place}`;
 }
 
-type Standing = ReturnType<typeof troublesIn>;
+type Standing = ReturnType<typeof alertsIn>;
 
 /** A node with one of these is not fully checked, so its other findings disappear without being fixed. */
 const hidesOthers: readonly string[] = [
@@ -231,7 +231,7 @@ const hidesOthers: readonly string[] = [
 /** Whether a finding continues an alert whose own findings are gone: it hides them, replaces them, or is worse. */
 function continues(
   finding: ReportedFinding,
-  trouble: Trouble,
+  entry: AlertRecord,
   standing: Standing,
   { status: { notices }, wall }: Context,
 ): boolean {
@@ -242,44 +242,45 @@ function continues(
   const isCritical = severity === 'critical' && !isLatent(finding);
   // Without connections or a primary, nothing else can be checked.
   if (topic.subject === 'primary' || (topic.subject === 'settings' && isCritical)) return true;
-  if (topic.subject === trouble.subject || findingId(finding) === trouble.subject) return true;
-  if (condition !== undefined && topicsWith(trouble.subject).some((own) => own.condition === condition))
+  if (topic.subject === entry.subject || findingId(finding) === entry.subject) return true;
+  if (condition !== undefined && topicsWith(entry.subject).some((own) => own.condition === condition))
     return true;
-  const [, ...about] = notifiedCause(trouble);
+  const [, ...about] = notifiedCause(entry);
   const isRelated = finding.subject.split('/').some((part) => about.includes(part));
-  if (isCritical) return isRelated || (topic.kind === 'ProgramTrouble' && trouble.as?.kind === topic.kind);
-  if (trouble.as?.severity === 'critical') return false;
+  if (isCritical) return isRelated || (topic.kind === 'ProgramTrouble' && entry.as?.kind === topic.kind);
+  if (entry.as?.severity === 'critical') return false;
   if (isAftermath(finding)) return false;
   if (hidesOthers.includes(reason)) return isRelated || about.includes(wholeGroup);
   const [subject] = [...standing].find(([, findings]) => findings.includes(finding)) ?? [];
   const since = notices?.troubles?.find((other) => other.subject === subject)?.since;
-  const isNew = since === undefined || instantOf(wall, since) > instantOf(wall, trouble.reasonSince) - calmMs;
+  const isNew = since === undefined || instantOf(wall, since) > instantOf(wall, entry.reasonSince) - calmMs;
   return isRelated && subject !== undefined && isNew;
 }
 
 /** Resolves a sent alert once its findings, and any that continue it, have been gone for a while. */
 function ending(
-  known: Trouble,
-  sent: NonNullable<Trouble['as']>,
+  known: AlertRecord,
+  sent: NonNullable<AlertRecord['as']>,
   standing: Standing,
   context: Context,
 ): Step {
   const { status, recipients, now, wall, incident } = context;
   const { findings = [] } = status;
-  const { wellSince = stamp(wall, now), ...trouble } = known;
-  const { subject, told = [], since } = trouble;
+  const { wellSince = stamp(wall, now), ...entry } = known;
+  const { subject, told = [], since } = entry;
   const [topic] = topicsWith(subject);
   // A change of primary suspends the checks that have no condition.
   const isSuspended = status.transition !== undefined && topicsWith(subject).every((own) => !own.condition);
-  if (isSuspended || findings.some((one) => continues(one, trouble, standing, context))) return { trouble };
-  const isOver = (one: Trouble): boolean =>
+  if (isSuspended || findings.some((one) => continues(one, entry, standing, context)))
+    return { alert: entry };
+  const isOver = (one: AlertRecord): boolean =>
     one.wellSince !== undefined &&
     now - instantOf(wall, one.wellSince) >=
       (incident !== undefined && one.ofIncident === true ? heldMs : calmMs);
-  if (!isOver({ ...trouble, wellSince })) return { trouble: { ...trouble, wellSince } };
+  if (!isOver({ ...entry, wellSince })) return { alert: { ...entry, wellSince } };
   const accepted = findings.filter(({ acknowledged }) => acknowledged === true);
   const isPartly = accepted.some((one) => topicOf(one).subject === subject);
-  const title = accepted.some((one) => wasNotified(trouble, one))
+  const title = accepted.some((one) => wasNotified(entry, one))
     ? 'A warning was acknowledged'
     : ((isPartly ? undefined : topic?.resolved) ?? `Resolved: ${sent.title}`);
   const others = (status.notices?.troubles ?? []).filter((one) => one.subject !== subject && !isOver(one));
@@ -294,7 +295,7 @@ export const hasOutage = ({ outage }: Status): boolean =>
   outage !== undefined && outage.endTime === undefined;
 
 /** The all-clear sentence. It is omitted during an outage, and while one of the `remaining` alerts is firing. */
-export const allClear = (status: Status, remaining: readonly Trouble[]): string | undefined =>
+export const allClear = (status: Status, remaining: readonly AlertRecord[]): string | undefined =>
   hasOutage(status) || remaining.some(({ as }) => as !== undefined) ? undefined : 'You need not do anything.';
 
 export const otherProblems = (

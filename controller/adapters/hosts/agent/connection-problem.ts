@@ -19,7 +19,7 @@ export interface HttpsApi {
 }
 
 /** Why an agent could not use an API, as far as a TLS handshake shows it. Sends no request. Only for messages. */
-export async function connectionTrouble(api: HttpsApi, deadline: Deadline): Promise<string> {
+export async function connectionProblem(api: HttpsApi, deadline: Deadline): Promise<string> {
   const { host, port, verifies, trustStore } = api;
   const name = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
   const files = trustStore === undefined ? trustStores : [trustStore];

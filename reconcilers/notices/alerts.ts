@@ -223,47 +223,47 @@ export const isDisruption = (finding: ReportedFinding): boolean =>
 export const isAftermath = ({ reason }: Pick<ReportedFinding, 'reason'>): boolean =>
   reason === Reason.DataPreserved || reason === Reason.DataDiscarded || reason === Reason.ProgramsOverlapped;
 
-type Troubles = Map<string, ReportedFinding[]>;
+type AlertFindings = Map<string, ReportedFinding[]>;
 
 /** Groups the findings by the subject of their alert. The cause comes first, and its consequences last. */
-export const troublesIn = (findings: readonly ReportedFinding[]): Troubles =>
-  grouped(findings, troubleOfCause);
+export const alertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
+  grouped(findings, alertOfCause);
 
 /** The same, but a finding that is listed under its cause also gets the alert that it would have alone. */
-export const separateTroublesIn = (findings: readonly ReportedFinding[]): Troubles =>
-  new Map([...grouped(findings), ...troublesIn(findings)]);
+export const separateAlertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
+  new Map([...grouped(findings), ...alertsIn(findings)]);
 
-function grouped(findings: readonly ReportedFinding[], placeOf?: typeof troubleOfCause): Troubles {
-  const troubles: Troubles = new Map();
+function grouped(findings: readonly ReportedFinding[], placeOf?: typeof alertOfCause): AlertFindings {
+  const alerts: AlertFindings = new Map();
   // A restore stops programs and replication on purpose. Its finding turns critical if it fails or is stuck.
   const closing = findings.find(
     (one) => one.reason === Reason.RestoreInProgress && one.condition === 'PrimaryAvailable',
   );
-  if (closing !== undefined && !isAlarming(closing)) return troubles;
+  if (closing !== undefined && !isAlarming(closing)) return alerts;
   const alarming = findings
     .filter(isAlarming)
     .sort((one, other) => Number(provesOutage(other)) - Number(provesOutage(one)));
   for (const topic of [...topics, otherTopic]) {
-    const parent = topic.partOf?.find((subject) => troubles.has(subject));
+    const parent = topic.partOf?.find((subject) => alerts.has(subject));
     for (const finding of alarming.filter((one) => topicOf(one) === topic)) {
-      const subject = parent ?? placeOf?.(troubles, finding) ?? topic.subject ?? findingId(finding);
-      troubles.set(subject, [...(troubles.get(subject) ?? []), finding]);
+      const subject = parent ?? placeOf?.(alerts, finding) ?? topic.subject ?? findingId(finding);
+      alerts.set(subject, [...(alerts.get(subject) ?? []), finding]);
     }
   }
   // An expected state, such as a cooldown or a drain, may be why nobody replaces the primary.
-  troubles
+  alerts
     .get('primary')
     ?.push(...findings.filter((one) => one.condition === 'PrimaryAvailable' && !isAlarming(one)));
-  return troubles;
+  return alerts;
 }
 
-function troubleOfCause(
-  troubles: ReadonlyMap<string, ReportedFinding[]>,
+function alertOfCause(
+  alerts: ReadonlyMap<string, ReportedFinding[]>,
   finding: ReportedFinding,
 ): string | undefined {
   const isOnLostNode = ({ reason, subject }: ReportedFinding): boolean =>
     finding.reason === Reason.PeerControllerMissing &&
     reason === Reason.CandidateUnreachable &&
     subject === finding.subject;
-  return [...troubles].find(([, all]) => causeIn(all, finding) !== undefined || all.some(isOnLostNode))?.[0];
+  return [...alerts].find(([, all]) => causeIn(all, finding) !== undefined || all.some(isOnLostNode))?.[0];
 }
