@@ -1,6 +1,6 @@
 import type { HostCommand, Outcome } from '../../reconcilers/action.ts';
 import type { SurveyedProgram } from '../../reconcilers/adopt/surveyed-host.ts';
-import type { Leftover } from '../../reconcilers/doctor/patient.ts';
+import type { Leftover } from '../../reconcilers/doctor/examined-group.ts';
 import type { HostView, RehearsalView, SnapshotDisk } from '../../reconcilers/facts/observation.ts';
 import type { LeaseOptions } from '../../reconcilers/fencing/lease.ts';
 import type { Declaration } from '../../reconcilers/plan/settings/config-rewrite.ts';

@@ -1,6 +1,12 @@
 import { plural } from '../../crd/text/plural.ts';
-import { type Ailment, asAilment, asObstacle, type WithFix, withDefaults } from '../doctor/ailment.ts';
 import { leftoverFindings, rewriteNotes } from '../doctor/config-leftovers.ts';
+import {
+  asDoctorFinding,
+  asObstacle,
+  type DoctorFinding,
+  type WithFix,
+  withDefaults,
+} from '../doctor/doctor-finding.ts';
 import { theController } from '../facts/advice.ts';
 import { commandLine, shellWord } from '../facts/shell-word.ts';
 import { severityOf } from '../findings/reported.ts';
@@ -241,10 +247,10 @@ const blocking: readonly Obstacle[] = [
   followsStranger,
 ];
 
-const found = (checks: readonly Obstacle[], hosts: readonly SurveyedHost[], again: Again): Ailment[] =>
+const found = (checks: readonly Obstacle[], hosts: readonly SurveyedHost[], again: Again): DoctorFinding[] =>
   hosts.flatMap((host) => checks.flatMap((check) => check(host, hosts, again) ?? [])).map(asObstacle);
 
-export const blockingObstacles = (hosts: readonly SurveyedHost[], again: Again): readonly Ailment[] =>
+export const blockingObstacles = (hosts: readonly SurveyedHost[], again: Again): readonly DoctorFinding[] =>
   found(blocking, hosts, again);
 
 /** What stands between these machines and a group that can fail over, the most urgent first. */
@@ -252,7 +258,7 @@ export function obstaclesOf(
   hosts: readonly SurveyedHost[],
   again: Again,
   { staysPaused = false }: { readonly staysPaused?: boolean } = {},
-): readonly Ailment[] {
+): readonly DoctorFinding[] {
   const sentinel = staysPaused ? sentinelStillNeeded : sentinelInTheWay;
   const all = found([...blocking, sentinel, ...obstacles], hosts, again);
   return [...all, ...programObstacles(hosts).map(asObstacle)].sort(
@@ -261,10 +267,10 @@ export function obstaclesOf(
 }
 
 /** What CONFIG REWRITE has done to the config files of these machines, or will do. None of it prevents a failover. */
-export function configNotes(hosts: readonly SurveyedHost[]): readonly Ailment[] {
+export function configNotes(hosts: readonly SurveyedHost[]): readonly DoctorFinding[] {
   const unhooked = hosts.filter(({ redis }) => redis?.lacksStartHook).map(({ name }) => name);
   return [
     ...hosts.flatMap(({ name, redis }) => leftoverFindings(name, redis ?? {})),
     ...rewriteNotes(unhooked),
-  ].map((one) => asAilment(withDefaults(one)));
+  ].map((one) => asDoctorFinding(withDefaults(one)));
 }

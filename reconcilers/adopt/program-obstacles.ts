@@ -1,5 +1,5 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
-import type { WithFix } from '../doctor/ailment.ts';
+import type { WithFix } from '../doctor/doctor-finding.ts';
 import { commandLine } from '../facts/shell-word.ts';
 import type { Finding } from '../reasons.ts';
 import { type FoundProgram, foundPrograms, isSingle, serviceOf } from './programs.ts';

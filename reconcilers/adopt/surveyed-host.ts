@@ -1,4 +1,4 @@
-import type { ConfigState } from '../doctor/patient.ts';
+import type { ConfigState } from '../doctor/examined-group.ts';
 
 /** A program on a host that is connected to a Redis, there or elsewhere. */
 export interface SurveyedProgram {

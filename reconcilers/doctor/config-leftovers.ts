@@ -2,8 +2,8 @@ import { runOn } from '../facts/advice.ts';
 import { commandLine, rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { implicitSettings } from '../plan/settings/overrides.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import type { WithFix } from './ailment.ts';
-import type { ConfigLine, ConfigState, ExaminedNode, Leftover, Patient } from './patient.ts';
+import type { WithFix } from './doctor-finding.ts';
+import type { ConfigLine, ConfigState, ExaminedGroup, ExaminedNode, Leftover } from './examined-group.ts';
 
 /** The controller sets these, so a copy that differs from an included file is intended. */
 const managedAlways = [
@@ -109,7 +109,7 @@ function possibleCause({ facts, leftovers, ignoresRequirepass }: ExaminedNode): 
 const isRewritten = ({ lacksStartHook, config }: ExaminedNode): boolean =>
   lacksStartHook === true && config?.loaded.file !== undefined && !rewriteHazard(config);
 
-export function rewriteFindings({ group, nodes }: Patient): WithFix<Finding>[] {
+export function rewriteFindings({ group, nodes }: ExaminedGroup): WithFix<Finding>[] {
   const managed = Object.keys(group.spec.redis.config);
   const rewritten = nodes.filter(isRewritten).map(({ facts }) => facts.name);
   return [

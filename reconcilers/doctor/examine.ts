@@ -3,20 +3,26 @@ import { noPersistence } from '../findings/redis-limits.ts';
 import { type Found, isAcknowledged, underCauses } from '../findings/reported.ts';
 import { rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { type Finding, Reason, traitsOf } from '../reasons.ts';
-import { type Ailment, asAilment, faultOf, type WithFix, withDefaults } from './ailment.ts';
 import { rewriteFindings } from './config-leftovers.ts';
+import {
+  asDoctorFinding,
+  type DoctorFinding,
+  faultOf,
+  type WithFix,
+  withDefaults,
+} from './doctor-finding.ts';
+import type { ExaminedGroup } from './examined-group.ts';
 import { askedFenceFindings, isOutdatedFailure } from './fence-checks.ts';
 import { groupFindings } from './group-checks.ts';
 import { machineFindings } from './machine-checks.ts';
-import type { Patient } from './patient.ts';
 import { redisFindings } from './redis-checks.ts';
 
 /** Each finding, doctor's own included, is in one of the first three lists. */
 export interface Examination {
   /** What needs fixing, the most urgent first. */
-  readonly ailments: readonly Ailment[];
-  readonly notes: readonly Ailment[];
-  readonly acknowledged: readonly Ailment[];
+  readonly ailments: readonly DoctorFinding[];
+  readonly notes: readonly DoctorFinding[];
+  readonly acknowledged: readonly DoctorFinding[];
   /** The list that status shows. */
   readonly findings: readonly ReportedFinding[];
 }
@@ -37,15 +43,15 @@ export function examination(
     one.acknowledged === true ? 'acknowledged' : isNote(one) ? 'notes' : 'ailments',
   );
   return {
-    ailments: (lists.ailments ?? []).map(asAilment).sort((one, other) => one.urgency - other.urgency),
-    notes: (lists.notes ?? []).map(asAilment),
-    acknowledged: (lists.acknowledged ?? []).map(asAilment),
+    ailments: (lists.ailments ?? []).map(asDoctorFinding).sort((one, other) => one.urgency - other.urgency),
+    notes: (lists.notes ?? []).map(asDoctorFinding),
+    acknowledged: (lists.acknowledged ?? []).map(asDoctorFinding),
     findings,
   };
 }
 
 /** Doctor has read the config files, and knows where CONFIG REWRITE must not be advised. */
-function withSafeRemedy(finding: ReportedFinding, { group, nodes }: Patient): ReportedFinding {
+function withSafeRemedy(finding: ReportedFinding, { group, nodes }: ExaminedGroup): ReportedFinding {
   const node = nodes.find(({ facts }) => facts.name === finding.subject);
   if (finding.reason !== Reason.NoPersistence || !node?.config || !rewriteHazard(node.config)) return finding;
   const { message, remedies = [] } = noPersistence(group, node.facts, true) ?? finding;
@@ -53,7 +59,7 @@ function withSafeRemedy(finding: ReportedFinding, { group, nodes }: Patient): Re
 }
 
 /** Adds the end of each stopped program's log to the finding that names them. */
-const withLogs = (findings: readonly ReportedFinding[], { nodes }: Patient): Found[] =>
+const withLogs = (findings: readonly ReportedFinding[], { nodes }: ExaminedGroup): Found[] =>
   nodes.flatMap(({ facts: { name }, logs }) => {
     const found = findings.find(
       ({ reason, subject }) => reason === Reason.UnitsNotRunning && subject === name,
@@ -67,15 +73,15 @@ const withLogs = (findings: readonly ReportedFinding[], { nodes }: Patient): Fou
 
 /** `findings`: those of the group, as status shows them. `more`: the results of checks that need I/O. */
 export function examine(
-  patient: Patient,
+  examined: ExaminedGroup,
   findings: readonly ReportedFinding[],
   more: readonly Finding[] = [],
 ): Examination {
   const checks = [groupFindings, askedFenceFindings, machineFindings, redisFindings, rewriteFindings];
-  const outdated = findings.filter((finding) => isOutdatedFailure(finding, patient));
+  const outdated = findings.filter((finding) => isOutdatedFailure(finding, examined));
   const own = [
-    ...withLogs(findings, patient),
-    ...checks.flatMap((check) => check(patient, findings)),
+    ...withLogs(findings, examined),
+    ...checks.flatMap((check) => check(examined, findings)),
     ...more,
   ].map((one) => {
     const finding = withDefaults(one);
@@ -83,10 +89,10 @@ export function examine(
     const twin = one.reason === 'fence' ? outdated.find(({ subject }) => subject === one.subject) : undefined;
     const acknowledged =
       twin?.acknowledged === true ||
-      isAcknowledged(patient.group.spec, { ...finding, reason: faultOf(one.reason) });
+      isAcknowledged(examined.group.spec, { ...finding, reason: faultOf(one.reason) });
     return { ...finding, ...(twin?.condition && { condition: twin.condition }), acknowledged };
   });
-  const safe = findings.map((finding) => withSafeRemedy(finding, patient));
+  const safe = findings.map((finding) => withSafeRemedy(finding, examined));
   const current = safe.filter((finding) => !outdated.includes(finding));
   return { ...examination(current, own), findings: safe };
 }

@@ -3,7 +3,7 @@ import { fenceFaults } from '../facts/power-fence.ts';
 import { powerOf } from '../fencing/fence-answers.ts';
 import { fenceFault } from '../findings/power-fences.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import type { Patient } from './patient.ts';
+import type { ExaminedGroup } from './examined-group.ts';
 
 /** Each of these explains an "off" for a running node. */
 const explanations: readonly string[] = Object.values(fenceFaults).filter(
@@ -15,7 +15,10 @@ export const isFenceFault = ({ reason = '' }: { readonly reason?: string }): boo
   ['fence', Reason.FenceFailing, ...explanations].includes(reason);
 
 /** The findings from doctor's own query of each fence. `known`: the group's findings. */
-export const askedFenceFindings = ({ group, nodes }: Patient, known: readonly ReportedFinding[]): Finding[] =>
+export const askedFenceFindings = (
+  { group, nodes }: ExaminedGroup,
+  known: readonly ReportedFinding[],
+): Finding[] =>
   nodes.flatMap(({ facts, fence }): Finding | never[] => {
     const { name: subject, powerFence } = facts;
     if (fence === undefined || powerFence === undefined || powerOf(fence.answer) === 'on') return [];
@@ -33,8 +36,8 @@ export const askedFenceFindings = ({ group, nodes }: Patient, known: readonly Re
  * Doctor's newer query supersedes `FenceFailing`. A successful one counts only if it ran with the controller's access,
  * because a command may have permissions that the controller lacks.
  */
-export function isOutdatedFailure({ reason, subject }: ReportedFinding, patient: Patient): boolean {
-  const answer = patient.nodes.find(({ facts }) => facts.name === subject)?.fence?.answer;
+export function isOutdatedFailure({ reason, subject }: ReportedFinding, examined: ExaminedGroup): boolean {
+  const answer = examined.nodes.find(({ facts }) => facts.name === subject)?.fence?.answer;
   if (reason !== Reason.FenceFailing || answer === undefined) return false;
-  return patient.isOwnView === true || powerOf(answer) === 'none';
+  return examined.isOwnView === true || powerOf(answer) === 'none';
 }

@@ -2,12 +2,12 @@ import { runOn, theController } from '../facts/advice.ts';
 import type { UnitView } from '../facts/observation.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import type { Finding } from '../reasons.ts';
-import type { Patient } from './patient.ts';
+import type { ExaminedGroup } from './examined-group.ts';
 
-export const groupFindings = (patient: Patient): Finding[] => [
-  ...timerFindings(patient),
-  ...refusedFindings(patient),
-  ...patient.openSecrets.map(
+export const groupFindings = (examined: ExaminedGroup): Finding[] => [
+  ...timerFindings(examined),
+  ...refusedFindings(examined),
+  ...examined.openSecrets.map(
     (file): Finding => ({
       reason: 'open-secret',
       subject: file,
@@ -17,7 +17,7 @@ export const groupFindings = (patient: Patient): Finding[] => [
   ),
 ];
 
-const refusedFindings = ({ group, refusedLogins }: Patient): Finding[] =>
+const refusedFindings = ({ group, refusedLogins }: ExaminedGroup): Finding[] =>
   group.nodes.flatMap((node) => {
     const who = new Set(refusedLogins.filter((login) => login.node === node.name).map((login) => login.who));
     if (who.size === 0) return [];
@@ -52,7 +52,7 @@ const atBoot: JobCheck = ({ name, enabledAtBoot, timer, node }) =>
     remedies: [runOn(node, 'systemctl', 'disable', name)],
   };
 
-export const timerFindings = ({ group }: Pick<Patient, 'group'>): Finding[] =>
+export const timerFindings = ({ group }: Pick<ExaminedGroup, 'group'>): Finding[] =>
   group.nodes.flatMap(({ name: node, host }) =>
     (host.state === 'answers' ? host.units : []).flatMap((timer) => {
       const { job } = timer;

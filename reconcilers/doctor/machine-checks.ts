@@ -4,9 +4,9 @@ import { redisCommand } from '../facts/redis-command.ts';
 import { redisProblem } from '../facts/why-unusable.ts';
 import { outdatedScript } from '../findings/outdated-scripts.ts';
 import type { Finding } from '../reasons.ts';
-import type { ExaminedNode, Patient } from './patient.ts';
+import type { ExaminedGroup, ExaminedNode } from './examined-group.ts';
 
-type MachineCheck = (node: ExaminedNode, patient: Patient) => Finding | false | undefined;
+type MachineCheck = (node: ExaminedNode, examined: ExaminedGroup) => Finding | false | undefined;
 
 /** How far (s) two clocks may differ: the logs of both are read side by side. */
 const clockSeconds = 5;
@@ -34,7 +34,7 @@ const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
   };
 
 /** If the nodes' clocks agree with each other but not with this machine's, this machine's is the wrong one. */
-function ownClock({ nodes }: Patient): Finding | undefined {
+function ownClock({ nodes }: ExaminedGroup): Finding | undefined {
   const offsets = nodes.flatMap(({ machine }) => machine?.clockAheadSeconds ?? []);
   const [least, most] = [Math.min(...offsets), Math.max(...offsets)];
   if (offsets.length < 2 || most - least > clockSeconds || Math.max(least, -most) <= clockSeconds)
@@ -45,9 +45,9 @@ function ownClock({ nodes }: Patient): Finding | undefined {
   };
 }
 
-const clock: MachineCheck = ({ facts: { name }, machine }, patient) => {
+const clock: MachineCheck = ({ facts: { name }, machine }, examined) => {
   const ahead = machine?.clockAheadSeconds ?? 0;
-  if (Math.abs(ahead) <= clockSeconds || ownClock(patient) !== undefined) return undefined;
+  if (Math.abs(ahead) <= clockSeconds || ownClock(examined) !== undefined) return undefined;
   return {
     reason: 'clock',
     message: `The clock of ${name} is ${ahead > 0 ? 'ahead' : 'behind'}: its logs, certificates and the times of programs are wrong.`,
@@ -147,11 +147,11 @@ const checks: readonly MachineCheck[] = [
   outdated,
 ];
 
-export const machineFindings = (patient: Patient): Finding[] =>
-  patient.nodes
+export const machineFindings = (examined: ExaminedGroup): Finding[] =>
+  examined.nodes
     .flatMap((node): Finding[] =>
       checks
-        .flatMap((check) => check(node, patient) || [])
+        .flatMap((check) => check(node, examined) || [])
         .map((one) => ({ ...one, subject: node.facts.name })),
     )
-    .concat(ownClock(patient) ?? []);
+    .concat(ownClock(examined) ?? []);

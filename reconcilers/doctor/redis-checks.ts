@@ -8,16 +8,16 @@ import {
 } from '../plan/settings/config-rewrite.ts';
 import { replicaBuffer } from '../plan/settings/resync-buffer.ts';
 import type { Finding, Reason } from '../reasons.ts';
-import type { WithFix } from './ailment.ts';
-import type { ExaminedNode, Patient } from './patient.ts';
+import type { WithFix } from './doctor-finding.ts';
+import type { ExaminedGroup, ExaminedNode } from './examined-group.ts';
 
 /** A risky Redis setting: how to detect it, its effect, and a better value. */
 interface Trap {
   /** Also the reason of its finding. */
   readonly setting: Reason;
-  readonly isTrap: (value: string, node: ExaminedNode, patient: Patient) => boolean;
+  readonly isTrap: (value: string, node: ExaminedNode, examined: ExaminedGroup) => boolean;
   readonly why: string;
-  readonly better: string | ((node: ExaminedNode, patient: Patient) => string);
+  readonly better: string | ((node: ExaminedNode, examined: ExaminedGroup) => string);
 }
 
 const mega = 1_048_576;
@@ -25,7 +25,7 @@ const mega = 1_048_576;
 const cutSeconds = 60;
 
 /** The backlog size that holds a minute of writes at the highest observed rate. */
-function backlogFor({ group }: Patient): number {
+function backlogFor({ group }: ExaminedGroup): number {
   const rate = group.status.primaryLastSeen?.bytesPerSecond ?? 0;
   return Math.max(mega, Math.ceil((rate * cutSeconds) / mega) * mega);
 }
@@ -45,9 +45,9 @@ const traps: readonly Trap[] = [
   },
   {
     setting: 'repl-backlog-size',
-    isTrap: (value, _node, patient) => Number(value) < backlogFor(patient),
+    isTrap: (value, _node, examined) => Number(value) < backlogFor(examined),
     why: 'remembers less than a minute of writes for its replicas (repl-backlog-size): after a short cut of the network they copy everything again, and none can take over meanwhile',
-    better: (_node, patient) => String(backlogFor(patient)),
+    better: (_node, examined) => String(backlogFor(examined)),
   },
   {
     setting: 'client-output-buffer-limit',
@@ -100,19 +100,19 @@ export const examinedSettings: readonly string[] = [
   'bind',
 ];
 
-export const redisFindings = (patient: Patient): WithFix<Finding>[] => [
-  ...configFindings(patient),
-  ...patient.nodes.flatMap((node) => traps.flatMap((trap) => trapFinding(trap, node, patient) ?? [])),
+export const redisFindings = (examined: ExaminedGroup): WithFix<Finding>[] => [
+  ...configFindings(examined),
+  ...examined.nodes.flatMap((node) => traps.flatMap((trap) => trapFinding(trap, node, examined) ?? [])),
 ];
 
-function trapFinding(trap: Trap, node: ExaminedNode, patient: Patient): Finding | undefined {
+function trapFinding(trap: Trap, node: ExaminedNode, examined: ExaminedGroup): Finding | undefined {
   const { setting, why, better } = trap;
   const { facts, config, settings } = node;
   const value = settings[setting];
-  if (value === undefined || !trap.isTrap(value, node, patient)) return undefined;
+  if (value === undefined || !trap.isTrap(value, node, examined)) return undefined;
   const isRewriteUnsafe = config !== undefined && rewriteHazard(config) !== undefined;
-  const set = ['CONFIG', 'SET', setting, typeof better === 'string' ? better : better(node, patient)];
-  const { remedies = [] } = lastingRedisCommand(patient.group.spec, facts, set, isRewriteUnsafe);
+  const set = ['CONFIG', 'SET', setting, typeof better === 'string' ? better : better(node, examined)];
+  const { remedies = [] } = lastingRedisCommand(examined.group.spec, facts, set, isRewriteUnsafe);
   const unsaved =
     remedies[0]?.andThen === undefined ? ` The command changes the setting. ${keepInConfig}` : '';
   return {
@@ -124,7 +124,7 @@ function trapFinding(trap: Trap, node: ExaminedNode, patient: Patient): Finding 
 }
 
 /** Config files that Redis cannot start from, or that cannot be checked for that. */
-const configFindings = ({ nodes }: Patient): WithFix<Finding>[] =>
+const configFindings = ({ nodes }: ExaminedGroup): WithFix<Finding>[] =>
   nodes.flatMap(({ facts: { name }, config, lacksStartHook }) => {
     if (config === undefined) return [];
     const damage = [...duplicates(name, config), ...usersBesideAclFile(name, config)];

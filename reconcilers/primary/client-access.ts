@@ -7,7 +7,7 @@ import { type Finding, Reason } from '../reasons.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 
 /** Whether a pass begins a switchover that can wait, or a drill or rollout that leads to one. */
-export function beginsPatientMove(before: Status, after: Status): boolean {
+export function beginsDeferrableMove(before: Status, after: Status): boolean {
   const opens = (of: (status: Status) => object | undefined): boolean =>
     of(before) === undefined && of(after) !== undefined;
   if (opens(({ drills }) => drills?.open) || opens(({ rollouts }) => rollouts?.open)) return true;

@@ -119,7 +119,7 @@ export class PostgresPools {
 
 async function clientOf(pool: Pool): Promise<PoolClient> {
   const connecting = pool.connect();
-  const client = await new Deadline(limitMs).patient().race(connecting, undefined);
+  const client = await new Deadline(limitMs).ignoreStalls().race(connecting, undefined);
   if (client !== undefined) return client;
   connecting.then((unused) => unused.release()).catch(() => undefined);
   throw new Error('timeout exceeded when trying to connect');

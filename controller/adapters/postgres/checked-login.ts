@@ -16,7 +16,7 @@ export async function clientClassFor(
       checkLogin(this.connection, given);
       // The library's own timers would discard an answer that has arrived.
       const failLater = (why: string) =>
-        new Deadline(ms).patient().onExpiry(() => this.connection.stream.destroy(new Error(why)));
+        new Deadline(ms).ignoreStalls().onExpiry(() => this.connection.stream.destroy(new Error(why)));
       const cancel = failLater('timeout expired');
       this.connection.once('readyForQuery', cancel).once('end', cancel);
       this.query = new Proxy(this.query, {

@@ -169,7 +169,7 @@ async function chooseServer(
     for (const open of openers) {
       const attempt = open();
       attempts.push(attempt);
-      if (isSettledBy(await new Deadline(turnMs).patient().race(attempt, undefined))) return chosen;
+      if (isSettledBy(await new Deadline(turnMs).ignoreStalls().race(attempt, undefined))) return chosen;
     }
     for (const attempt of attempts)
       if ((chosen !== undefined && !mustWrite) || isSettledBy(await attempt)) break;

@@ -44,7 +44,7 @@ export async function acceptedSpelling(
     const clients = servers.map((server) => directClient({ ...options, ...server, password }));
     const deadline = new Deadline(
       2 * (options.commandTimeoutMs ?? defaultTimeoutMs) + firstReplyTrips * supportedRoundTripMs,
-    ).patient();
+    ).ignoreStalls();
     const answered = Promise.any(clients.map((client) => client.callBuffer('PING')));
     const isAccepted = await deadline.race(answered, false).then(Boolean, () => false);
     for (const client of clients) client.disconnect();

@@ -115,7 +115,7 @@ export class RedisNode implements Required<RedisNodePort> {
 
   async #observe(mayRecall: boolean): Promise<RedisView> {
     const floorMs = (this.#options.connectTimeoutMs ?? defaultTimeoutMs) + this.#commandTimeoutMs;
-    const deadline = this.#held.roundTrip.deadline(floorMs, connectTrips).patient();
+    const deadline = this.#held.roundTrip.deadline(floorMs, connectTrips).ignoreStalls();
     for (let attempt = 1; attempt <= 3; attempt += 1) {
       const opened = await this.#held.get(deadline);
       if (opened.kind === 'none') return opened.view;
@@ -165,7 +165,7 @@ export class RedisNode implements Required<RedisNodePort> {
   /** The options for a further connection to the very server that was checked. Rejects if there is none. */
   async checkedOptions(): Promise<RedisNodeOptions> {
     const { host, tls } = this.#options;
-    const opened = await this.#held.get(this.#deadline(checkTimeoutMs).patient());
+    const opened = await this.#held.get(this.#deadline(checkTimeoutMs).ignoreStalls());
     if (opened.kind === 'none') throw new Error(`it ${redisProblem(opened.view)}`);
     const secure = tls && { tls: { serverName: host, ...tls } };
     return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
@@ -177,15 +177,15 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   claim(epoch: number): Promise<Outcome> {
-    return this.#controllers.patiently(() => this.#claim.claim(epoch, this.#deadline().patient()));
+    return this.#controllers.patiently(() => this.#claim.claim(epoch, this.#deadline().ignoreStalls()));
   }
 
   /** The controllers' connections, ours included. Only a controller that `hasArrived` waits for a scan. */
   async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
-    const opened = await this.#claim.connected(this.#deadline().patient());
+    const opened = await this.#claim.connected(this.#deadline().ignoreStalls());
     if (opened.kind !== 'ready') return opened;
     const { connection } = opened;
-    const read = () => this.#controllers.read(connection, [], this.#deadline().patient());
+    const read = () => this.#controllers.read(connection, [], this.#deadline().ignoreStalls());
     if (hasArrived) this.#controllers.forgetUnlessRecent();
     const reply = await (hasArrived ? this.#controllers.patiently(read) : read());
     if (reply.kind !== 'done') return reply;
@@ -195,7 +195,7 @@ export class RedisNode implements Required<RedisNodePort> {
 
   async position(): Promise<Reply<ReplicationPosition>> {
     // After a timeout in a handover, this has to connect first.
-    const deadline = this.#held.roundTrip.deadline(this.#commandTimeoutMs, connectTrips + 1).patient();
+    const deadline = this.#held.roundTrip.deadline(this.#commandTimeoutMs, connectTrips + 1).ignoreStalls();
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
     const own: Command[] = [...positionQuestions, ['info', 'stats']];

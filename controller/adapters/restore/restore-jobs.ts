@@ -33,7 +33,7 @@ const tails = new WeakMap<AbortSignal, { readonly tail: Tail; readonly stored: P
 export async function runRestoreJob(context: Job): Promise<void> {
   const { step, members } = context.restore;
   const nodes = context.nodes.map((node) =>
-    members.includes(node.name) ? patientNode(node, context.signal) : node,
+    members.includes(node.name) ? retryingNode(node, context.signal) : node,
   );
   const job = { ...context, nodes };
   if (step === 'Prepare') await check(job);
@@ -81,7 +81,7 @@ async function backUpAhead(job: Job, before: string): Promise<string> {
   const options = undoOptions(job);
   const first = await inStore(storeOf(job), (store) => saveAhead({ ...options, store, before }));
   if (takesTail(first)) {
-    const tail = new Tail(patientNode(options.primary, lifetime), first, lifetime);
+    const tail = new Tail(retryingNode(options.primary, lifetime), first, lifetime);
     // The tail outlives this step, and is stored even if the restore is cancelled.
     const place = { ...storeOf(job), signal: job.groupSignal };
     const stored = inStore(place, (store) => tail.storeIn(store)).catch(() => false);
@@ -166,13 +166,13 @@ async function markUndo(job: Job): Promise<void> {
   job.report({});
 }
 
-const patienceMs = 20_000;
+const retryForMs = 20_000;
 const retryMs = 200;
 
 /** A node whose probes are retried for a while when they time out: a timeout does not show that Redis is down. */
-export function patientNode(node: GroupNode, signal: AbortSignal): GroupNode {
+export function retryingNode(node: GroupNode, signal: AbortSignal): GroupNode {
   const observe: RedisNodePort['observe'] = async () => {
-    const deadline = performance.now() + patienceMs;
+    const deadline = performance.now() + retryForMs;
     for (;;) {
       const view = await node.redis.observe();
       if (view.state !== 'silent' || signal.aborted || performance.now() > deadline) return view;

@@ -6,7 +6,7 @@ const longestGapMs = 120;
 export class Deadline {
   #readAt = performance.now();
   #at: number;
-  #isPatient = false;
+  #ignoresStalls = false;
   readonly #extraMs: (() => number) | undefined;
 
   /** `extraMs`: time on top, which may change while the deadline runs. */
@@ -16,15 +16,15 @@ export class Deadline {
   }
 
   /** Excludes stalls of this process while it waits in `race` or `onExpiry`. It then cannot bound when a call acts. */
-  patient(): this {
-    this.#isPatient = true;
+  ignoreStalls(): this {
+    this.#ignoresStalls = true;
     return this;
   }
 
   /** Milliseconds left; 0 when it has passed. */
   get left(): number {
     const now = performance.now();
-    if (this.#isPatient) this.#at += Math.max(0, now - this.#readAt - longestGapMs);
+    if (this.#ignoresStalls) this.#at += Math.max(0, now - this.#readAt - longestGapMs);
     this.#readAt = now;
     return Math.max(0, this.#at + (this.#extraMs?.() ?? 0) - now);
   }
@@ -32,7 +32,7 @@ export class Deadline {
   /** Returns a cancel function. `readsFirst`: read the sockets before `call`, since Node runs overdue timers before I/O. */
   onExpiry(call: () => void, readsFirst = true): () => void {
     let afterReading: NodeJS.Immediate | undefined;
-    const arm = () => setTimeout(check, this.#isPatient ? Math.min(stepMs, this.left) : this.left);
+    const arm = () => setTimeout(check, this.#ignoresStalls ? Math.min(stepMs, this.left) : this.left);
     const check = (): void => {
       // A timer may fire up to 1 ms early.
       if (this.left > 1) timer = arm();
@@ -46,7 +46,7 @@ export class Deadline {
   /** The promise's value, or `late` when the deadline comes first. The promise itself continues. */
   race<T, L>(promise: Promise<T>, late: L): Promise<T | L> {
     const expired = Promise.withResolvers<L>();
-    const cancel = this.onExpiry(() => expired.resolve(late), this.#isPatient);
+    const cancel = this.onExpiry(() => expired.resolve(late), this.#ignoresStalls);
     return Promise.race([promise, expired.promise]).finally(cancel);
   }
 }

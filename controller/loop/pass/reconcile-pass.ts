@@ -5,7 +5,7 @@ import { epochOf, type Overrides, type Situation } from '../../../reconcilers/fa
 import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { renewals } from '../../../reconcilers/fencing/lease.ts';
 import { withoutWaiting } from '../../../reconcilers/plan/repeated-actions.ts';
-import { beginsPatientMove } from '../../../reconcilers/primary/client-access.ts';
+import { beginsDeferrableMove } from '../../../reconcilers/primary/client-access.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
 import { type Decision, reconcile, takeOver } from '../../../reconcilers/reconcile.ts';
 import { secondsSinceReplaced } from '../../../reconcilers/transition/history.ts';
@@ -96,7 +96,7 @@ export async function reconcilePass(
   const decide = (): Decision =>
     dependencies.decide?.(situation) ?? takeOver(situation) ?? reconcile(situation);
   let decided = decide();
-  if (beginsPatientMove(stored.status, decided.status)) {
+  if (beginsDeferrableMove(stored.status, decided.status)) {
     const checked = await withClientNeeds([...nodes.values()], observation);
     situation = { ...situation, observation: checked };
     if (checked !== observation) decided = decide();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { Ailment } from '../../../reconcilers/doctor/ailment.ts';
+import type { DoctorFinding } from '../../../reconcilers/doctor/doctor-finding.ts';
 import type { Examination } from '../../../reconcilers/doctor/examine.ts';
 import { RedisStage, type RedisStageOptions } from '../../support/redis/redis-stage.ts';
 
@@ -18,7 +18,7 @@ async function doctor(stage: RedisStage): Promise<{ ailments: string; notes: str
   const { out } = await stage.command('doctor', '--json');
   assert.doesNotMatch(out, /s3cret/);
   const { ailments, notes }: Examination = JSON.parse(out.trim().split('\n').at(-1) ?? '');
-  const text = (list: readonly Ailment[]) =>
+  const text = (list: readonly DoctorFinding[]) =>
     list
       .filter(({ subject }) => /Overridden|ConfigFileRe/.test(subject))
       .map(({ urgency, message }) => `${urgency} ${message}`)

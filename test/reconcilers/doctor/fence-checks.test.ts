@@ -15,7 +15,7 @@ const keyRefused = refused('HostUnusable', 'The key was refused.');
 const failing = { state: 'Failing', message: 'It timed out.' } as const;
 
 /** The reasons about fences that fail doctor, if the fence of ct101 gives this answer. */
-async function ailmentsOf(
+async function findingsOf(
   view: GroupView,
   answer: Outcome,
   { after = view, isOwnView = true } = {},
@@ -39,30 +39,30 @@ async function ailmentsOf(
     logs: {},
     fence: fences.get(facts.name),
   }));
-  const patient = { group, nodes, refusedLogins: [], openSecrets: [], isOwnView };
-  return examine(patient, accountOf(view).findings)
+  const examined = { group, nodes, refusedLogins: [], openSecrets: [], isOwnView };
+  return examine(examined, accountOf(view).findings)
     .ailments.map(({ reason, about }) => `${reason}/${about}`)
     .filter((name) => /fence/i.test(name));
 }
 
 test('a fence that is refused or unreachable fails doctor before the controller has noticed', async () => {
-  assert.deepEqual(await ailmentsOf(fencedView(), on), []);
+  assert.deepEqual(await findingsOf(fencedView(), on), []);
   for (const answer of [keyRefused, unknown('It timed out.')])
-    assert.deepEqual(await ailmentsOf(fencedView(), answer), ['fence/ct101']);
+    assert.deepEqual(await findingsOf(fencedView(), answer), ['fence/ct101']);
 });
 
 test('a failure that the controller knows too is listed once, and either name acknowledges it', async () => {
-  assert.deepEqual(await ailmentsOf(fencedView({ ct101: failing }), keyRefused), ['fence/ct101']);
+  assert.deepEqual(await findingsOf(fencedView({ ct101: failing }), keyRefused), ['fence/ct101']);
   for (const reason of ['fence', 'FenceFailing']) {
     const view = fencedView({ ct101: failing }, { spec: { acknowledge: [{ reason }] } });
-    assert.deepEqual(await ailmentsOf(view, keyRefused), []);
+    assert.deepEqual(await findingsOf(view, keyRefused), []);
   }
 });
 
 test("a good answer ends a recorded failure, unless it came with a command's own permissions", async () => {
   const view = fencedView({ ct101: failing });
-  assert.deepEqual(await ailmentsOf(view, on), []);
-  assert.deepEqual(await ailmentsOf(view, on, { isOwnView: false }), ['FenceFailing/ct101']);
+  assert.deepEqual(await findingsOf(view, on), []);
+  assert.deepEqual(await findingsOf(view, on, { isOwnView: false }), ['FenceFailing/ct101']);
 });
 
 test('"off" is wrong only for a node that runs before and after it', async () => {
@@ -71,19 +71,19 @@ test('"off" is wrong only for a node that runs before and after it', async () =>
     node.name === 'ct101' ? { ...node, redis: unreachable, host: unreachable } : node,
   );
   const dark = fencedView({}, { nodes });
-  assert.deepEqual(await ailmentsOf(fencedView(), off), ['FenceWrong/ct101']);
-  assert.deepEqual(await ailmentsOf(fencedView({ ct101: { state: 'Wrong' } }), off), ['FenceWrong/ct101']);
-  assert.deepEqual(await ailmentsOf(fencedView(), off, { after: dark }), []);
-  assert.deepEqual(await ailmentsOf(dark, off, { after: fencedView() }), []);
+  assert.deepEqual(await findingsOf(fencedView(), off), ['FenceWrong/ct101']);
+  assert.deepEqual(await findingsOf(fencedView({ ct101: { state: 'Wrong' } }), off), ['FenceWrong/ct101']);
+  assert.deepEqual(await findingsOf(fencedView(), off, { after: dark }), []);
+  assert.deepEqual(await findingsOf(dark, off, { after: fencedView() }), []);
 });
 
 test('without a controller, doctor reports identical fences and those on record as wrong or misdirected', async () => {
   const alone = { controllerRunning: false };
   const copied = groupView({ ...alone, spec: { nodes: fencedNodes(() => agentFence('100')) } });
-  assert.deepEqual(await ailmentsOf(copied, on), ['FencesIdentical/ct100', 'FencesIdentical/ct101']);
-  assert.deepEqual(await ailmentsOf(fencedView({ ct101: { state: 'Wrong' } }, alone), on), [
+  assert.deepEqual(await findingsOf(copied, on), ['FencesIdentical/ct100', 'FencesIdentical/ct101']);
+  assert.deepEqual(await findingsOf(fencedView({ ct101: { state: 'Wrong' } }, alone), on), [
     'FenceWrong/ct101',
   ]);
   const swapped = fencedView({ ct100: { state: 'Misdirected', hit: { node: 'ct101' } } }, alone);
-  assert.deepEqual(await ailmentsOf(swapped, on), ['FenceMisdirected/ct100', 'FenceMisdirected/ct101']);
+  assert.deepEqual(await findingsOf(swapped, on), ['FenceMisdirected/ct100', 'FenceMisdirected/ct101']);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ExaminedNode } from '../../../reconcilers/doctor/examined-group.ts';
 import { machineFindings } from '../../../reconcilers/doctor/machine-checks.ts';
-import type { ExaminedNode } from '../../../reconcilers/doctor/patient.ts';
 import { printed } from '../../../reconcilers/facts/advice.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
 import { groupOf, type NodeOptions, unreachableFor } from '../group-of.ts';
@@ -9,8 +9,8 @@ import { groupOf, type NodeOptions, unreachableFor } from '../group-of.ts';
 function finding(reason: string, exam: Partial<ExaminedNode>): Finding | undefined {
   const group = groupOf();
   const nodes = group.nodes.map((facts) => ({ facts, machine: undefined, settings: {}, logs: {}, ...exam }));
-  const patient = { group, nodes, refusedLogins: [], openSecrets: [] };
-  return machineFindings(patient).find((one) => one.reason === reason);
+  const examined = { group, nodes, refusedLogins: [], openSecrets: [] };
+  return machineFindings(examined).find((one) => one.reason === reason);
 }
 
 test('a script too old to examine its machine is reported, with the command that updates it', () => {
@@ -74,13 +74,13 @@ for (const [what, ct101, bind, message, setsBind] of unreachable)
       settings: bind === undefined ? {} : { bind },
       logs: {},
     }));
-    const patient = {
+    const examined = {
       group,
       nodes,
       refusedLogins: [],
       openSecrets: [],
     };
-    const found = machineFindings(patient).find(({ reason }) => reason === 'reach');
+    const found = machineFindings(examined).find(({ reason }) => reason === 'reach');
     assert.match(found?.message ?? '', message);
     assert.equal(/CONFIG SET bind/.test(String(found?.remedies?.map(printed))), setsBind);
   });

@@ -244,13 +244,13 @@ function doctor(options: GroupOptions, recorded?: readonly ReportedFinding[]): s
     settings: { 'replica-priority': String(node.data?.priority) },
     logs: {},
   }));
-  const patient = {
+  const examined = {
     group,
     nodes,
     refusedLogins: [],
     openSecrets: [],
   };
-  return examine(patient, recorded ?? group.status.findings).ailments.map(
+  return examine(examined, recorded ?? group.status.findings).ailments.map(
     ({ subject, on }) => `${subject} on ${on}`,
   );
 }

@@ -1,6 +1,6 @@
 import { createReadStream, readFileSync, statfsSync, statSync } from 'node:fs';
 import type { HostCommand, Outcome } from '../../../../reconcilers/action.ts';
-import type { Leftover } from '../../../../reconcilers/doctor/patient.ts';
+import type { Leftover } from '../../../../reconcilers/doctor/examined-group.ts';
 import type { HostView, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { attempt, errorText } from '../../../ports/error-code.ts';
 import type {

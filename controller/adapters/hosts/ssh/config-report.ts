@@ -1,4 +1,4 @@
-import { type Leftover, leftoverKinds } from '../../../../reconcilers/doctor/patient.ts';
+import { type Leftover, leftoverKinds } from '../../../../reconcilers/doctor/examined-group.ts';
 import { type Declaration, declarationKinds } from '../../../../reconcilers/plan/settings/config-rewrite.ts';
 import type { RoleAtStart } from '../../../ports/host.ts';
 import { remoteText } from './remote-text.ts';

@@ -34,7 +34,7 @@ export interface LeaseCommand {
  * Dummy peers whose ports carry settings: the longest time (s) by which a replica extends the lease, and, for the script of
  * c86ff7c, that three checks in a row may fail. An older script takes them for replicas that never connect.
  */
-const patience = (seconds: number): string[] => [
+const dummyPeers = (seconds: number): string[] => [
   ...(seconds * 1000 > leaseTimes.heardMs ? [`0.0.0.0:${seconds}`] : []),
   '0.0.0.0:3',
 ];
@@ -56,7 +56,7 @@ export function leaseCommand(
   const args = [
     String(stopDeadlineSeconds),
     String(redisPort),
-    addresses.length === 0 ? '-' : [...addresses, ...patience(seconds)].join(','),
+    addresses.length === 0 ? '-' : [...addresses, ...dummyPeers(seconds)].join(','),
     ...units,
   ];
   // `seconds` is hashed too: a renewal never shortens a lease, so a shorter one needs a new `arm`.

@@ -68,7 +68,7 @@ export class NodeWitness {
 
   /** Never rejects; see `probeMs` for the timeout. */
   async probe(requested: LeaseOptions | undefined): Promise<HostView> {
-    const deadline = this.#deadline().patient();
+    const deadline = this.#deadline().ignoreStalls();
     const askedAt = performance.now();
     const options = this.#options.lease;
     const renewal =

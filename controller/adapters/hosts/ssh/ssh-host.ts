@@ -5,7 +5,7 @@ import {
   refused,
   unknown,
 } from '../../../../reconcilers/action.ts';
-import type { Leftover } from '../../../../reconcilers/doctor/patient.ts';
+import type { Leftover } from '../../../../reconcilers/doctor/examined-group.ts';
 import type { HostView } from '../../../../reconcilers/facts/observation.ts';
 import type {
   ConnectedProgram,

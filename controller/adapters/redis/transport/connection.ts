@@ -195,7 +195,7 @@ export class Connection implements Wire {
       () => 'connected' as const,
       () => 'failed' as const,
     );
-    const handshake = roundTrip.deadline(connectTimeoutMs, 1).patient();
+    const handshake = roundTrip.deadline(connectTimeoutMs, 1).ignoreStalls();
     const tcp = await handshake.race(Promise.race([accepted, connected]), 'late' as const);
     if (tcp === 'late' || tcp === 'failed') return tcp;
     const acceptedAt = performance.now();
@@ -208,7 +208,7 @@ export class Connection implements Wire {
 
   /** `plain`: TLS was not established when it was `due`, and the server answers without TLS. */
   async #secured(connected: Promise<Settled>, due: Deadline, deadline: Deadline): Promise<Settled> {
-    const soon = await due.patient().race(connected, 'late' as const);
+    const soon = await due.ignoreStalls().race(connected, 'late' as const);
     if (soon !== 'late') return soon;
     const given = new AbortController();
     const plain: Promise<Settled> = answersPlainly(this.#options, given.signal).then((yes) =>
@@ -289,7 +289,7 @@ export class Connection implements Wire {
  * says nothing about the distance. A caller with less time leaves the login to go on, and a later call uses it.
  */
 const loginDeadline = ({ connectTimeoutMs = defaultTimeoutMs }: RedisNodeOptions): Deadline =>
-  new Deadline(connectTimeoutMs + connectTrips * supportedRoundTripMs).patient();
+  new Deadline(connectTimeoutMs + connectTrips * supportedRoundTripMs).ignoreStalls();
 
 export const garbledView: NoAnswer = {
   state: 'unusable',

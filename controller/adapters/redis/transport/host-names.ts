@@ -51,7 +51,7 @@ export class HostNames {
     const answer = this.#ask(host, name);
     if (last === undefined) return answer;
     const orLast = answer.catch((error) => (isTemporary(error) ? last : Promise.reject(error)));
-    return new Deadline(wasAnswering ? patienceMs : 0).patient().race(orLast, last);
+    return new Deadline(wasAnswering ? patienceMs : 0).ignoreStalls().race(orLast, last);
   }
 
   isWaitingFor(host: string): boolean {

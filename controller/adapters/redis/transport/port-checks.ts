@@ -8,7 +8,7 @@ const limitMs = 1_000;
 export function acceptsConnection({ host, port }: Endpoint): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const socket = connect({ host, port }, () => resolve(true)).on('error', () => resolve(false));
-  const isAccepted = new Deadline(limitMs).patient().race(promise, false);
+  const isAccepted = new Deadline(limitMs).ignoreStalls().race(promise, false);
   return isAccepted.finally(() => socket.destroy());
 }
 

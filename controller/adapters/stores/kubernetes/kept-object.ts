@@ -124,7 +124,7 @@ export class KeptObject {
     };
     this.#begin = () => void begin();
     if (urgent) void begin();
-    else void this.#options.queue.add(() => new Deadline(placeMs).patient().race(begin(), undefined));
+    else void this.#options.queue.add(() => new Deadline(placeMs).ignoreStalls().race(begin(), undefined));
   }
 
   #ended(): void {

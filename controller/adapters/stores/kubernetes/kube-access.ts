@@ -134,9 +134,9 @@ export class KubeAccess {
     const request = new AbortController();
     const deadline = new Deadline(call.timeoutMs ?? this.#timeoutMs);
     // A write must not outlast the Lease, so only a read's timeout is extended by the time that this process was stalled.
-    const isPatient = call.method === 'GET' && call.timeoutMs === undefined;
+    const ignoresStalls = call.method === 'GET' && call.timeoutMs === undefined;
     // This closes one connection: a late answer, as from a slow webhook, says nothing about the others.
-    const cancel = (isPatient ? deadline.patient() : deadline).onExpiry(() => request.abort());
+    const cancel = (ignoresStalls ? deadline.ignoreStalls() : deadline).onExpiry(() => request.abort());
     try {
       const { status, text } = await this.#send(call, request.signal).finally(cancel);
       note(String(status));

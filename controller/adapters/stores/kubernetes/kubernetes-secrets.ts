@@ -65,7 +65,7 @@ export class KubernetesSecrets implements SecretsPort {
     const place = `${field}: the Secret ${namespace}/${secret.name}`;
     const { reflector, requested, listed } = this.#mirror(namespace, secret.name);
     await requested;
-    if ((await new Deadline(firstListMs).patient().race(listed, 'late')) === 'late')
+    if ((await new Deadline(firstListMs).ignoreStalls().race(listed, 'late')) === 'late')
       throw unavailable(`${place} cannot be read yet.`);
     const object = reflector.get(`${namespace}/${secret.name}`);
     const value = valueIn(object, secret.key);

@@ -14,7 +14,7 @@ import { resolveSecret } from '../../../adapters/secrets/resolve-secret.ts';
 import { writeFailure } from '../../../ports/error-code.ts';
 import { groupSchemaUrl } from '../../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { ailmentLines } from '../../../serve/render/ailment-lines.ts';
+import { doctorLines } from '../../../serve/render/doctor-lines.ts';
 import { listDocuments } from '../../access/open-group.ts';
 import { passwordAt, type SurveyOptions, survey } from '../../operations/survey/survey.ts';
 import type { ExitCode } from '../exit-code.ts';
@@ -51,7 +51,7 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   if (blocking.length > 0) {
     const lines = [
       'Nothing was written, and nothing changed. In the way:',
-      ...ailmentLines(blocking, terminal),
+      ...doctorLines(blocking, terminal),
     ];
     return printOutcome(terminal, options, refused(lines.join('\n'), { obstacles: blocking }));
   }
@@ -68,8 +68,8 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
     ...hosts.map(whatIsThere),
     `Written to ${written}. Nothing was changed on the machines.`,
     ...(kept === undefined ? [] : [kept]),
-    ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...ailmentLines(obstacles, terminal)]),
-    ...(notes.length === 0 ? [] : ['', 'Notes:', ...ailmentLines(notes, terminal)]),
+    ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...doctorLines(obstacles, terminal)]),
+    ...(notes.length === 0 ? [] : ['', 'Notes:', ...doctorLines(notes, terminal)]),
     '',
     nextStep(options, written),
   ].join('\n');

@@ -1,8 +1,8 @@
 import { type Examination, examination } from '../../../../reconcilers/doctor/examine.ts';
 import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import type { TaskContext } from '../../../ports/task.ts';
-import { ailmentLines } from '../../../serve/render/ailment-lines.ts';
 import { storeFindings } from '../../../serve/render/conditions.ts';
+import { doctorLines } from '../../../serve/render/doctor-lines.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { OutputOptions } from '../outcome.ts';
@@ -45,11 +45,11 @@ export function doctorText(
   page: Terminal,
 ): string {
   const others = Object.entries({ Notes: notes, Acknowledged: acknowledged }).flatMap(([title, list]) =>
-    list.length === 0 ? [] : ['', page.paint.dim(title), ...ailmentLines(list, page)],
+    list.length === 0 ? [] : ['', page.paint.dim(title), ...doctorLines(list, page)],
   );
   const summary =
     others.length === 0
       ? `${name} is well: nothing was found that needs fixing.`
       : `${name} has findings, but none needs action.`;
-  return `${[...(ailments.length === 0 ? [summary] : ailmentLines(ailments, page)), ...others].join('\n')}\n`;
+  return `${[...(ailments.length === 0 ? [summary] : doctorLines(ailments, page)), ...others].join('\n')}\n`;
 }

@@ -1,7 +1,7 @@
 import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import { canPowerOn } from '../../../../crd/spec/fence-spec.ts';
 import type { Status } from '../../../../crd/status.ts';
-import type { Ailment } from '../../../../reconcilers/doctor/ailment.ts';
+import type { DoctorFinding } from '../../../../reconcilers/doctor/doctor-finding.ts';
 import { isFenceFault } from '../../../../reconcilers/doctor/fence-checks.ts';
 import { operatorCommand, type Target } from '../../../../reconcilers/facts/operator-command.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
@@ -23,7 +23,7 @@ export interface FenceOffer extends Target {
   readonly spec: Pick<FailoverGroupSpec, 'nodes'>;
   readonly status: Pick<Status, 'powerFences' | 'currentPrimary'>;
   /** What doctor has just found, whether acknowledged or not. */
-  readonly found: readonly Ailment[];
+  readonly found: readonly DoctorFinding[];
   /** Shows the text, and returns whether the operator agrees. undefined: there is nobody to ask. */
   readonly agrees: (text: string) => Promise<boolean | undefined>;
   readonly run: (step: DrillStep) => Promise<CommandOutcome>;

@@ -11,7 +11,7 @@ import { serviceFolder } from '../../../adapters/stores/file/options-for-file.ts
 import { isOwnMachine } from '../../../loop/pass/own-machine.ts';
 import { groupSchemaUrl } from '../../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { ailmentLines } from '../../../serve/render/ailment-lines.ts';
+import { doctorLines } from '../../../serve/render/doctor-lines.ts';
 import {
   linksBetween,
   linksFromHere,
@@ -70,10 +70,10 @@ export async function newGroup(
       blockingObstacles(hosts, again).length > 0
         ? []
         : ['If this is intended, write the group by hand: see "New hosts" in docs/two-hosts.md.'];
-    const lines = ['Nothing was changed. Fix this first:', ...ailmentLines(obstacles, terminal), ...wayOut];
+    const lines = ['Nothing was changed. Fix this first:', ...doctorLines(obstacles, terminal), ...wayOut];
     return refused(lines.join('\n'), { obstacles });
   }
-  if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
+  if (found.length > 0) terminal.out(['', 'Warnings:', ...doctorLines(found, terminal), ''].join('\n'));
   await checkFree(serviceFolder, hosts);
   const name = groupName(flags.name ?? flags.group, hosts);
   const links = await linksBetween(options, hosts);

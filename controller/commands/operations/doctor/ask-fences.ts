@@ -1,5 +1,5 @@
 import { unknown } from '../../../../reconcilers/action.ts';
-import type { FenceExam } from '../../../../reconcilers/doctor/patient.ts';
+import type { FenceExam } from '../../../../reconcilers/doctor/examined-group.ts';
 import type { GroupFacts } from '../../../../reconcilers/facts/group-facts.ts';
 import { showsLife } from '../../../../reconcilers/facts/power-fence.ts';
 import { Deadline } from '../../../adapters/time/deadline.ts';

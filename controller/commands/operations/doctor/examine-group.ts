@@ -2,7 +2,11 @@ import { stat } from 'node:fs/promises';
 import type { FailoverGroup, SecretSource } from '../../../../crd/failover-group.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { type Examination, examination, examine } from '../../../../reconcilers/doctor/examine.ts';
-import type { ConfigState, ExaminedNode, Patient } from '../../../../reconcilers/doctor/patient.ts';
+import type {
+  ConfigState,
+  ExaminedGroup,
+  ExaminedNode,
+} from '../../../../reconcilers/doctor/examined-group.ts';
 import { examinedSettings } from '../../../../reconcilers/doctor/redis-checks.ts';
 import { derive, nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../../../reconcilers/facts/group-facts.ts';
@@ -67,7 +71,7 @@ export async function examineGroup(
     Promise.all(askable.map((node) => examined(node, group, { primary, script, all }))),
     askFences(all, group, async () => derive((await prober.probe()).situation)),
   ]);
-  const patient: Patient = {
+  const examinedGroup: ExaminedGroup = {
     group,
     nodes: nodes.map((node) => ({ ...node, fence: fences.get(node.facts.name) })),
     isOwnView: context.runBy === 'controller' || !isControllerRunning,
@@ -81,7 +85,7 @@ export async function examineGroup(
   ]);
   // The controller has probed again in the meantime.
   const { findings } = accountOf({ ...view, recorded: context.latestStatus?.() ?? status });
-  return examine(patient, findings, [...secretFindings, ...storeFindings, ...portFindings]);
+  return examine(examinedGroup, findings, [...secretFindings, ...storeFindings, ...portFindings]);
 }
 
 /** Drops direct access to a Redis that timed out. A frozen one accepts connections, so each query would time out too. */
@@ -121,7 +125,7 @@ async function backupStoreFindings(
 /** How long (s) a refused login is still reported. */
 const recentSeconds = 600;
 
-async function refusedLogins(nodes: readonly GroupNode[]): Promise<Patient['refusedLogins']> {
+async function refusedLogins(nodes: readonly GroupNode[]): Promise<ExaminedGroup['refusedLogins']> {
   return (await refusedClients(nodes))
     .filter(({ age }) => age < recentSeconds)
     .map(({ node, address, program }) => ({

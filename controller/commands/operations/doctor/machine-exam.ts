@@ -1,4 +1,4 @@
-import type { MachineExam } from '../../../../reconcilers/doctor/patient.ts';
+import type { MachineExam } from '../../../../reconcilers/doctor/examined-group.ts';
 
 /** The names of the peers whose Redis the host cannot connect to, from lines of the form `reaches ADDRESS no`. */
 export const cutOffFrom = (lines: readonly string[], peers: ReadonlyMap<string, string>): readonly string[] =>

@@ -14,7 +14,7 @@ import { whyNotLoadable } from '../../../../controller/adapters/backup/loadable.
 import { type Backup, isGood } from '../../../../controller/adapters/backup/manifest.ts';
 import { inspectRdb, type RdbSummary } from '../../../../controller/adapters/backup/rdb/read-rdb.ts';
 import { takeBackup } from '../../../../controller/adapters/backup/take-backup.ts';
-import { patientNode } from '../../../../controller/adapters/restore/restore-jobs.ts';
+import { retryingNode } from '../../../../controller/adapters/restore/restore-jobs.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import { propertyRuns } from '../../../properties/property-runs.ts';
 import { putRedisOnPath } from '../../../support/redis/redis-binary.ts';
@@ -103,7 +103,7 @@ test('a node is checked for the version, databases and modules that a file needs
   const why = async (change: Partial<RdbSummary>): Promise<string> =>
     (await whyNotLoadable(
       { ...summary, ...change },
-      patientNode(stage.nodes[1] as GroupNode, new AbortController().signal),
+      retryingNode(stage.nodes[1] as GroupNode, new AbortController().signal),
     )) ?? 'loadable';
   assert.equal(await why({}), 'loadable');
   t.mock.method((stage.nodes[1] as GroupNode).redis, 'observe', async () => ({ state: 'silent' }), {

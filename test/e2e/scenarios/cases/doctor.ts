@@ -9,7 +9,7 @@ import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
 import { type Fault, faults } from './planted-faults.ts';
 
-interface Ailment {
+interface DoctorFinding {
   readonly subject: string;
   readonly message: string;
   readonly on?: string;
@@ -17,19 +17,19 @@ interface Ailment {
   readonly remedies?: readonly Remedy[];
 }
 
-async function examined(stage: Stage): Promise<readonly Ailment[]> {
+async function examined(stage: Stage): Promise<readonly DoctorFinding[]> {
   const { document } = await stage.understudy('doctor');
   assert.ok(Array.isArray(document.ailments), JSON.stringify(document));
-  return document.ailments as readonly Ailment[];
+  return document.ailments as readonly DoctorFinding[];
 }
 
 /** Faults on both nodes have one subject: what they say names the node. */
 const isOf =
   ({ subject, says = '', what }: Fault) =>
-  (ailment: Ailment): boolean =>
-    ailment.subject === subject &&
-    ailment.message.includes(says) &&
-    ailment.message.includes(/ on (ct\d+)$/.exec(what)?.[1] ?? '');
+  (finding: DoctorFinding): boolean =>
+    finding.subject === subject &&
+    finding.message.includes(says) &&
+    finding.message.includes(/ on (ct\d+)$/.exec(what)?.[1] ?? '');
 
 /** Once the controller has recorded one of these, it stays until its next reading (docs/design/status.md). */
 const readRarely = [
@@ -67,7 +67,7 @@ async function run(stage: Stage, on: string, command: string): Promise<void> {
   assert.equal(code, 0, `on ${on}: ${command}: ${stderr}`);
 }
 
-async function follow(stage: Stage, { remedies = [] }: Ailment): Promise<void> {
+async function follow(stage: Stage, { remedies = [] }: DoctorFinding): Promise<void> {
   for (const remedy of remedies) await run(stage, remedy.on, printed(remedy));
 }
 
@@ -85,13 +85,13 @@ export const doctor: Scenario = {
     let before: Fault | undefined;
     for (const fault of [...faults, undefined]) {
       await fault?.plant(stage);
-      const ailments = await examined(stage);
-      if (before !== undefined && ailments.some(isOf(before))) missed.push(`${before.what}: still there`);
+      const findings = await examined(stage);
+      if (before !== undefined && findings.some(isOf(before))) missed.push(`${before.what}: still there`);
       before = undefined;
       if (fault === undefined) break;
-      const found = ailments.find((one) => isOf(fault)(one) && one.command !== undefined);
+      const found = findings.find((one) => isOf(fault)(one) && one.command !== undefined);
       if (found === undefined)
-        missed.push(`${fault.what}: not found among ${ailments.map(({ subject }) => subject)}`);
+        missed.push(`${fault.what}: not found among ${findings.map(({ subject }) => subject)}`);
       else {
         await follow(stage, found);
         if (readRarely.includes(fault.subject)) await untilCleared(stage, fault);

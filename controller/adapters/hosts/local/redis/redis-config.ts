@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { Leftover } from '../../../../../reconcilers/doctor/patient.ts';
+import type { Leftover } from '../../../../../reconcilers/doctor/examined-group.ts';
 import type { RoleAtStart } from '../../../../ports/host.ts';
 import { shippedFile } from '../../../../ports/shipped-files.ts';
 import { leftoversIn, roleAtStartIn } from '../../ssh/config-report.ts';

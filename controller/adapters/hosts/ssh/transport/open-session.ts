@@ -68,7 +68,7 @@ async function logIn(
   const serverHostKey = hostKeyAlgorithms(keys.accepted);
   if (serverHostKey.length === 0) return unusable(unknownHost(login, keys.hasAuthority));
   let refusal: string | undefined;
-  const deadline = new Deadline(limits.loginMs).patient();
+  const deadline = new Deadline(limits.loginMs).ignoreStalls();
   const methods = [
     ...(privateKey === undefined ? [] : ['publickey' as const]),
     ...(agent === undefined ? [] : ['agent' as const]),
@@ -159,7 +159,7 @@ function connectWithin({ host, port, lookup }: SshLogin, limitMs: number): Socke
     keepAlive: true,
     keepAliveInitialDelay: keepaliveMs,
   });
-  const deadline = new Deadline(limitMs).patient();
+  const deadline = new Deadline(limitMs).ignoreStalls();
   const cancel = deadline.onExpiry(() => socket.destroy(new Error('the connection timed out')));
   return socket.once('connect', cancel).once('close', cancel);
 }

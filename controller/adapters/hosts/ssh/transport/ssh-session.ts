@@ -160,7 +160,7 @@ export class SshSession {
   }
 
   async #inTurn<T>(limitMs: number, work: (deadline: Deadline) => Promise<T>): Promise<T | Ran> {
-    const deadline = new Deadline(limitMs).patient();
+    const deadline = new Deadline(limitMs).ignoreStalls();
     const granted = Promise.withResolvers<'free'>();
     const released = Promise.withResolvers<void>();
     void this.#channels.add(() => {
@@ -191,7 +191,7 @@ export class SshSession {
       // A dead host opens no session, so it gets no more time.
       const extraMs = this.startMs + this.#roundTrip.allowanceMs(runTrips);
       const isStarting = inTime === 'late' && channels.length > 0;
-      const result = isStarting ? await new Deadline(extraMs).patient().race(running, inTime) : inTime;
+      const result = isStarting ? await new Deadline(extraMs).ignoreStalls().race(running, inTime) : inTime;
       if (result === 'late') {
         this.#abandon(channels, heardBefore);
         return lost('there was no answer in time');

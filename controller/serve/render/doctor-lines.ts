@@ -1,13 +1,13 @@
-import type { Ailment } from '../../../reconcilers/doctor/ailment.ts';
+import type { DoctorFinding } from '../../../reconcilers/doctor/doctor-finding.ts';
 import type { Page } from './status-text.ts';
 import { partsOf, widthFor, wrap } from './wrap.ts';
 
 /** A numbered list. Each command stands alone in its line, to be pasted. */
-export function ailmentLines(ailments: readonly Ailment[], { columns, paint }: Page): readonly string[] {
+export function doctorLines(findings: readonly DoctorFinding[], { columns, paint }: Page): readonly string[] {
   const width = Math.min(columns, 100);
-  return ailments.flatMap((ailment, index) => {
-    const { reason, about, on, command } = ailment;
-    const parts = partsOf(ailment);
+  return findings.flatMap((finding, index) => {
+    const { reason, about, on, command } = finding;
+    const parts = partsOf(finding);
     const lines = [
       ...(reason === undefined ? [] : [`${paint.bold(reason)} (${about})`]),
       ...parts.flatMap(({ text, isCommand }) =>

@@ -71,7 +71,7 @@ export interface ExaminedNode extends ConfigState {
 }
 
 /** Everything that `doctor` has collected about a group. */
-export interface Patient {
+export interface ExaminedGroup {
   readonly group: GroupFacts;
   readonly nodes: readonly ExaminedNode[];
   /** Programs whose password a node refused in the last minutes, each with its address. */

@@ -4,7 +4,7 @@ import { reported, severityOf } from '../findings/reported.ts';
 import { type Finding, traitsOf } from '../reasons.ts';
 
 /** A finding as `doctor` and `adopt` print it: their released JSON. */
-export interface Ailment {
+export interface DoctorFinding {
   /** A stable identifier for the kind of fault. */
   readonly subject: string;
   /** 1: data or money may be lost now. 2: it matters in a failure. 3: it costs time or is untidy. */
@@ -22,14 +22,14 @@ export interface Ailment {
 }
 
 /** For a finding without `remedies`: where to fix it and, for `adopt`, the shell command that does. */
-export type WithFix<T> = T & Pick<Ailment, 'on' | 'command'>;
+export type WithFix<T> = T & Pick<DoctorFinding, 'on' | 'command'>;
 
-const urgencies: Readonly<Record<Severity, Ailment['urgency']>> = { critical: 1, warning: 2, info: 3 };
+const urgencies: Readonly<Record<Severity, DoctorFinding['urgency']>> = { critical: 1, warning: 2, info: 3 };
 
 /** The reason under which a finding is printed and acknowledged. */
 export const faultOf = (reason: string): string => traitsOf(reason).sameFault ?? reason;
 
-export function asAilment(finding: WithFix<ReportedFinding>): Ailment {
+export function asDoctorFinding(finding: WithFix<ReportedFinding>): DoctorFinding {
   const { reason, severity, subject, condition, message, remedies, on } = finding;
   const urgency = condition === 'FailoverReady' ? 1 : urgencies[severity];
   const [first] = remedies ?? [];
@@ -45,9 +45,9 @@ export function withDefaults(finding: WithFix<Finding>): WithFix<ReportedFinding
 }
 
 /** The checks that only `adopt` runs name no subject, and are printed without `reason` and `about`. */
-export function asObstacle(finding: WithFix<Finding>): Ailment {
+export function asObstacle(finding: WithFix<Finding>): DoctorFinding {
   const { reason, subject, message, on, command } = finding;
-  if (subject !== undefined) return asAilment(withDefaults(finding));
+  if (subject !== undefined) return asDoctorFinding(withDefaults(finding));
   const urgency = urgencies[severityOf(finding)];
   return { subject: reason, urgency, message, ...(on && { on }), ...(command && { command }) };
 }
