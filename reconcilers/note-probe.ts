@@ -3,7 +3,7 @@ import { dropsNow } from './facts/clients/open-port.ts';
 import { watchdogAccessNow } from './facts/clients/turned-away.ts';
 import { hasTooFewReplicas } from './facts/closed-to-writes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts.ts';
-import { sightsNow } from './facts/last-seen.ts';
+import { lastSeenNow } from './facts/last-seen.ts';
 import {
   type ConfigMemory,
   longestUnseenMs,
@@ -167,7 +167,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     restartsAs: restartsAsNow(node, primary),
     setbacks: setbacksNow(group, node),
     writeBlock: writeBlockNow(node, now),
-    ...sightsNow(group, node, run, access),
+    ...lastSeenNow(group, node, run, access),
     ...dropsNow(node, begunAt),
     ...podAbsenceNow(group, node),
     ...roleNow(node, begunAt),

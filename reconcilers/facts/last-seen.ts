@@ -7,31 +7,31 @@ import { idleFrom, type Run } from '../lineage/run.ts';
 import { closingOf, isFenceInDoubt, type WatchdogAccess } from './clients/turned-away.ts';
 import { hasWriteFence, isDormant } from './closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
-import type { Memory, Pace, SightMemory } from './memory.ts';
+import type { LastSeenMemory, Memory, Pace } from './memory.ts';
 import type { PrimaryView, ServerView } from './observation.ts';
 import { type Clocks, instantOf, stamp } from './time/wall-clock.ts';
 
 /** The position of the recorded primary, if that is the node. It may be hours old. */
-export function sightOnRecord(status: Status, node: string): LastSeen | undefined {
+export function lastSeenOnRecord(status: Status, node: string): LastSeen | undefined {
   const { currentPrimary, primaryReplicationId, primaryLastSeen: seen } = status;
   return currentPrimary === node && seen?.replicationId === primaryReplicationId ? seen : undefined;
 }
 
 /** The last observation of the node as a primary: from memory, or else from status. */
-export const lastSightOf = (status: Status, { name, lastSeen }: Pick<NodeFacts, 'name' | 'lastSeen'>) =>
-  lastSeen ?? sightOnRecord(status, name);
+export const lastSeenOf = (status: Status, { name, lastSeen }: Pick<NodeFacts, 'name' | 'lastSeen'>) =>
+  lastSeen ?? lastSeenOnRecord(status, name);
 
 /** The recorded position of the primary `node`, if `copy` is behind it, under the same or an earlier replication ID. */
-export function sightAheadOf(status: Status, node: string, copy: History): LastSeen | undefined {
-  const sight = sightOnRecord(status, node);
-  if (sight === undefined) return undefined;
-  const isBehind = isShortOf(copy, sight) || isEarlier(status.lineage ?? [], copy.replicationId, sight);
+export function lastSeenAheadOf(status: Status, node: string, copy: History): LastSeen | undefined {
+  const seen = lastSeenOnRecord(status, node);
+  if (seen === undefined) return undefined;
+  const isBehind = isShortOf(copy, seen) || isEarlier(status.lineage ?? [], copy.replicationId, seen);
   // safeguard: recorded-position
-  return isBehind ? sight : undefined;
+  return isBehind ? seen : undefined;
 }
 
 /** A primary's last probe, with the writes until its demotion. Only that node shows them, and its resync may be near. */
-export function sightAtDemotion({ memory: { lastSeen }, replica }: NodeFacts): LastSeen | undefined {
+export function lastSeenAtDemotion({ memory: { lastSeen }, replica }: NodeFacts): LastSeen | undefined {
   if (lastSeen === undefined || replica === undefined || !isShortOf(lastSeen, replica)) return lastSeen;
   return { ...lastSeen, offset: replica.offset };
 }
@@ -68,7 +68,7 @@ export function heldByReplicas(group: Recorded, name: string): LastSeen[] {
 export const pastOf = (group: GroupFacts): Past => ({
   ledger: ledgerOf(group),
   recordedId: group.status.primaryReplicationId,
-  recorded: sightOnRecord(group.status, group.status.currentPrimary ?? ''),
+  recorded: lastSeenOnRecord(group.status, group.status.currentPrimary ?? ''),
   maxLagBytes: group.spec.failover.maxLagBytes,
   now: group.now,
   instantOf: (time) => instantOf(group.wall, time),
@@ -78,12 +78,12 @@ export const pastOf = (group: GroupFacts): Past => ({
  * Updates the last observation of a primary. It is dropped once the node has synced from another primary, unless status
  * still names the node as the primary: a manual promotion is compared with it.
  */
-export function sightsNow(
+export function lastSeenNow(
   { status, now, wall, nodes }: Pick<GroupFacts, 'status' | 'now' | 'wall' | 'nodes'>,
   node: NodeFacts,
   run: Run | undefined,
   access: WatchdogAccess = node.memory,
-): SightMemory {
+): LastSeenMemory {
   const { memory: before, primary, replica, hasOutsideReplica } = node;
   if (before.lastSeen?.refusesAlone === true && isFenceInDoubt(node))
     return { lastSeen: { ...before.lastSeen, refusesAlone: false } };

@@ -177,7 +177,7 @@ export interface PodAbsence {
 }
 
 /** Written by `note-probe.ts` at each probe. A resync also amends `integrity`. */
-interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory, ProgramMemory {
+interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemory, ProgramMemory {
   /** Its Redis at the previous probe. Decisions read it too, such as the renewal of leases before the next probe. */
   readonly previousView?: ServerView | undefined;
   readonly manualChanges?: readonly ManualChange[] | undefined;
@@ -246,7 +246,7 @@ interface ProbeMemory extends WitnessMemory, SightMemory, PortMemory, KeyMemory,
 }
 
 /** Written by `last-seen.ts`. A lift of the write fence also amends `lastSeen`. */
-export interface SightMemory {
+export interface LastSeenMemory {
   /** The node as it was last seen as a primary. */
   readonly lastSeen?: LastSeen | undefined;
   /** How fast its replication stream grows, and from where that is measured. */

@@ -1,6 +1,6 @@
 import { maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { sightAheadOf, sightOnRecord } from '../facts/last-seen.ts';
+import { lastSeenAheadOf, lastSeenOnRecord } from '../facts/last-seen.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { addressOf } from '../facts/observation.ts';
@@ -65,7 +65,7 @@ export function heardToTheEnd(node: NodeFacts, from: NodeFacts, group: Group): b
 export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, group: Group): boolean {
   const { replica } = node;
   const inMemory = from.memory.lastSeen;
-  const probe = inMemory ?? sightOnRecord(group.status, from.name);
+  const probe = inMemory ?? lastSeenOnRecord(group.status, from.name);
   if (replica === undefined || probe === undefined) return false;
   if (inMemory !== undefined && inMemory.replicationId !== replica.replicationId) return false;
   // The probe in status may be hours old, and its time includes the wait for an unreachable host.
@@ -92,7 +92,7 @@ function heardUntil(
   const lostAt = now - view.linkDownSeconds * 1000;
   const { heard, redisUnreachableAt } = node.memory;
   const heardAt = heard?.of === addressOf(view) ? heard.at : undefined;
-  const missed = sightAheadOf(status, from.name, view);
+  const missed = lastSeenAheadOf(status, from.name, view);
   // An earlier probe, or a recorded write that never arrived, shows that the link had already stalled. Then it is only a
   // coincidence that the process exited at this moment.
   const stalledSince = heardAt ?? (missed && pastInstantOf({ now, wall }, missed.time));

@@ -3,7 +3,7 @@ import type { Status } from '../../crd/status.ts';
 import { plural } from '../../crd/text/plural.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { lastSightOf } from '../facts/last-seen.ts';
+import { lastSeenOf } from '../facts/last-seen.ts';
 import type { KeyMemory } from '../facts/memory.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
@@ -23,7 +23,7 @@ export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): Key
   const pending = status.keyCollapse === undefined ? memory.keyCollapse : undefined;
   if (primary === undefined || name !== status.currentPrimary)
     return { keyCounts: memory.keyCounts, keyCollapse: pending };
-  const seen = lastSightOf(status, node);
+  const seen = lastSeenOf(status, node);
   const keys = seen && keysBeforeCollapse(seen, memory.keyCounts, primary);
   const found =
     keys === undefined ? undefined : { time: stampSecond(wall, now), keys, ...newestCopy(status) };

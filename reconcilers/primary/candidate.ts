@@ -6,7 +6,7 @@ import { whyNoResync } from '../facts/causes/resync-wait.ts';
 import { howToUndrain } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
-import { lastSightOf, pastOf } from '../facts/last-seen.ts';
+import { lastSeenOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
@@ -102,7 +102,7 @@ const wasInSync: Check<Candidacy> = (candidacy) => {
   const wasPrimary = node.name === group.status.currentPrimary;
   if (accepted || node.name === from.name || wasPrimary || data.role === 'primary') return undefined;
   if (node.recorded?.inSync !== undefined || rescues) return undefined;
-  if (data.replicationId === lastSightOf(group.status, from)?.replicationId) return undefined;
+  if (data.replicationId === lastSeenOf(group.status, from)?.replicationId) return undefined;
   const finding = {
     reason: Reason.CandidateNeverInSync,
     message: `${node.name} has not been in sync with ${from.name} yet.`,

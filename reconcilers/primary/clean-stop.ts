@@ -8,7 +8,7 @@ import { say } from '../facts/advice.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { lastSightOf } from '../facts/last-seen.ts';
+import { lastSeenOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { processEvidence } from '../facts/process-evidence.ts';
@@ -24,11 +24,11 @@ import type { Candidacy } from './enough-data.ts';
 export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const { status } = group;
   const node = group.nodes.find(({ name }) => name === status.currentPrimary);
-  const sight = node && lastSightOf(status, node);
-  if (node === undefined || sight === undefined || status.stoppedRedis?.includes(node.name)) return undefined;
+  const seen = node && lastSeenOf(status, node);
+  if (node === undefined || seen === undefined || status.stoppedRedis?.includes(node.name)) return undefined;
   if (isStoppedByWatchdog(node)) return undefined;
   const { name, data, memory } = node;
-  const { replicationId } = sight;
+  const { replicationId } = seen;
   const recorded = status.internal?.cleanStop;
   const known = recorded?.node === name && recorded.replicationId === replicationId ? recorded : undefined;
   // A pod returns as a replica, and has yet to be promoted.
@@ -48,7 +48,7 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   );
   return {
     ...(known ?? stop),
-    offset: Math.max(sight.offset, known?.offset ?? 0, journaled ?? 0, ...linked),
+    offset: Math.max(seen.offset, known?.offset ?? 0, journaled ?? 0, ...linked),
     ...(linked.length > 0 && { isComplete: true }),
   };
 }
@@ -90,11 +90,11 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
   const isChosen = status.transition?.kind === 'Failover' && status.transition.to === name;
   // A person has promoted it, and clients may have written to it.
   if (isChosen || (data.role === 'primary' && !refusesAlone(data))) return undefined;
-  const [stop, sight] = [cleanStopOf(group), lastSightOf(status, from)];
-  if (stop?.node !== from.name || sight === undefined) return undefined;
-  if (from.data !== undefined && !isBackWithData(group, from.data, sight)) return undefined;
-  const offset = Math.max(stop.offset ?? 0, sight.offset);
-  const saved = offset === sight.offset ? sight : { ...sight, offset, idleFrom: undefined };
+  const [stop, seen] = [cleanStopOf(group), lastSeenOf(status, from)];
+  if (stop?.node !== from.name || seen === undefined) return undefined;
+  if (from.data !== undefined && !isBackWithData(group, from.data, seen)) return undefined;
+  const offset = Math.max(stop.offset ?? 0, seen.offset);
+  const saved = offset === seen.offset ? seen : { ...seen, offset, idleFrom: undefined };
   const { bytes } = verdictOn(ledgerOf(group), data, saved);
   const lacksWrites = !isOnlyProtocol(bytes, 1);
   const isKnown = stop.isComplete === true || heardSinceLastProbe(node, from, group);
@@ -110,8 +110,8 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
 };
 
 /** An AOF has no replication ID, so only an estimate can show that it lacks writes. */
-function isBackWithData(group: GroupFacts, data: ServerView, sight: LastSeen): boolean {
-  const { kind, by } = verdictOn(ledgerOf(group), data, sight);
+function isBackWithData(group: GroupFacts, data: ServerView, seen: LastSeen): boolean {
+  const { kind, by } = verdictOn(ledgerOf(group), data, seen);
   return (
     kind === 'whole' || (kind === 'unknown' && by === 'files' && data.aofBytes !== undefined && data.keys > 0)
   );

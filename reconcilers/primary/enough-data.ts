@@ -1,7 +1,7 @@
 import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
-import { lastSightOf, pastOf, sightAheadOf } from '../facts/last-seen.ts';
+import { lastSeenAheadOf, lastSeenOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { redisCommands } from '../facts/redis-command.ts';
@@ -14,7 +14,7 @@ import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
-import { latestSight } from '../transition/progress.ts';
+import { latestObservation } from '../transition/progress.ts';
 
 /** One node that might become primary, and the primary that it would replace. */
 export interface Succession {
@@ -58,7 +58,9 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   if (finding !== undefined) return finding;
   const alive = dataIfContinuous(group, from);
   const reference =
-    alive ?? latestSight(group, from.name, from.lastSeen) ?? sightAheadOf(group.status, from.name, data);
+    alive ??
+    latestObservation(group, from.name, from.lastSeen) ??
+    lastSeenAheadOf(group.status, from.name, data);
   if (reference === undefined) return undefined;
   const verdict = verdictOn(ledgerOf(group), data, historyOf(reference));
   if (verdict.by !== 'history') {
@@ -80,7 +82,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
 /** The old primary's present data; undefined when it came back as a replica with other data than before. */
 function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | undefined {
   const { data } = node;
-  const lastSeen = lastSightOf(group.status, node);
+  const lastSeen = lastSeenOf(group.status, node);
   if (data?.role !== 'replica' || lastSeen === undefined) return data;
   return hasOnlyItsDisk(data) && verdictOn(ledgerOf(group), data, lastSeen).by !== 'history'
     ? undefined
@@ -90,8 +92,8 @@ function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | unde
 /** The old primary restarted as a replica. It has the data of its last snapshot, which may be much less than it had. */
 function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
-  const own = lastSightOf(group.status, node);
-  const lastSeen = latestSight(group, name, own);
+  const own = lastSeenOf(group.status, node);
+  const lastSeen = latestObservation(group, name, own);
   if (lastSeen === undefined) return undefined;
   const { kind, bytes, by } = verdictOn(ledgerOf(group), data, lastSeen);
   const lacks = by === 'history' && bytes > group.spec.failover.maxLagBytes;

@@ -4,7 +4,7 @@ import { say } from '../facts/advice.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
-import { endedHistories, pastOf, sightOnRecord } from '../facts/last-seen.ts';
+import { endedHistories, lastSeenOnRecord, pastOf } from '../facts/last-seen.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { isStartPending } from '../facts/replication/node-journal.ts';
@@ -160,7 +160,7 @@ function verdictAtRestart(
   primary: ServerView,
 ): keyof typeof standbyWaitSeconds {
   const [last] = endedHistories(group, name);
-  const seen = last ?? sightOnRecord(group.status, name);
+  const seen = last ?? lastSeenOnRecord(group.status, name);
   if (seen === undefined) return 'unknown';
   const { kind } = verdictOn(ledgerOf(group), primary, seen);
   if (last !== undefined || kind === 'lacksWrites') return kind;

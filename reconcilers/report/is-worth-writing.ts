@@ -5,7 +5,7 @@ import type { Wall } from '../facts/time/wall-clock.ts';
 import { isSameFinding } from '../findings/reported.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
-import { isSightDue } from './primary-sight.ts';
+import { isObservationDue } from './primary-observation.ts';
 
 /**
  * Whether a reader of status cares about the difference. Values that change all the time (a node's lag, memory, seconds
@@ -21,7 +21,7 @@ export function isWorthWriting(before: Status, after: Status, wall: Wall): boole
         ({ reason }) => reason === Reason.DataDiscarded || reason === Reason.ProgramsOverlapped,
       ) === true) &&
       !sameFindings(before, after)) ||
-    isSightDue(before, after, wall)
+    isObservationDue(before, after, wall)
   );
 }
 

@@ -44,7 +44,7 @@ import { withWatchdogStops } from '../transition/history.ts';
 import { conditionsOf } from './conditions.ts';
 import { hungOnRecord, unitExits, workingHeartbeats } from './hung-units.ts';
 import { neededMembers } from './needed-nodes.ts';
-import { primarySight } from './primary-sight.ts';
+import { primaryObservation } from './primary-observation.ts';
 
 /** Status as it should read now: the record, with everything that this pass found and plans. */
 export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decided): Status {
@@ -67,7 +67,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
       failedAttempt: pendingAttempt(group),
       passwordRotation: passwordRotation(group),
       settings: settingsOnRecord(group),
-      ...primarySight({ ...group, status: recorded }, verdict.settled ? verdict.current : undefined),
+      ...primaryObservation({ ...group, status: recorded }, verdict.settled ? verdict.current : undefined),
       observedGeneration: group.generation,
       epoch: askedEpoch(group),
       replicaLagBytes: reportedLag(Math.max(0, ...lags), group.spec.failover.maxLagBytes),

@@ -12,7 +12,7 @@ import { isShortOf } from '../lineage/compare.ts';
 import { noteProbe } from '../note-probe.ts';
 import { deviatingSettings } from '../plan/settings/costly-settings.ts';
 import { type Decision, reconcile, takeOver } from '../reconcile.ts';
-import { primarySight } from '../report/primary-sight.ts';
+import { primaryObservation } from '../report/primary-observation.ts';
 import { isIdle } from '../requests/exclusions.ts';
 
 /** How far ahead (ms) the planner is run to see whether a timer fires. No pass is skipped beyond that. */
@@ -61,11 +61,14 @@ function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
   const memory = noteProbe(facts);
   if (facts.nodes.some(hasGoneBack)) return undefined;
   if (!hasSameMemory(decision.memory, memory)) return undefined;
-  const sight = primarySight({ status: facts.status, nodes: facts.nodes, memory }, decision.verdict.current);
+  const lastSeen = primaryObservation(
+    { status: facts.status, nodes: facts.nodes, memory },
+    decision.verdict.current,
+  );
   return {
     ...decision,
     memory,
-    status: { ...decision.status, nodes: figures(decision.status, facts), ...sight },
+    status: { ...decision.status, nodes: figures(decision.status, facts), ...lastSeen },
   };
 }
 
@@ -220,7 +223,7 @@ const progressAndGauges: Tolerance = new Map([
 ]);
 
 /** What every probe refreshes. Decisions read it only once a node has failed. */
-const sightings: Tolerance = new Map([
+const refreshed: Tolerance = new Map([
   ...numbers('redisHeardAt', 'hostHeardAt', 'until', 'upSince'),
   ...anything(
     'lastSeen',
@@ -245,4 +248,4 @@ function hasSameInputs(before: Situation, after: Situation, also?: 'gauges'): bo
   return isSame(before.observation, after.observation, also === undefined ? progress : progressAndGauges);
 }
 
-const hasSameMemory = (before: Memory, after: Memory): boolean => isSame(before, after, sightings);
+const hasSameMemory = (before: Memory, after: Memory): boolean => isSame(before, after, refreshed);

@@ -1,7 +1,7 @@
 import type { LastSeen, Transition } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { endedHistories, sightOnRecord } from '../facts/last-seen.ts';
+import { endedHistories, lastSeenOnRecord } from '../facts/last-seen.ts';
 import { type Clocks, instantOf, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { heardToTheEnd, unreplicatedMs, wroteUntil } from '../fencing/unreplicated-writes.ts';
 import { Reason } from '../reasons.ts';
@@ -46,7 +46,7 @@ export function unreplicatedSeconds(
 
 /** A probe of a later process says nothing about the last writes of the recorded stream, which the successor copied. */
 function probeOfCopied(group: GroupFacts, from: string, { data }: NodeFacts, latest: LastSeen): LastSeen {
-  const recorded = sightOnRecord(group.status, from);
+  const recorded = lastSeenOnRecord(group.status, from);
   if (recorded === undefined || [recorded.replicationId, data?.replicationId].includes(latest.replicationId))
     return latest;
   return endedHistories(group, from).find((one) => one.replicationId === recorded.replicationId) ?? recorded;

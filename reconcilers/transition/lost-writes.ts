@@ -1,7 +1,7 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
-import { sightAheadOf, sightOnRecord } from '../facts/last-seen.ts';
+import { lastSeenAheadOf, lastSeenOnRecord } from '../facts/last-seen.ts';
 import { copyHolding } from '../facts/replication/kept-copies.ts';
 import { epochBeforeQuestion, isDataAccepted } from '../facts/situation.ts';
 import { branchOf, type History, type Server } from '../lineage/history.ts';
@@ -41,17 +41,19 @@ function isBack(group: GroupFacts, { from = '', to }: Counted): boolean {
 export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastSeen | undefined): Figure {
   const { kind, from, to } = change;
   const { data } = nodeOf(group, to);
-  const recorded = sightOnRecord(group.status, from);
+  const recorded = lastSeenOnRecord(group.status, from);
   const seen = lastSeen ?? recorded;
   if (kind !== 'Failover' || seen === undefined || data === undefined) return {};
-  const lost = (sight: LastSeen | undefined): number =>
-    counted(group, { from, to, lastSeen: sight }).lostBytes ?? 0;
+  const lost = (probe: LastSeen | undefined): number =>
+    counted(group, { from, to, lastSeen: probe }).lostBytes ?? 0;
   const lostBytes = Math.max(
     // What it has accepted since its restart.
     nodeOf(group, from).primary === undefined ? 0 : lost(seen),
     // The probe may be of another replication ID, or of a replica that has lost writes itself.
     lost(
-      recorded?.replicationId === lastSeen?.replicationId ? sightAheadOf(group.status, from, seen) : recorded,
+      recorded?.replicationId === lastSeen?.replicationId
+        ? lastSeenAheadOf(group.status, from, seen)
+        : recorded,
     ),
     isDataAccepted(group, to) ? givenUp(group, data, seen) : 0,
   );
@@ -72,8 +74,8 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
   const seen = lastSeen === undefined ? {} : { lastSeen };
   if (!isPlanned(open)) {
     // With neither a probe nor a bound, a zero would be made up.
-    const sight = open.unreplicatedSeconds === undefined ? open.lastSeen : lastSeen;
-    const figure = counted(group, { ...open, lastSeen: sight });
+    const probe = open.unreplicatedSeconds === undefined ? open.lastSeen : lastSeen;
+    const figure = counted(group, { ...open, lastSeen: probe });
     return { ...seen, ...unreplicatedInAll(group, open), ...figure, lostBytesKnown: true };
   }
   // A handover loses nothing, but its new primary may have restarted with older data since.

@@ -3,14 +3,14 @@ import type { Effect } from '../action.ts';
 import { gapTexts, userGaps } from '../facts/clients/locked-out.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
-import { endedHistories, heldByReplicas, sightAtDemotion } from '../facts/last-seen.ts';
+import { endedHistories, heldByReplicas, lastSeenAtDemotion } from '../facts/last-seen.ts';
 import { epochBeforeQuestion, epochOf } from '../facts/situation.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
 import { hasNoPosition, hasOnlyItsDisk } from '../lineage/history.ts';
 import type { Change } from './change.ts';
 import { unreplicatedSeconds } from './loss-bound.ts';
 import { lossAtOpening } from './lost-writes.ts';
-import { latestSight, ofAnotherNode } from './progress.ts';
+import { latestObservation, ofAnotherNode } from './progress.ts';
 
 /** Whether this very change is on record, begun by this process: then it is not recorded again. */
 export function isUnderWay(group: GroupFacts, change: Change): boolean {
@@ -41,8 +41,8 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   // If the primary came back without its data, the loss is counted from its position before the restart.
   const restarted = change.how === 'promote' && old.primary !== undefined;
   const last =
-    change.kind === 'Failover' && change.from !== change.to ? sightAtDemotion(old) : old.memory.lastSeen;
-  const seen = latestSight(group, change.from, restarted ? endedHistories(group, old.name)[0] : last);
+    change.kind === 'Failover' && change.from !== change.to ? lastSeenAtDemotion(old) : old.memory.lastSeen;
+  const seen = latestObservation(group, change.from, restarted ? endedHistories(group, old.name)[0] : last);
   // A controller that started later has seen only the restarted primary, not the data that was lost. So the record
   // counts. If that lacks it too, its replicas show what it had.
   const before = earlier?.from === change.from ? earlier.lastSeen : undefined;

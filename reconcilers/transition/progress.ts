@@ -155,7 +155,7 @@ export function handedTo(
  * The latest that is known of a node as a primary. It may die right after a handover, before anybody has seen it as one, and
  * `seen` may be from a time when it was the primary long before.
  */
-export function latestSight(
+export function latestObservation(
   group: Pick<GroupFacts, 'status' | 'progress' | 'wall'>,
   name: string,
   seen: LastSeen | undefined,

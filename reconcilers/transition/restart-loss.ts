@@ -1,7 +1,7 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
-import { endedHistories, heldByReplicas, sightOnRecord } from '../facts/last-seen.ts';
+import { endedHistories, heldByReplicas, lastSeenOnRecord } from '../facts/last-seen.ts';
 import type { PrimaryView } from '../facts/observation.ts';
 import { replicatedOffset } from '../facts/replication/probed-ledger.ts';
 import { epochOf } from '../facts/situation.ts';
@@ -28,7 +28,7 @@ export function lossFound(
 ): Pick<TransitionRecord, 'lastSeen' | 'lostBytes' | 'lostBytesExact' | 'lostKeys'> {
   const { name, primary: view } = current;
   if (view === undefined) return {};
-  const recorded = sightsOfRecorded(group);
+  const recorded = probesOfRecorded(group);
   const isItself = group.status.currentPrimary === name;
   const own = [...uncounted(group, name), ...(isBackFrom(current, dropped) ? [dropped.lastSeen] : [])];
   const losses = [
@@ -57,12 +57,12 @@ function uncounted(group: GroupFacts, name: string): LastSeen[] {
   );
 }
 
-function sightsOfRecorded(group: GroupFacts): LastSeen[] {
+function probesOfRecorded(group: GroupFacts): LastSeen[] {
   const { status, memory } = group;
   const { currentPrimary: name = '', primaryReplicationId } = status;
   const latest = memory.nodes[name]?.lastSeen;
   const present = latest?.replicationId === primaryReplicationId ? latest : undefined;
-  return [present, ...endedHistories(group, name), sightOnRecord(status, name)].filter(
+  return [present, ...endedHistories(group, name), lastSeenOnRecord(status, name)].filter(
     (one) => one !== undefined,
   );
 }

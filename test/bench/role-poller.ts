@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { reapOnExit } from '../../controller/commands/demo/reap-on-exit.ts';
 import type { RedisServer } from '../support/redis/redis-server.ts';
 
-type Sighting = { kind: 'watching' } | { kind: 'promoted'; at: number };
+type PollerMessage = { kind: 'watching' } | { kind: 'promoted'; at: number };
 
 /** Notices from outside, in its own process, when a replica becomes a primary. So no contender has to be believed. */
 export class RolePoller {
@@ -20,13 +20,13 @@ export class RolePoller {
   static async start(server: RedisServer): Promise<RolePoller> {
     const child = fork(join(import.meta.dirname, 'role-poller-process.ts'));
     reapOnExit(child);
-    const seen = (kind: Sighting['kind']) =>
-      new Promise<Sighting>((resolve, reject) => {
-        child.on('message', (sighting: Sighting) => sighting.kind === kind && resolve(sighting));
+    const seen = (kind: PollerMessage['kind']) =>
+      new Promise<PollerMessage>((resolve, reject) => {
+        child.on('message', (message: PollerMessage) => message.kind === kind && resolve(message));
         child.once('exit', () => reject(new Error('the role watch ended early')));
       });
-    const promotedAt = seen('promoted').then((sighting) =>
-      sighting.kind === 'promoted' ? sighting.at : Number.NaN,
+    const promotedAt = seen('promoted').then((message) =>
+      message.kind === 'promoted' ? message.at : Number.NaN,
     );
     // There may be no waiter if the poller is closed before any promotion.
     promotedAt.catch(() => {});

@@ -1,5 +1,5 @@
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
-import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
+import { statusAtExit } from '../../../reconcilers/report/primary-observation.ts';
 import type { Timers } from '../../ports/clock.ts';
 import { closeNode } from '../../ports/group-nodes.ts';
 import type { StoredGroup } from '../../ports/store.ts';

@@ -261,7 +261,7 @@ class KeyWriter {
   }
 
   /** Where the primary stood by the record counts where the controller's process did not see it itself. */
-  #sight({ currentPrimary = '', primaryLastSeen: seen }: Status): void {
+  #lastObservation({ currentPrimary = '', primaryLastSeen: seen }: Status): void {
     const isKnown = this.#state.memory.nodes[currentPrimary]?.lastSeen !== undefined;
     if (!isKnown || seen?.aofBytes !== undefined) this.#lastSeen(seen);
   }
@@ -270,7 +270,7 @@ class KeyWriter {
     const { transition: open, failedAttempt: failed, lastTransition: last } = status;
     this.#put('S', status.epoch === undefined ? 0 : 1, this.#node(status.currentPrimary));
     this.#put(this.#id(status.primaryReplicationId), this.#node(status.lastRequestedPrimary));
-    this.#sight(status);
+    this.#lastObservation(status);
     const stop = status.internal?.cleanStop;
     if (stop !== undefined)
       this.#put('N', this.#id(stop.replicationId), stop.offset ?? -1, stop.isComplete === true ? 1 : 0);

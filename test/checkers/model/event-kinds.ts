@@ -61,7 +61,7 @@ const byLabel: Readonly<Record<string, RegExp>> = {
   'torn look (changed between two nodes)': /^pass, before look [^:]*: /,
 };
 
-const bySight = [
+const byObservation = [
   'partial look (a part silent)',
   'lease ran out',
   'watch stopped units',
@@ -72,7 +72,7 @@ const bySight = [
 /** How often each kind was taken. */
 export class EventCount {
   readonly #labels = new Map<string, number>();
-  readonly #sights = new Map<string, number>();
+  readonly #observations = new Map<string, number>();
 
   label(label: string): void {
     this.#labels.set(label, (this.#labels.get(label) ?? 0) + 1);
@@ -95,8 +95,8 @@ export class EventCount {
       if (action.kind === 'fence') this.#saw(outcome.kind === 'done' ? 'fence done' : 'fence failed');
   }
 
-  #saw(what: (typeof bySight)[number]): void {
-    this.#sights.set(what, (this.#sights.get(what) ?? 0) + 1);
+  #saw(what: (typeof byObservation)[number]): void {
+    this.#observations.set(what, (this.#observations.get(what) ?? 0) + 1);
   }
 
   /** In the order in which they are listed above. */
@@ -106,7 +106,7 @@ export class EventCount {
       counts[kind] = 0;
       for (const [label, times] of this.#labels) if (pattern.test(label)) counts[kind] += times;
     }
-    for (const kind of bySight) counts[kind] = this.#sights.get(kind) ?? 0;
+    for (const kind of byObservation) counts[kind] = this.#observations.get(kind) ?? 0;
     return counts;
   }
 }

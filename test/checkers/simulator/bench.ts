@@ -1,7 +1,7 @@
 import type { Stage } from '../../support/node/stage.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
+import type { Observations } from './observations.ts';
 import type { OperatorActs } from './operator-acts.ts';
-import type { Sights } from './sights.ts';
 import type { SimStore } from './sim-store.ts';
 import type { Tally } from './tally.ts';
 
@@ -24,7 +24,7 @@ export const writingMs = ({ options }: Stage, bytes: number): number =>
 export interface Bench {
   readonly stage: Stage;
   readonly store: SimStore;
-  readonly sights: Sights;
+  readonly observations: Observations;
   readonly operator: OperatorActs;
   readonly tally: Tally;
   readonly accuse: (rule: string, text: string) => void;

@@ -15,7 +15,7 @@ function ruleBrokenWhenSet(afterProbe: number): string | undefined {
   store.status = { currentPrimary: 'a', epoch: 2, transition };
   stage.follow(b, 'a');
   stage.settle(stage.now + 60_000);
-  for (const name of ['a', 'b']) judge.sights.heardAt.set(name, stage.now);
+  for (const name of ['a', 'b']) judge.observations.heardAt.set(name, stage.now);
   a.config['replica-read-only'] = 'no';
   a.changedAt = stage.now + afterProbe;
   judge.following(a, 'b', '@1');
@@ -36,8 +36,8 @@ function ruleBrokenByStranger(afterProbe: number): string | undefined {
   const redisUnit = plainUnit('redis-server.service', 'running');
   const host = { state: 'answers', bootId: 'boot', epoch: 1, units: [], redisUnit } as const;
   const nodes = [{ name: 'a', redis: { state: 'silent' } as const, host }];
-  judge.sights.probed('@1', { nodes }, { at: stage.now, servers: stage.servers });
-  judge.sights.heardAt.set('a', stage.now);
+  judge.observations.probed('@1', { nodes }, { at: stage.now, servers: stage.servers });
+  judge.observations.heardAt.set('a', stage.now);
   a.config = { ...a.config, 'min-replicas-to-write': fenceValues.fenced, 'min-replicas-max-lag': '3' };
   a.strangerSince = stage.now + afterProbe;
   for (const other of ['b', '@1']) stage.cut('a', other, true);

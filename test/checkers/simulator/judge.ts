@@ -15,6 +15,7 @@ import { describeStatus } from './describe-status.ts';
 import { IdlePrograms } from './idle-programs.ts';
 import { KeptWrites } from './kept-writes.ts';
 import { Losses } from './losses.ts';
+import { Observations } from './observations.ts';
 import { OperatorActs } from './operator-acts.ts';
 import type { Witnesses } from './outages.ts';
 import { Overlaps } from './overlaps.ts';
@@ -22,7 +23,6 @@ import { Overwrites } from './overwrites.ts';
 import { PrimaryChanges } from './primary-changes.ts';
 import { Promotions, unreplicatedSeconds } from './promotions.ts';
 import { Reigns } from './reigns.ts';
-import { Sights } from './sights.ts';
 import { SilentLosses } from './silent-losses.ts';
 import type { MachineWatcher } from './sim-host-port.ts';
 import type { SimStore } from './sim-store.ts';
@@ -72,7 +72,7 @@ export interface JudgeOptions {
 /** Observes everything, checks all rules, and remembers the first violation. */
 export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   readonly tally = freshTally();
-  readonly sights = new Sights();
+  readonly observations = new Observations();
   readonly operator = new OperatorActs();
   readonly ledger = new Ledger<SimulatorExcuse>();
   readonly costs: ExcuseCosts = {};
@@ -106,10 +106,10 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     this.#store = store;
     this.#note = note;
     this.#remark = remark;
-    const { tally, sights, operator } = this;
+    const { tally, observations, operator } = this;
     const accuse = (rule: string, text: string): void => this.accuse(rule, text);
     const breach = (one: Breach): void => this.breach(one);
-    const bench: Bench = { stage, store, sights, operator, tally, accuse, breach };
+    const bench: Bench = { stage, store, observations, operator, tally, accuse, breach };
     this.#overwrites = new Overwrites(bench);
     this.#promotions = new Promotions(bench);
     this.confirmed = new ConfirmedWrites(bench);
@@ -188,18 +188,18 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
 
   /** A controller's process begins, with an empty memory. */
   began(by: string): void {
-    this.sights.began(by);
+    this.observations.began(by);
     this.#silentLosses.forgotten(by);
   }
 
   died(by: string): void {
     this.#overwrites.controllerDied();
-    this.sights.died(by);
+    this.observations.died(by);
     this.#silentLosses.forgotten(by);
   }
 
   deposed(by: string): void {
-    this.sights.died(by);
+    this.observations.died(by);
     this.#silentLosses.forgotten(by);
   }
 
@@ -220,7 +220,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   /** To be called whenever the stage has settled. */
   settled(): void {
     const { now, servers } = this.#stage;
-    for (const { data } of servers.values()) this.sights.knows(data.segment);
+    for (const { data } of servers.values()) this.observations.knows(data.segment);
     this.#promotions.settled();
     this.#overlaps.settled();
     this.#overwrites.settled();

@@ -59,7 +59,7 @@ export class Losses {
   }
 
   sent(status: Status, by: string): void {
-    this.#seenFor.set(status, this.#bench.sights.of(by, status.lastTransition?.from ?? ''));
+    this.#seenFor.set(status, this.#bench.observations.of(by, status.lastTransition?.from ?? ''));
   }
 
   recorded(before: Status, after: Status, sent: Status): void {
@@ -117,10 +117,10 @@ export class Losses {
   }
 
   #heardOf({ data, heardAt }: Server, { from, history }: Opened, by: string): number {
-    const { stage, sights } = this.#bench;
+    const { stage, observations } = this.#bench;
     const written = stage.log.whole(history, heardAt)?.data;
     if (written === undefined) return 0;
-    const seen = sights.of(by, from);
+    const seen = observations.of(by, from);
     const known = Math.max(commonEnd(written, data), seen === undefined ? 0 : commonEnd(written, seen));
     return written.offset - known;
   }

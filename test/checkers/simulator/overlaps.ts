@@ -87,7 +87,7 @@ export class Overlaps {
   }
 
   promoting(server: Server, by: string, late: boolean): void {
-    const { stage, store, sights } = this.#bench;
+    const { stage, store, observations } = this.#bench;
     this.#allowance = late ? stale : undefined;
     this.#replaced.delete(server.name);
     const from = store.status.transition?.from;
@@ -96,23 +96,23 @@ export class Overlaps {
     if (old.role !== 'primary' || !isThere(old)) return;
     const unfenced = this.#whyUnfenced(old, server, by);
     const goesByThen = old.process === 'hung' || old.countsAgainAt > stage.now;
-    if (unfenced === undefined && goesByThen && !late && sights.isHostUnreachable(by, from))
+    if (unfenced === undefined && goesByThen && !late && observations.isHostUnreachable(by, from))
       this.#allowance = resumed;
-    const heardAt = sights.heardAt.get(from) ?? 0;
+    const heardAt = observations.heardAt.get(from) ?? 0;
     this.#replaced.set(server.name, { name: from, incarnation: old.incarnation, heardAt, unfenced });
   }
 
   #whyUnfenced(old: Server, server: Server, by: string): SimulatorExcuse | undefined {
-    const { stage, store, sights, operator } = this.#bench;
+    const { stage, store, observations, operator } = this.#bench;
     if (operator.isUnfenced(stage.now)) return 'best-effort-fencing';
-    if (sights.incarnationOf(old.name) !== old.incarnation) return startOf(old);
+    if (observations.incarnationOf(old.name) !== old.incarnation) return startOf(old);
     // No watchdog runs there: no controller has reached its host since it booted.
     const lacksWatchdog = stage.machine(old.name).leaseUntil === undefined;
     if (lacksWatchdog && operator.isAccepted(server.name, store.status)) return 'accepted-unfenced';
-    if (old.raisedBy === 'somebodyElse' && old.raisedAt > (sights.heardAt.get(old.name) ?? 0))
+    if (old.raisedBy === 'somebodyElse' && old.raisedAt > (observations.heardAt.get(old.name) ?? 0))
       return originOf(old);
     // In a rescue, the primary that came back with less accepts writes until it is demoted.
-    const held = sights.of(by, server.name) ?? server.data;
+    const held = observations.of(by, server.name) ?? server.data;
     return [server.data, held].some((data) => isRescue(old, data, store.status)) ? originOf(old) : undefined;
   }
 
@@ -153,11 +153,11 @@ export class Overlaps {
   }
 
   #despiteFence(older: Server, newer: Server, episode: Episode): SimulatorExcuse | undefined {
-    const { sights, store } = this.#bench;
+    const { observations, store } = this.#bench;
     const allowance = this.#allowance;
     if (allowance === undefined) return undefined;
     if (episode.fencedMs <= allowance.ms) return allowance.excuse;
-    const isUnheard = (sights.heardAt.get(older.name) ?? 0) < newer.raisedAt;
+    const isUnheard = (observations.heardAt.get(older.name) ?? 0) < newer.raisedAt;
     if (allowance === stale && isUnheard) return this.#inTime(stale.excuse, episode);
     const hasLostCommands = store.network.lastFaultAt >= episode.since - lostCommandMs;
     return allowance === resumed && hasLostCommands ? this.#inTime(resumed.excuse, episode) : undefined;

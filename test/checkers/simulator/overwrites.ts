@@ -34,9 +34,10 @@ export class Overwrites {
   }
 
   settled(): void {
-    const { stage, sights } = this.#bench;
+    const { stage, observations } = this.#bench;
     for (const [name, promotion] of this.#promotions) {
-      if ((sights.heardAt.get(promotion.from ?? '') ?? 0) > promotion.at) promotion.reachedAt ??= stage.now;
+      if ((observations.heardAt.get(promotion.from ?? '') ?? 0) > promotion.at)
+        promotion.reachedAt ??= stage.now;
       promotion.isSaved ||= stage.server(name).savedRole.role === 'primary';
     }
   }
@@ -72,9 +73,9 @@ export class Overwrites {
 
   /** S2: what becomes of writes by the way that the two servers are set up. */
   #checkSettings(old: Server, target: Server, by: string): void {
-    const { sights, breach } = this.#bench;
+    const { observations, breach } = this.#bench;
     const isUnseen = [old, target].some(
-      ({ name, changedAt }) => changedAt >= (sights.heardAt.get(name) ?? 0),
+      ({ name, changedAt }) => changedAt >= (observations.heardAt.get(name) ?? 0),
     );
     const excuse = isUnseen ? 'setting-changed-mid-switchover' : undefined;
     if (old.config['replica-read-only'] === 'no') {

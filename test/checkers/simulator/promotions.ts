@@ -85,14 +85,14 @@ export class Promotions {
 
   /** S4: what it lacks of what is known to have been there. */
   *#stale(server: Server, old: Server, { by, late }: { by: string; late: boolean }): Iterable<Breach> {
-    const { sights, store } = this.#bench;
+    const { observations, store } = this.#bench;
     if (old !== server && isRescue(old, server.data, store.status)) {
       yield* this.#poorRescue(server, old, { by, late });
       return;
     }
     if (server.link === 'syncing' && server !== old)
       yield { rule: 'S4', words: ', which is in mid-sync', excuse: undefined };
-    const seen = sights.of(by, old.name);
+    const seen = observations.of(by, old.name);
     for (const past of this.#pasts(old, server)) {
       const lacking = missingFrom(server.data, past);
       if (lacking <= store.spec.failover.maxLagBytes) continue;
@@ -108,7 +108,7 @@ export class Promotions {
 
   /** What the returned one lost is nowhere else any more: of what is left of it, the most has to lead. */
   *#poorRescue(server: Server, old: Server, { by, late }: { by: string; late: boolean }): Iterable<Breach> {
-    const { stage, store, sights } = this.#bench;
+    const { stage, store, observations } = this.#bench;
     const lost = stage.log.whole(store.status.primaryReplicationId ?? '')?.data;
     if (lost === undefined) return;
     const surplus = (data: Data): number => commonEnd(lost, data) - commonEnd(lost, server.data);
@@ -116,7 +116,7 @@ export class Promotions {
     for (const { name, process, data } of stage.servers.values()) {
       // What it copied from the returned one is of that one's history, which may name nothing of what was lost.
       if (isPart(old.data.segment, data) || surplus(data) <= maxLagBytes) continue;
-      const seen = sights.of(by, name);
+      const seen = observations.of(by, name);
       const isKnown =
         process === 'running' && stage.reaches(by, name) && seen !== undefined && surplus(seen) > maxLagBytes;
       let excuse: SimulatorExcuse | undefined;
@@ -134,12 +134,12 @@ export class Promotions {
    * its own restart is gone, though: a replica of the restarted process has not lost it.
    */
   #pasts(old: Server, server: Server): Data[] {
-    const { store, stage, sights } = this.#bench;
+    const { store, stage, observations } = this.#bench;
     const recorded = store.status.primaryReplicationId ?? '';
     if (old.data.segment.id !== recorded && isPart(old.data.segment, server.data)) return [old.data];
     const written = stage.log.whole(recorded);
     const pasts = isLinked(old, store.status) ? [old.data] : [];
-    const newest = sights.newestOf(old.name);
+    const newest = observations.newestOf(old.name);
     const isNews = newest !== undefined && newest.segment.id !== recorded;
     return written?.by !== old.name || isNews ? pasts : [...pasts, written.data];
   }

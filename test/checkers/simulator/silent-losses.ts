@@ -68,17 +68,17 @@ export class SilentLosses {
   /** `left`: the data that took the place of `data`. */
   lost(data: Data, left: Data, bytes: number): void {
     if (bytes <= 0) return;
-    const { stage, store, sights } = this.#bench;
+    const { stage, store, observations } = this.#bench;
     const writtenAt = stage.log.writtenAt(data);
     const kept = commonEnd(data, left);
     const isSome = (one: Data): boolean => commonEnd(one, data) > Math.max(kept, unnamedIn(one, left));
     const isRecorded = [...this.#recorded.values()].some(isSome);
     const seenBy = new Set<string>();
     if (!isNameless(left, data, kept) && isNamedBy(left, data))
-      for (const [by, seen] of sights.known()) if (isSome(seen)) seenBy.add(by);
+      for (const [by, seen] of observations.known()) if (isSome(seen)) seenBy.add(by);
     let excuse = this.#circumstance(data, kept);
     if (excuse === undefined && !isRecorded && seenBy.size === 0) {
-      const observed = [...this.#recorded.values(), ...[...sights.known()].map(([, seen]) => seen)];
+      const observed = [...this.#recorded.values(), ...[...observations.known()].map(([, seen]) => seen)];
       excuse = observed.some((one) => commonEnd(one, data) > kept) ? 'untraceable-loss' : 'unobserved-loss';
     }
     const { currentPrimary, transition } = store.status;
@@ -148,7 +148,7 @@ export class SilentLosses {
   }
 
   recorded(before: Status, after: Status): void {
-    const stood = this.#bench.sights.dataAt(after.primaryLastSeen);
+    const stood = this.#bench.observations.dataAt(after.primaryLastSeen);
     if (stood !== undefined) this.#recorded.set(stood.segment.id, stood);
     if (before.currentPrimary === undefined) this.#knownSince = this.#bench.stage.now;
     const known = new Set(before.history?.map(reportedLoss));
@@ -169,7 +169,7 @@ export class SilentLosses {
       ({ name, role }) => role === 'primary' && name !== status.currentPrimary,
     );
     this.#unrecorded = new Set(others.map(({ data }) => data.segment.id));
-    const stood = this.#bench.sights.dataAt(status.primaryLastSeen);
+    const stood = this.#bench.observations.dataAt(status.primaryLastSeen);
     if (stood !== undefined) this.#recorded.set(stood.segment.id, stood);
   }
 

@@ -320,7 +320,10 @@ export class Simulation {
       this.#awaitedAt = this.#time.now + (event.decision.lookAgainInMs ?? Number.POSITIVE_INFINITY);
       const { observation } = event.situation;
       const { servers } = this.#stage;
-      this.#judge.sights.probed(seat, observation, { at: observation.begunAt ?? this.#time.now, servers });
+      this.#judge.observations.probed(seat, observation, {
+        at: observation.begunAt ?? this.#time.now,
+        servers,
+      });
       this.#onNodes?.observed(seat, observation);
       this.#isUnrecorded = event.decision.actions.some(({ kind }) => kind === 'record');
       if (event.decision.actions.length > 0) this.#stirs();

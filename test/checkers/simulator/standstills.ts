@@ -192,12 +192,12 @@ export class Standstills {
 
   /** A controller that has never seen the primary cannot tell how much that wrote while the replica was away. */
   #isKnownInSync({ name }: Server, old: Server, leader: string): boolean {
-    const { store, sights } = this.#bench;
+    const { store, observations } = this.#bench;
     if (this.#syncedWith.get(name) !== old.name) return false;
     const { unreachableAfterSeconds, leaseSeconds } = store.spec.failover;
     const boundSeconds = unreplicatedSeconds - marginSeconds + unreachableAfterSeconds + leaseSeconds;
     const aloneMs = this.#writableAt - (this.#linkedAt.get(name) ?? 0);
-    return aloneMs <= boundSeconds * 1000 || sights.of(leader, old.name) !== undefined;
+    return aloneMs <= boundSeconds * 1000 || observations.of(leader, old.name) !== undefined;
   }
 
   /** A server runs, and no controller may or can make it accept writes. */
@@ -262,11 +262,11 @@ export class Standstills {
    * tell that from a machine that is cut off. A controller that has never seen the primary does not know of the file.
    */
   #mayBeWiped(old: Server, leader: string): boolean {
-    const { stage, sights } = this.#bench;
+    const { stage, observations } = this.#bench;
     const isUnreachable = ({ name, process }: Server): boolean =>
       process !== 'running' || !stage.reaches(leader, name);
     const hasFile = old.appendOnly;
-    if (hasFile && sights.of(leader, old.name) !== undefined) return false;
+    if (hasFile && observations.of(leader, old.name) !== undefined) return false;
     const others = [...stage.servers.values()].filter(
       (server) => server !== old && (!hasFile || isUnreachable(server)),
     );
@@ -291,7 +291,7 @@ export class Standstills {
     if (server.of !== old.name || server.pausedUntil > stage.now || this.#missedStop(server, old))
       return false;
     // It may have come back with less than it was seen with.
-    const seen = this.#bench.sights.newestOf(old.name) ?? old.data;
+    const seen = this.#bench.observations.newestOf(old.name) ?? old.data;
     const lack = Math.max(missingFrom(server.data, old.data), missingFrom(server.data, seen));
     return lack <= store.spec.failover.maxLagBytes;
   }

@@ -19,7 +19,7 @@ export interface ClientOptions {
 }
 
 /** What a client saw of one event. */
-export interface Sight {
+export interface ClientOutcome {
   readonly gapMs: number;
   readonly errors: number;
 }
@@ -77,7 +77,7 @@ export class ClientRun {
   }
 
   /** The longest time between two writes since then, and what failed. */
-  since(begin: number): Sight {
+  since(begin: number): ClientOutcome {
     const times = this.#acked.map(({ at }) => at);
     const gaps = times.map((at, index) => (at < begin ? 0 : at - (times[index - 1] ?? begin)));
     return {

@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { groupName, redisUnit } from '../scenarios/group-document.ts';
 import type { Stage } from '../scenarios/stage.ts';
-import { ClientRun, type Sight, type Way } from './client-run.ts';
+import { type ClientOutcome, ClientRun, type Way } from './client-run.ts';
 import type { Library } from './libraries.ts';
 
 export const events = ['planned', 'crash', 'silent'] as const;
 type EventName = (typeof events)[number];
 
-interface Seen extends Sight {
+interface Seen extends ClientOutcome {
   /** Acknowledged writes that the new primary does not have. */
   readonly lost: number;
 }
@@ -18,7 +18,7 @@ export interface Row extends Partial<Readonly<Record<EventName, Seen>>> {
   readonly name: string;
   readonly by: Way;
   /** While no controller ran, and when one was back. */
-  readonly away?: Sight;
+  readonly away?: ClientOutcome;
 }
 
 export interface WayOptions {
@@ -72,17 +72,17 @@ export async function playWay(stage: Stage, options: WayOptions): Promise<readon
     for (const client of clients) await client.writes(20, begun);
     const seen = new Map<string, Partial<Record<EventName, Seen>>>(clients.map(({ key }) => [key, {}]));
     for (const event of events) {
-      const sights: Sight[][] = [];
+      const outcomes: ClientOutcome[][] = [];
       for (let move = 0; move < (event === 'planned' ? moves : 1); move += 1)
-        sights.push(await oneEvent(stage, clients, event));
+        outcomes.push(await oneEvent(stage, clients, event));
       const lost = await lostWrites(stage, clients);
       clients.forEach(({ key, library }, index) => {
-        const own = sights.flatMap((all) => all[index] ?? []).sort((one, two) => one.gapMs - two.gapMs);
+        const own = outcomes.flatMap((all) => all[index] ?? []).sort((one, two) => one.gapMs - two.gapMs);
         const middle = own[Math.floor(own.length / 2)] ?? { gapMs: 0, errors: 0 };
-        const sight = { ...middle, lost: lost[index] ?? 0 };
-        Object.assign(seen.get(key) ?? {}, { [event]: sight });
+        const outcome = { ...middle, lost: lost[index] ?? 0 };
+        Object.assign(seen.get(key) ?? {}, { [event]: outcome });
         say(
-          `${by} ${event} ${library.name}: no writes for ${sight.gapMs} ms, ${sight.errors} errors, ${sight.lost} lost`,
+          `${by} ${event} ${library.name}: no writes for ${outcome.gapMs} ms, ${outcome.errors} errors, ${outcome.lost} lost`,
         );
       });
     }
@@ -99,7 +99,11 @@ export async function playWay(stage: Stage, options: WayOptions): Promise<readon
   }
 }
 
-async function oneEvent(stage: Stage, clients: readonly ClientRun[], event: EventName): Promise<Sight[]> {
+async function oneEvent(
+  stage: Stage,
+  clients: readonly ClientRun[],
+  event: EventName,
+): Promise<ClientOutcome[]> {
   const begin = performance.now();
   const repair = await strikes[event](stage);
   // Those that wrote before it was felt have to write after it.
@@ -107,9 +111,9 @@ async function oneEvent(stage: Stage, clients: readonly ClientRun[], event: Even
   await repair();
   const over = performance.now();
   for (const client of clients) await client.writes(20, over);
-  const sights = clients.map((client) => client.since(begin));
+  const outcomes = clients.map((client) => client.since(begin));
   await stage.settled(leader(stage));
-  return sights;
+  return outcomes;
 }
 
 async function lostWrites(stage: Stage, clients: readonly ClientRun[]): Promise<readonly number[]> {
@@ -131,7 +135,7 @@ async function withoutController(
   stage: Stage,
   clients: readonly ClientRun[],
   { say, startController }: WayOptions,
-): Promise<readonly Sight[]> {
+): Promise<readonly ClientOutcome[]> {
   const begin = performance.now();
   await stage.stopController();
   await delay(awayMs);
@@ -139,9 +143,9 @@ async function withoutController(
   await stage.logged('the controller to look again', ({ msg }) => msg === 'primary analysis changed');
   const over = performance.now();
   for (const client of clients) await client.writes(20, over);
-  const sights = clients.map((client) => client.since(begin));
+  const outcomes = clients.map((client) => client.since(begin));
   say(
-    `haproxy, the controller away: no writes for ${Math.max(...sights.map(({ gapMs }) => gapMs))} ms at most`,
+    `haproxy, the controller away: no writes for ${Math.max(...outcomes.map(({ gapMs }) => gapMs))} ms at most`,
   );
-  return sights;
+  return outcomes;
 }

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
-import { endedHistories, fastestPace, measured, sightsNow } from '../../../reconcilers/facts/last-seen.ts';
+import { endedHistories, fastestPace, lastSeenNow, measured } from '../../../reconcilers/facts/last-seen.ts';
 import type { Pace } from '../../../reconcilers/facts/memory.ts';
 import { ago, crashed, groupOf, type NodeOptions, now, primaryView, replicaOf } from '../group-of.ts';
 
 const before = { replicationId: 'id-0', offset: 9_000, keys: 10, aofBytes: 700, time: ago(1) };
 const seen = (node: NodeOptions) => {
   const group = groupOf({ nodes: { ct100: node } });
-  return sightsNow(group, nodeOf(group, 'ct100'), undefined);
+  return lastSeenNow(group, nodeOf(group, 'ct100'), undefined);
 };
-const sights = (redis: ReturnType<typeof primaryView>, memory = {}) => seen({ redis, memory });
+const observe = (redis: ReturnType<typeof primaryView>, memory = {}) => seen({ redis, memory });
 
 test('of a primary that answers, where it stands is remembered', () => {
-  const { lastSeen } = sights(primaryView({ keys: 3 }));
+  const { lastSeen } = observe(primaryView({ keys: 3 }));
   assert.deepEqual([lastSeen?.replicationId, lastSeen?.offset, lastSeen?.keys], ['id-1', 5_000, 3]);
 });
 
@@ -25,7 +25,7 @@ test('once it has copied another primary, its own reign is forgotten, unless it 
   const memory = { lastSeen: before };
   const end = (name: string) => {
     const group = groupOf({ nodes: { [name]: { redis: replicaOf('ct102'), memory } } });
-    return sightsNow(group, nodeOf(group, name), undefined);
+    return lastSeenNow(group, nodeOf(group, name), undefined);
   };
   assert.ok('lastSeen' in end('ct101'));
   assert.deepEqual(end('ct100'), {});

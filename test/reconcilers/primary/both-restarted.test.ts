@@ -8,7 +8,7 @@ import { makeReplicas } from '../../../reconcilers/plan/followers.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
-import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
+import { statusAtExit } from '../../../reconcilers/report/primary-observation.ts';
 import { ago, type GroupOptions, groupOf, type NodeOptions, primaryView, replicaOf } from '../group-of.ts';
 
 const file = { node: 'ct101', runId: 'before', offset: 5_000, aofBytes: 4_000, aofBaseBytes: 0 };

@@ -108,10 +108,10 @@ test('a replica that lacks more than maxLagBytes of what the primary was seen wi
 });
 
 /** A new controller: all it knows of `a` is the position in status. */
-const onRecord = (sight: LastSeen, b: Partial<ReplicaView>): Situation => {
+const onRecord = (lastSeen: LastSeen, b: Partial<ReplicaView>): Situation => {
   const bare = situation(b, { memory: emptyMemory });
-  const primaryReplicationId = sight.replicationId;
-  return { ...bare, status: { ...bare.status, primaryReplicationId, primaryLastSeen: sight } };
+  const primaryReplicationId = lastSeen.replicationId;
+  return { ...bare, status: { ...bare.status, primaryReplicationId, primaryLastSeen: lastSeen } };
 };
 
 test('a new controller measures the lag against the position in status', () => {

@@ -33,7 +33,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test:all', 'reconcilers/{drill/*,facts/members,plan/repeated-actions,primary/{failed,hung}-programs}'],
   [
     'test:all',
-    'reconcilers/{report/{downtime/{outage,settling},primary-sight},requests/exclusions,rollout/rollout}',
+    'reconcilers/{report/{downtime/{outage,settling},primary-observation},requests/exclusions,rollout/rollout}',
   ],
   [
     'test:all',
@@ -92,7 +92,7 @@ const slow: readonly string[] = [
   'checkers/{fields/fields,model/model,simulator/{clock-steps,excused-scenarios,fence-pairs,node-scenarios,orderly-scenarios,redis-alone,requests,restore-crashes,setup-scenarios,simulator,write-fence}}',
   'properties/{clock-steps,drain,failover-ready,good-order,lease,notices,ordinary-days,release,reworded-report,skipped-passes,steady-state,switchover,views}',
   'checkers/{fields/found,simulator/main}',
-  'reconcilers/{primary/hung-programs,report/primary-sight,requests/exclusions,rollout/rollout}',
+  'reconcilers/{primary/hung-programs,report/primary-observation,requests/exclusions,rollout/rollout}',
   'reconcilers/{drill/drill,facts/{members,open-port}}',
   'checkers/simulator/fence-rule',
   'compat/{chart,database,meaning/meaning,released-restore,requests,scripts,stored/{git,journal,older-files,parts,shared-database}}',

@@ -18,7 +18,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Absence } from '../../../reconcilers/facts/time/observed-time.ts';
 import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { traitsOf } from '../../../reconcilers/reasons.ts';
-import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
+import { statusAtExit } from '../../../reconcilers/report/primary-observation.ts';
 import { endless } from '../fakes/lifetime.ts';
 import { simAddress, simAddressUnit } from '../node/held-address.ts';
 import { reportedOffset } from '../node/history.ts';

@@ -43,7 +43,7 @@ const reinstallMs = 600_000;
 /** The shorter retry delay (ms) after a lock timeout. */
 const lockedMs = 15_000;
 
-interface Sighting {
+interface LastObservation {
   readonly revision: number;
   /** When (ms) the row was first seen, or last seen to change. */
   readonly changedAt: number;
@@ -57,7 +57,7 @@ export class Roster {
   readonly #group: string;
   readonly #forgetMs: number;
   /** By the kind of the row. */
-  readonly #sightings = new Map<string, Sighting>();
+  readonly #observations = new Map<string, LastObservation>();
   #ownKind: string | undefined;
   #installAt = 0;
   readonly stop: () => void;
@@ -73,7 +73,7 @@ export class Roster {
 
   /** Whether every controller that may be running sees beats. One that has shut down may return as an older release. */
   get mayBeat(): boolean {
-    return [...this.#sightings].every(([kind, { changedAt }]) => {
+    return [...this.#observations].every(([kind, { changedAt }]) => {
       if (kind === this.#ownKind || performance.now() - changedAt > returnMs) return true;
       const row = this.#mirror.get({ group: this.#group, kind });
       return row === undefined || (beatsIn(row.value) !== undefined && this.#memberOf(row)?.hasLeft !== true);
@@ -96,7 +96,7 @@ export class Roster {
 
   /** The other controllers that this process has heard from. */
   peers(identity: string): (Member & Peer)[] {
-    return [...this.#sightings].flatMap(([kind, { heard }]) => {
+    return [...this.#observations].flatMap(([kind, { heard }]) => {
       const member = this.#memberOf(this.#mirror.get({ group: this.#group, kind }));
       if (member === undefined || member.identity !== heard?.identity) return [];
       return member.identity === identity || member.hasLeft === true
@@ -123,13 +123,13 @@ export class Roster {
 
   /** Deletes stale rows: a container may get a new host name at each start. The few rows of nodes stay, for commands. */
   async #forget(): Promise<void> {
-    for (const [kind, { changedAt }] of this.#sightings) {
+    for (const [kind, { changedAt }] of this.#observations) {
       const row = this.#mirror.get({ group: this.#group, kind });
-      if (row === undefined) this.#sightings.delete(kind);
+      if (row === undefined) this.#observations.delete(kind);
       const isStale = kind !== this.#ownKind && performance.now() - changedAt > this.#forgetMs;
       if (row === undefined || !isStale || this.#memberOf(row)?.node !== undefined) continue;
       // One attempt for each process: the role may lack the right.
-      this.#sightings.delete(kind);
+      this.#observations.delete(kind);
       await this.#mirror.remove(row);
     }
   }
@@ -137,10 +137,10 @@ export class Roster {
   #note(row: Row | undefined): void {
     const member = this.#memberOf(row);
     if (row === undefined || member === undefined) return;
-    const [{ revision }, at, last] = [row, performance.now(), this.#sightings.get(row.kind)];
+    const [{ revision }, at, last] = [row, performance.now(), this.#observations.get(row.kind)];
     const isAlive = last !== undefined && (revision !== last.revision || at - last.changedAt < longestGapMs);
     const heard = isAlive ? { identity: member.identity, at } : last?.heard;
-    this.#sightings.set(row.kind, { revision, changedAt: at, heard });
+    this.#observations.set(row.kind, { revision, changedAt: at, heard });
   }
 
   #memberOf(row: Row | undefined): Member | undefined {

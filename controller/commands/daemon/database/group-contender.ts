@@ -8,7 +8,7 @@ import {
   logElection,
   type Term,
 } from '../../../adapters/leadership/election.ts';
-import { Sightings } from '../../../adapters/leadership/sightings.ts';
+import { LastObservations } from '../../../adapters/leadership/last-observations.ts';
 import {
   nodeElectionTimes,
   type Reach,
@@ -72,7 +72,7 @@ export class GroupContender {
   readonly #secrets: FileSecrets;
   /** A follower probes too, so that a broken one is known before it is needed. */
   readonly #probe: FollowerProbe;
-  readonly #sightings = new Sightings();
+  readonly #lastSeen = new LastObservations();
   readonly #roster: Roster;
   #member: Member = { identity: '', reach: nowhere };
   #view: GroupView | undefined;
@@ -151,7 +151,7 @@ export class GroupContender {
       const view = await this.#probe.probe(document, stored, this.#leadership === 'following');
       if (this.isLeading) return;
       this.#view = view;
-      this.#sightings.note(view.situation);
+      this.#lastSeen.note(view.situation);
       this.#noteReach(reachOf(view.situation.observation));
       onView(this.#key, view);
     } catch (cause) {
@@ -204,7 +204,7 @@ export class GroupContender {
     await runTerm(term, {
       ...{ secrets, commandTimeoutMs, probeMs, log, identity, specSource, namesOf: this.#options.namesOf },
       store: new PostgresStore(mirror, { group: key, identity }),
-      firstMemory: (now) => this.#sightings.memory(now),
+      firstMemory: (now) => this.#lastSeen.memory(now),
       connect: expectUnreachable(over(logins.connect), seen),
       performTask: (task, context) => performTask(task, context, { over, portFindings, ...shared }),
       findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
@@ -213,7 +213,7 @@ export class GroupContender {
         note(event);
         lines.note(event);
         if (event.kind === 'decided') {
-          this.#sightings.note(event.situation);
+          this.#lastSeen.note(event.situation);
           this.#noteReach(reachOf(event.situation.observation));
           probe = 'made';
         } else if (event.kind === 'waiting') probe = 'impossible';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Sightings } from '../../../../controller/adapters/leadership/sightings.ts';
+import { LastObservations } from '../../../../controller/adapters/leadership/last-observations.ts';
 import { nodeMemory } from '../../../../reconcilers/facts/memory.ts';
 import type { Observation } from '../../../../reconcilers/facts/observation.ts';
 
@@ -18,9 +18,9 @@ const seen = (link: string, begunAt: number) =>
 
 test("a term knows when the replica last heard its primary, by the term's own clock", () => {
   let now = 50_000;
-  const sightings = new Sightings(() => now);
-  sightings.note({ observation: seen('up', 900), now: 1_000 });
+  const observations = new LastObservations(() => now);
+  observations.note({ observation: seen('up', 900), now: 1_000 });
   now += 5_000;
-  sightings.note({ observation: seen('down', 5_900), now: 6_000 });
-  assert.equal(nodeMemory(sightings.memory(700_000), 'b').heard?.at, 700_000 - 5_000 - 100 - 1_000);
+  observations.note({ observation: seen('down', 5_900), now: 6_000 });
+  assert.equal(nodeMemory(observations.memory(700_000), 'b').heard?.at, 700_000 - 5_000 - 100 - 1_000);
 });

@@ -6,14 +6,14 @@ import { isShortOf } from '../lineage/compare.ts';
 import { lastWriteOf } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 
-type Sight = NonNullable<Status['primaryLastSeen']>;
+type LastObservation = NonNullable<Status['primaryLastSeen']>;
 
 /**
  * The current primary's last position, for status. After a power cut the controller's memory is gone too. Without this
  * record, nobody would notice that the primary came back with less data, or that another node took over with less.
  * `settled`: the recorded primary, if it answers as a primary. After its clean stop, the last probe is recorded too.
  */
-export function primarySight(
+export function primaryObservation(
   { status, memory, nodes }: Pick<GroupFacts, 'status' | 'memory' | 'nodes'>,
   settled: string | undefined,
 ): Pick<Status, 'primaryLastSeen'> {
@@ -28,7 +28,11 @@ export function primarySight(
 }
 
 /** Adds the last offset of this replication ID at which a replica was in sync. */
-function withSyncedOffset(seen: LastSeen, before: Sight | undefined, isSynced: boolean): Sight {
+function withSyncedOffset(
+  seen: LastSeen,
+  before: LastObservation | undefined,
+  isSynced: boolean,
+): LastObservation {
   const known = before?.replicationId === seen.replicationId ? before.syncedOffset : undefined;
   const syncedOffset = isSynced ? seen.offset : known;
   return syncedOffset === undefined ? seen : { ...seen, syncedOffset };
@@ -54,7 +58,7 @@ const longestMs = 3_600_000;
  * 2, 4, 8 s and so on, at most an hour apart. Each gap equals the replicas' absence at the last write, so no memory is
  * needed.
  */
-export function isSightDue(before: Status, after: Status, wall: Wall): boolean {
+export function isObservationDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
   // An API server with an older CRD drops the field, so without this check it would be written with every probe.
   if (known === undefined || seen === undefined || known.offset === seen.offset) return false;

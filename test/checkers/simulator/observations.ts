@@ -5,7 +5,7 @@ import type { Server } from '../../support/node/server.ts';
 type Servers = ReadonlyMap<string, Server>;
 
 /** What each controller process has seen. A new process has seen nothing. */
-export class Sights {
+export class Observations {
   readonly #segments = new Map<string, Segment>();
   readonly #bySeat = new Map<string, Map<string, Data>>();
   /** By node, whoever it was shown to. */

@@ -6,7 +6,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
  * What a controller observed before it became leader, and cannot probe once the primary is gone. Without it, a new leader
  * would ask the operator instead of failing over.
  */
-export class Sightings {
+export class LastObservations {
   readonly #now: () => number;
   /** When each replica last heard its primary: a closed link does not show how stale it is. */
   readonly #heard = new Map<string, { readonly of: string; readonly at: number }>();
