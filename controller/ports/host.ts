@@ -4,8 +4,8 @@ import type { Leftover } from '../../reconcilers/doctor/examined-group.ts';
 import type { HostView, RehearsalView, SnapshotDisk } from '../../reconcilers/facts/observation.ts';
 import type { LeaseOptions } from '../../reconcilers/fencing/lease.ts';
 import type { Declaration } from '../../reconcilers/plan/settings/config-rewrite.ts';
+import type { HostSource, Liveness } from './liveness.ts';
 import type { Endpoint, Reply } from './redis-node.ts';
-import type { HostSource, SignOfLife } from './sign-of-life.ts';
 
 export type { LeaseOptions };
 
@@ -143,7 +143,7 @@ export interface HostPort {
   /** undefined: the host is known to have none. */
   startHook?(): StartHook | undefined;
   /** When a program last touched a file there, or whether its URL answers now. Hosts of older versions lack this call. */
-  signOfLife?(source: HostSource): Promise<Reply<SignOfLife>>;
+  liveness?(source: HostSource): Promise<Reply<Liveness>>;
   /** Called when a unit's state may have changed by itself. */
   onChange(listener: () => void): void;
   close(): void;
@@ -159,7 +159,7 @@ export const hostReads = [
   'configLeftovers',
   'readCopy',
   'roleAtStart',
-  'signOfLife',
+  'liveness',
   'onChange',
   'close',
 ] as const satisfies readonly (keyof HostPort)[];

@@ -2,7 +2,7 @@ import type { Outcome } from '../../reconcilers/action.ts';
 import type { AclUsers, Categories } from '../../reconcilers/facts/clients/client-view.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Position } from '../../reconcilers/plan/hand-over.ts';
-import type { SignOfLife } from './sign-of-life.ts';
+import type { Liveness } from './liveness.ts';
 
 export interface Endpoint {
   readonly host: string;
@@ -89,7 +89,7 @@ export interface RedisNodePort {
   /**
    * When a program last wrote this key: by the time in its value, or just now, if it has another value and exists.
    */
-  signOfLife?(key: string): Promise<Reply<SignOfLife>>;
+  liveness?(key: string): Promise<Reply<Liveness>>;
   /** A hint that a role change may follow in two round trips, so that the connection is ready for it. */
   expectRoleChange?(): void;
   /** What a call that begins now gets on top of the command timeout (ms) for the round trip. Absent: nothing. */
@@ -104,7 +104,7 @@ export const redisReads = [
   'observe',
   'position',
   'savedFile',
-  'signOfLife',
+  'liveness',
   'surveyClients',
   'expectRoleChange',
   'allowanceMs',

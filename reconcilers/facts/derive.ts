@@ -15,7 +15,7 @@ import {
   type ReplicaView,
   type UnitView,
 } from './observation.ts';
-import { knownFence, showsLife } from './power-fence.ts';
+import { isResponsive, knownFence } from './power-fence.ts';
 import { runsOutsideUnit } from './process-evidence.ts';
 import { heldUnits } from './programs/held-units.ts';
 import { integrityAfter, integrityFromRecord, type KnownIntegrity } from './replication/integrity.ts';
@@ -276,7 +276,7 @@ function proofOfPowerOff(
   if (fence?.off !== undefined) return fence.off;
   const known = status.fences?.find((one) => one.node === name)?.proof;
   // safeguard: life-after-power-off
-  if (known === 'PoweredOff' && (showsLife(node) || fence?.state === 'Wrong')) return undefined;
+  if (known === 'PoweredOff' && (isResponsive(node) || fence?.state === 'Wrong')) return undefined;
   // An expired lease has to be proved again at each probe: its Redis may have come back since.
   return known === 'LeaseExpired' ? undefined : known;
 }

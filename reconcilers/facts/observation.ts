@@ -245,7 +245,7 @@ export interface UnitView {
   /** How often the host's supervisor restarted it by itself (NRestarts). */
   readonly restarts: number;
   /** Identifies its main process. A different value means that the unit has restarted. */
-  readonly life?: number;
+  readonly mainPid?: number;
   /** It is `starting`, but has no process yet: its start waits for another unit. */
   readonly isQueued?: boolean;
   /** The age (s) of its main process, where the host knows. */

@@ -82,7 +82,7 @@ export const awaitsPowerOff = ({ status }: Pick<Situation, 'status'>, { powerFen
   status.drills?.open?.kind !== 'power-off';
 
 /** Whether something on the node's machine has just answered the controller. */
-export function showsLife({ redis, host, spec }: Pick<NodeFacts, 'redis' | 'host' | 'spec'>): boolean {
+export function isResponsive({ redis, host, spec }: Pick<NodeFacts, 'redis' | 'host' | 'spec'>): boolean {
   if (host.state === 'answers') return true;
   if (host.state === 'unusable' && (host.refusesKey ?? host.isOutdated) === true) return true;
   // A refusal comes from the machine's own kernel, unless a proxy or a forwarded port stands in front of it.

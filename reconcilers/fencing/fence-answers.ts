@@ -4,7 +4,7 @@ import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { FenceMemory } from '../facts/memory.ts';
 import type { FenceAnswer } from '../facts/observation.ts';
-import { isInUse, showsLife } from '../facts/power-fence.ts';
+import { isInUse, isResponsive } from '../facts/power-fence.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { claimOf, hasPowerOffActed, withoutPowerOff, withPowerSeen } from './fence-commands.ts';
 import { withSpeed } from './fence-speed.ts';
@@ -14,7 +14,7 @@ type Step = (fence: FenceMemory, node: NodeFacts, group: GroupFacts) => FenceMem
 /** What is known of the node's fence after this probe. */
 export function fenceNow(group: GroupFacts, node: NodeFacts): FenceMemory | undefined {
   const steps: readonly Step[] = [
-    withLife,
+    withLiveness,
     withAnswer,
     withSpeed,
     withPowerState,
@@ -39,7 +39,7 @@ const listenersOf = ({ nodes }: GroupFacts, node: NodeFacts): NodeFacts[] =>
 
 /** The latest time (ms) at which this probe shows the node alive. */
 function aliveAt(group: GroupFacts, node: NodeFacts): number {
-  if (showsLife(node)) return group.begunAt;
+  if (isResponsive(node)) return group.begunAt;
   const heard = listenersOf(group, node).map(({ replica }) => (replica?.lastIoSeconds ?? 0) * 1000);
   return group.begunAt - Math.min(...heard) - hearsayMs;
 }
@@ -55,13 +55,13 @@ function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall
 }
 
 /** Clears the state that a reply from the node disproves, and a power-off command that can no longer take effect. */
-const withLife: Step = (fence, node, group) => {
+const withLiveness: Step = (fence, node, group) => {
   const { order, offSince } = fence;
   const isLost = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
   const kept = isLost || hasBooted(fence, node, group) ? withoutPowerOff(fence) : fence;
   const belied = offSince !== undefined && aliveAt(group, node) >= offSince;
   const doubted = belied ? { ...kept, beliedAt: fence.beliedAt ?? group.begunAt } : kept;
-  if (!showsLife(node)) return { ...doubted, unreachableSince: fence.unreachableSince ?? group.begunAt };
+  if (!isResponsive(node)) return { ...doubted, unreachableSince: fence.unreachableSince ?? group.begunAt };
   const powerOnFailure = fence.hit?.byOrder === true ? fence.powerOnFailure : undefined;
   const back = {
     off: undefined,
@@ -82,7 +82,7 @@ const withAnswer: Step = (fence, node, group) => {
   const onSince = answer === 'on' ? (fence.onSince ?? given.answeredAt) : undefined;
   const noted = { ...fence, answer, onSince, offSince: undefined, beliedAt: undefined };
   if (answer === 'on')
-    return isInUse(node) || (fence.state === 'Wrong' && showsLife(node)) ? working(noted) : noted;
+    return isInUse(node) || (fence.state === 'Wrong' && isResponsive(node)) ? working(noted) : noted;
   const isFailing = isInUse(node) && (fence.answer === 'none' || fence.state === 'Failing');
   return isFailing && outcome.kind !== 'done'
     ? { ...noted, state: 'Failing', message: outcome.message }
@@ -127,7 +127,7 @@ const shutdownMs = 60_000;
 /** When (ms) an unreachable node last answered. undefined: it is reachable, or this process has never reached it. */
 function darkSince(node: NodeFacts): number | undefined {
   const { redisHeardAt, hostHeardAt = 0 } = node.memory;
-  return showsLife(node) || redisHeardAt === undefined ? undefined : Math.max(redisHeardAt, hostHeardAt);
+  return isResponsive(node) || redisHeardAt === undefined ? undefined : Math.max(redisHeardAt, hostHeardAt);
 }
 
 /** A fence that said "off" just as another node became unreachable points at that one, and would seem right again later. */
@@ -172,7 +172,7 @@ const withVictim: Step = (fence, node, { nodes, wall }) => {
   if (restarted !== undefined) return misdirected(fence, restarted, true);
   // safeguard: wrong-node-dark
   const victim = nodes
-    .filter((other) => order.up.includes(other.name) && !showsLife(other))
+    .filter((other) => order.up.includes(other.name) && !isResponsive(other))
     .find((other) => claim !== undefined || (isInDoubt === true && isOffByItsOwn(other)));
   return victim === undefined ? fence : misdirected(fence, victim, true);
 };
@@ -195,7 +195,7 @@ const withHitReviewed: Step = (fence, _node, { nodes }) => {
   const { hit } = fence;
   if (hit === undefined) return fence;
   const victim = nodes.find(({ name }) => name === hit.node);
-  if (victim === undefined || !showsLife(victim)) return fence;
+  if (victim === undefined || !isResponsive(victim)) return fence;
   if (hit.runId !== undefined && victim.data?.runId === hit.runId) return { ...fence, hit: undefined };
   const { byOrder: _over, ...rest } = hit;
   return { ...fence, hit: rest };

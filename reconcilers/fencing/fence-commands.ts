@@ -6,7 +6,7 @@ import type { Status } from '../../crd/status.ts';
 import type { Action, Effect, EffectOf, Outcome } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { type FenceMemory, type Memory, nodeMemory, withNodeMemory } from '../facts/memory.ts';
-import { awaitsPowerOff, showsLife } from '../facts/power-fence.ts';
+import { awaitsPowerOff, isResponsive } from '../facts/power-fence.ts';
 import { type Clocks, instantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
 import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -31,7 +31,7 @@ export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory 
   const { order, isOnWhileUnreachable } = fence;
   if (order === undefined || order.wasOn !== undefined) return fence;
   // safeguard: on-in-silence
-  const wasOn = showsLife(node) || isOnWhileUnreachable === true;
+  const wasOn = isResponsive(node) || isOnWhileUnreachable === true;
   return wasOn ? { ...fence, order: { ...order, wasOn } } : fence;
 }
 
@@ -53,7 +53,7 @@ function whenPlanned(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: 
   // An attempt that was refused has hit nobody, so the next one is judged against the nodes as they are now.
   const mayHaveActed = fence.isSending === true || fence.isInDoubt === true || fence.claim !== undefined;
   if (open !== undefined && mayHaveActed) return fence;
-  const up = othersThan(nodes, node).filter(showsLife);
+  const up = othersThan(nodes, node).filter(isResponsive);
   const runIds = Object.fromEntries(up.flatMap(({ name, data }) => (data ? [[name, data.runId]] : [])));
   const order = { time: open?.time ?? stamp(wall, now), up: up.map(({ name }) => name), runIds };
   return withPowerSeen({ ...fence, order }, node);
@@ -130,7 +130,7 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
 
 /** A node that works again, but may lose its power at any moment. */
 export function pendingPowerOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
-  if (!awaitsPowerOff(group, node) || !showsLife(node)) return undefined;
+  if (!awaitsPowerOff(group, node) || !isResponsive(node)) return undefined;
   const until = node.powerFence?.order?.until;
   const end = until === undefined ? '' : ` If it still runs at ${until}, the order counts as lost.`;
   const message = `${node.name} may go off at any moment: the controller has ordered its fence to power it off, and has no confirmation. It does not become primary by a switchover meanwhile.${end}`;

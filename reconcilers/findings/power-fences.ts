@@ -2,7 +2,7 @@ import { canPowerOn } from '../../crd/spec/fence-spec.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
-import { isInUse, showsLife, twinsOf } from '../facts/power-fence.ts';
+import { isInUse, isResponsive, twinsOf } from '../facts/power-fence.ts';
 import { slowFence } from '../fencing/fence-speed.ts';
 import { powerOnAdvice, powerOnText, switchedOffBy } from '../plan/switched-off.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -66,7 +66,7 @@ function wrongNodeOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
 
 function failedPowerOff(node: NodeFacts): Finding | undefined {
   const { name, powerFence } = node;
-  const isBack = showsLife(node) && powerFence?.isInDoubt === true;
+  const isBack = isResponsive(node) && powerFence?.isInDoubt === true;
   if (powerFence?.failure === undefined || !isInUse(node) || isBack) return undefined;
   const late = powerFence.isInDoubt === true ? ' The order may still act.' : '';
   const message = `The fence has failed to power ${name} off.${late} If that machine is only frozen, power it off before it resumes. The reason: ${powerFence.failure}`;

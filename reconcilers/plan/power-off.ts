@@ -1,6 +1,6 @@
 import type { Effect } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { isInUse, showsLife } from '../facts/power-fence.ts';
+import { isInUse, isResponsive } from '../facts/power-fence.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { isUnreachable } from './switched-off.ts';
 
@@ -68,7 +68,7 @@ export function overduePowerOffs(
     now - (powerFence.onSince ?? now) >= bootedMs;
   // Without a host, a closed port is all that shows a machine that runs.
   const mayBeFrozen = (node: NodeFacts): boolean =>
-    node.host.state === 'none' ? node.redis.state === 'silent' : !showsLife(node);
+    node.host.state === 'none' ? node.redis.state === 'silent' : !isResponsive(node);
   return othersThan(nodes, primary)
     .filter((node) => isUnproved(node) && isOverdue(node) && mayBeFrozen(node))
     .flatMap(powerOff);

@@ -216,8 +216,8 @@ export function startedUpProcess(
   unit: string,
 ): string | undefined {
   const run = unitRuns?.[unit];
-  if (host.state !== 'answers' || run?.life === undefined || run.isGated === true) return undefined;
-  const id = `${host.bootId}/${run.life}`;
+  if (host.state !== 'answers' || run?.mainPid === undefined || run.isGated === true) return undefined;
+  const id = `${host.bootId}/${run.mainPid}`;
   const isRecorded = status.heartbeats?.some(({ name, writer }) => name === unit && writer === id) === true;
   return isRecorded || (memory.heartbeats?.[unit]?.writtenAfter ?? 0) > processSince(run) ? id : undefined;
 }

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClientBase, Pool, PoolClient } from 'pg';
 import { errorText, firstError } from '../../ports/error-code.ts';
+import { type Liveness, unreadable } from '../../ports/liveness.ts';
 import type { Reply } from '../../ports/redis-node.ts';
 import type { Secret } from '../../ports/secret.ts';
-import { type SignOfLife, unreadable } from '../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { remoteText } from '../hosts/ssh/remote-text.ts';
 import { connectPostgres } from '../postgres/connect.ts';
@@ -26,7 +26,7 @@ export class PostgresPools {
   >();
 
   /** The first row of the query: an age in seconds, and perhaps the name of a node. */
-  async ask(connection: Secret, query: string, inCluster = false): Promise<Reply<SignOfLife>> {
+  async ask(connection: Secret, query: string, inCluster = false): Promise<Reply<Liveness>> {
     try {
       return await this.#read(connection.reveal(), query, inCluster);
     } catch (cause) {
@@ -43,7 +43,7 @@ export class PostgresPools {
     );
   }
 
-  async #read(connection: string, query: string, inCluster: boolean): Promise<Reply<SignOfLife>> {
+  async #read(connection: string, query: string, inCluster: boolean): Promise<Reply<Liveness>> {
     const pool = this.#pool(connection, inCluster);
     const client = await pool.then(clientOf).catch((cause: unknown) => {
       this.#discard(connection, pool);
@@ -61,7 +61,7 @@ export class PostgresPools {
         text: string;
         rowMode: 'array';
       });
-      const reply = signIn(rows[0] as readonly unknown[] | undefined);
+      const reply = livenessIn(rows[0] as readonly unknown[] | undefined);
       return reply.kind === 'done' ? { ...reply, value: { ...reply.value, ...state } } : reply;
     } finally {
       await client.query('ROLLBACK').catch((cause: Error) => {
@@ -134,7 +134,7 @@ async function endWhenServed(pool: Pool): Promise<void> {
 /** Ten years: beyond that it is a Unix time. */
 const longestAgeSeconds = 315_360_000;
 
-function signIn(row: readonly unknown[] | undefined): Reply<SignOfLife> {
+function livenessIn(row: readonly unknown[] | undefined): Reply<Liveness> {
   if (row === undefined) return unreadable('the query gives no row. Is the name of the program in it right?');
   const [age, node] = row;
   // The driver returns the type numeric as a string, so that no digit is lost.
@@ -153,7 +153,7 @@ const longest = 200;
 /** Shortens an error to one line for status. */
 const plain = (text: string): string => remoteText(text).slice(0, longest);
 
-type ServerState = Pick<SignOfLife, 'hindrance' | 'lagSeconds'>;
+type ServerState = Pick<Liveness, 'hindrance' | 'lagSeconds'>;
 
 /** A standby that has had changes to replay for this long (s) is stalled. */
 const longestReplaySeconds = 10;

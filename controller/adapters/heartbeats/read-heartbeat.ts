@@ -1,9 +1,9 @@
 import type { FailoverGroup, HeartbeatSpec } from '../../../crd/failover-group.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { ReadHeartbeat } from '../../ports/heartbeat.ts';
+import { type Liveness, unreadable } from '../../ports/liveness.ts';
 import type { Reply } from '../../ports/redis-node.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
-import { type SignOfLife, unreadable } from '../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { PostgresPools } from './postgres-pools.ts';
 
@@ -18,7 +18,7 @@ export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
   const inDatabase = async (
     { metadata: { namespace } }: FailoverGroup,
     { connectionFrom, query }: NonNullable<HeartbeatSpec['postgres']>,
-  ): Promise<Reply<SignOfLife>> => {
+  ): Promise<Reply<Liveness>> => {
     const place = { field: 'heartbeat.postgres.connectionFrom', isPassword: true, namespace };
     const { current } = await secrets.read(connectionFrom, place);
     return pools.ask(current, query, connectionFrom.secret !== undefined);
@@ -40,15 +40,15 @@ export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
 async function besidePrimary(
   heartbeat: HeartbeatSpec | undefined,
   { name, redis, host }: GroupNode,
-): Promise<Reply<SignOfLife>> {
+): Promise<Reply<Liveness>> {
   const { redis: inRedis, file, http } = heartbeat ?? {};
   const reply =
     inRedis !== undefined
-      ? redis.signOfLife?.(inRedis.key)
+      ? redis.liveness?.(inRedis.key)
       : file !== undefined
-        ? host?.signOfLife?.({ kind: 'file', path: file.path })
+        ? host?.liveness?.({ kind: 'file', path: file.path })
         : http !== undefined
-          ? host?.signOfLife?.({ kind: 'http', url: http.url })
+          ? host?.liveness?.({ kind: 'http', url: http.url })
           : undefined;
   return (await reply) ?? unreadable(`${name} cannot be asked for it.`);
 }

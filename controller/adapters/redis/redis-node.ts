@@ -2,8 +2,8 @@ import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import type { RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
 import { redisProblem } from '../../../reconcilers/facts/why-unusable.ts';
 import type { History } from '../../../reconcilers/lineage/history.ts';
+import type { Liveness } from '../../ports/liveness.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../../ports/redis-node.ts';
-import type { SignOfLife } from '../../ports/sign-of-life.ts';
 import type { Deadline } from '../time/deadline.ts';
 import { type Answer, type Answers, type Command, list, textOf } from './answers.ts';
 import { fewClients, type ListedClient } from './client-list.ts';
@@ -15,7 +15,7 @@ import { EpochClaim, failureOf } from './epoch-claim.ts';
 import { GuardProbe } from './guard/guard-probe.ts';
 import { ReplicationLogin } from './guard/guard-users.ts';
 import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
-import { signInKey } from './key-sign.ts';
+import { livenessInKey } from './key-liveness.ts';
 import { openWindow, runWhileOpen } from './late-commands.ts';
 import { LinkAddress } from './membership/link-address.ts';
 import { NodePassword } from './node-password.ts';
@@ -368,9 +368,9 @@ export class RedisNode implements Required<RedisNodePort> {
     return savedFile((commands) => this.#send(commands));
   }
 
-  async signOfLife(key: string): Promise<Reply<SignOfLife>> {
+  async liveness(key: string): Promise<Reply<Liveness>> {
     const reply = await this.query([['time'], ['exists', key], ['getrange', key, 0, 63]]);
-    return reply.kind === 'done' ? signInKey(reply.value) : reply;
+    return reply.kind === 'done' ? livenessInKey(reply.value) : reply;
   }
 
   expectRoleChange(): void {

@@ -47,7 +47,7 @@ export function loadedCodeAfter(
 }
 
 const processOf = (boot: string, unit: UnitView | undefined): string | undefined =>
-  unit !== undefined && isBehindGate(unit) ? `${boot}/${unit.life ?? unit.restarts}` : undefined;
+  unit !== undefined && isBehindGate(unit) ? `${boot}/${unit.mainPid ?? unit.restarts}` : undefined;
 
 /** A new controller assumes that the recorded process still waits. At worst, that costs one needless restart. */
 function recorded(

@@ -10,7 +10,7 @@ export interface EndingRun {
   /** Since when it has worked, or when it was last seen down (ms). A clean exit does not interrupt that. */
   readonly upSince: number;
   /** When its present process began (ms), if that was later. */
-  readonly lifeSince?: number;
+  readonly startedAt?: number;
   /** It is behind its gate. Opening that starts no process, so the supervisor keeps its count of restarts. */
   readonly isGated?: boolean;
   /** This process has waited at its gate. `leftAt`: when (ms) it stopped waiting, although the gate was still shut. */
@@ -22,7 +22,7 @@ const atOnceMs = 900;
 /** The usual time between two probes (ms). */
 const probeMs = 1_000;
 
-export const processSince = ({ lifeSince, upSince }: EndingRun): number => lifeSince ?? upSince;
+export const processSince = ({ startedAt, upSince }: EndingRun): number => startedAt ?? upSince;
 
 /** Its supervisor waits to start it again (RestartSec=). */
 export const awaitsRestart = ({ state, result, endedSeconds }: UnitView): boolean =>

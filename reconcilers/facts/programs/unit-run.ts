@@ -28,7 +28,7 @@ export interface UnitRun extends EndingRun {
   /** Since when it has been stopping (ms). */
   readonly stoppingSince?: number;
   /** Identifies its current main process, if the host reports that. */
-  readonly life?: number;
+  readonly mainPid?: number;
   /** The supervisor's result, only in the probe that found a crash, or another exit of a crash loop. */
   readonly exitedWith?: string;
   /** The controller has asked it to stop, so no exit counts as a crash. */
@@ -62,22 +62,22 @@ export function runAfter(before: UnitRun | undefined, shown: UnitView, now: numb
   const isEnding = before?.isAsked === true && !isUp(unit);
   const tally =
     before === undefined || isEnding ? fresh(before, endsOf(unit), now) : tallied(before, unit, now);
-  const same = before !== undefined && isSameLife(before, unit) ? before : undefined;
+  const same = before !== undefined && isSameProcess(before, unit) ? before : undefined;
   const seen = seenAs(unit, same);
   const restingSince = (before?.seen === 'down' ? before.restingSince : undefined) ?? now;
   const isOverdue = (isUnitDown(unit) || unit.isQueued === true) && now - restingSince >= restartedWithinMs;
   const isResting = !isEnding && !isOverdue && rests(before, tally, unit);
   const upSince = isUp(unit) || (isResting && !endsAtOnce(tally)) ? tally.upSince : now;
-  const lifeSince = same === undefined || same.seen === 'down' || seen === 'down' ? now : processSince(same);
+  const startedAt = same === undefined || same.seen === 'down' || seen === 'down' ? now : processSince(same);
   return {
     ...tally,
     upSince,
-    ...(lifeSince === upSince ? {} : { lifeSince }),
+    ...(startedAt === upSince ? {} : { startedAt }),
     ...(seen === undefined ? {} : { seen }),
     ...(isResting ? { restingSince } : {}),
     ...(unit.state === 'stopping' ? { stoppingSince: before?.stoppingSince ?? now } : {}),
     ...(isBehindGate(unit) ? { isGated: true } : {}),
-    ...(unit.life === undefined ? {} : { life: unit.life }),
+    ...(unit.mainPid === undefined ? {} : { mainPid: unit.mainPid }),
     ...gateOf(seen === 'down' ? undefined : same, unit, now),
     // Keep the flag only while the unit stops. Once it is down, the requested exit has been accounted for.
     ...(isEnding && unit.state === 'stopping' ? { isAsked: true } : {}),
@@ -90,8 +90,8 @@ function seenAs(unit: UnitView, same: UnitRun | undefined): UnitRun['seen'] {
   return unit.state === 'running' ? 'running' : undefined;
 }
 
-const isSameLife = (before: UnitRun, unit: UnitView): boolean =>
-  endsOf(unit) === before.ends && (unit.life ?? before.life) === (before.life ?? unit.life);
+const isSameProcess = (before: UnitRun, unit: UnitView): boolean =>
+  endsOf(unit) === before.ends && (unit.mainPid ?? before.mainPid) === (before.mainPid ?? unit.mainPid);
 
 function gateOf(before: UnitRun | undefined, { gate }: UnitView, now: number): Pick<UnitRun, 'gate'> {
   if (gate === 'waiting') return { gate: {} };
@@ -122,7 +122,7 @@ function tallied(before: UnitRun, unit: UnitView, now: number): UnitRun {
   const count = Math.max(ends - before.ends, hasStopped ? 1 : 0);
   if (count > 0) return afterExit(before, unit, count, now);
   // Somebody started it again: the supervisor counts from 0, or it has another main process.
-  if (!isSameLife(before, unit)) return fresh(before, ends, now);
+  if (!isSameProcess(before, unit)) return fresh(before, ends, now);
   const tally = carried(before, ends);
   if (!isUp(unit)) return unit.state === 'stopped' ? { ...tally, crashes: 0 } : tally;
   const hasRecovered = now - before.upSince > Math.max(recoveryMs, 1.5 * (before.lastedMs ?? 0));
@@ -177,7 +177,7 @@ export function runBegun(before: UnitRun | undefined, now: number): UnitRun {
       upSince: now,
       ...(before.seen === 'running' ? { seen: 'running' } : {}),
     };
-  if (before?.restingSince !== undefined) return { ...carried(before, 0), lifeSince: now };
+  if (before?.restingSince !== undefined) return { ...carried(before, 0), startedAt: now };
   return { ...fresh(before, 0, now), ...(before?.recycles === true ? { recycles: true } : {}) };
 }
 

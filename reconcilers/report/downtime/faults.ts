@@ -120,7 +120,7 @@ export const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
 function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
   const writer = pass.before.heartbeats?.find(({ name }) => name === unit)?.writer;
   const run = primary.memory.unitRuns?.[unit];
-  if (writer === undefined || run?.life === undefined || run.upSince !== pass.now) return false;
+  if (writer === undefined || run?.mainPid === undefined || run.upSince !== pass.now) return false;
   return startedUpProcess(pass, primary, unit) === undefined;
 }
 

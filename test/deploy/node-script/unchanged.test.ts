@@ -110,7 +110,7 @@ onShells('probes at rest', (stage) => {
       .split(/^unit \d\n/m)
       .slice(1)
       .map((block, index) => unitView(`${index}`, block.split('\n'), 1_000))
-      .map((view) => `${view?.state} ${view?.result} ${view?.life}`);
+      .map((view) => `${view?.state} ${view?.result} ${view?.mainPid}`);
   const askedFor = async () => (await stage().get('state/log'))?.match(/(?<= -- ).*/g) ?? [];
   const everything = `${redis} ${unit} understudy-lease-${group}.service`;
 

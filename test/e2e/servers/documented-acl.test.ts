@@ -37,7 +37,7 @@ test('the server accepts every ACL rule in the guide, and that user can read a h
     if (!(isSix && feature.includes('Redis 7')))
       await admin.acl('SETUSER', 'understudy', ...(required ?? optional).replaceAll('\\|', '|').split(' '));
   await admin.set('KEY', Math.floor(Date.now() / 1000));
-  assert.equal((await node.signOfLife('KEY')).kind, 'done');
+  assert.equal((await node.liveness('KEY')).kind, 'done');
   const listener = await RawClient.start(
     t,
     server,

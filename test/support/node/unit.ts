@@ -142,7 +142,7 @@ export function unitView(name: string, unit: SimUnit, now: number): UnitView {
       ? {}
       : { result: lastExit.result, endedSeconds: (now - since) / 1000 }),
     ...(gate === undefined ? {} : { gate: gate === 'closed' && !isLoading ? ('waiting' as const) : gate }),
-    ...(state === 'running' ? { life: since, startedSeconds: (now - since) / 1000 } : {}),
+    ...(state === 'running' ? { mainPid: since, startedSeconds: (now - since) / 1000 } : {}),
     notifiesReady: kind !== 'crashes' && unit.hasTrial !== true,
     ...(kind === 'once' ? { runsOnce: true } : {}),
     ...(state === 'stopping' ? { stopSeconds: unit.stopMs / 1000 } : {}),

@@ -12,15 +12,15 @@ import type {
   RoleAtStart,
   StartRecord,
 } from '../../../ports/host.ts';
+import type { HostSource, Liveness } from '../../../ports/liveness.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
-import type { HostSource, SignOfLife } from '../../../ports/sign-of-life.ts';
 import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type FolderLock, holdingFolder } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
 import { LocalGate } from './local-gate.ts';
+import { answers, touched } from './local-liveness.ts';
 import { checkIn, digestOf } from './local-rehearsal.ts';
-import { answers, touched } from './local-sign.ts';
 import { bootId, uptimeSeconds } from './process-stat.ts';
 import { RecordWatch } from './record-watch.ts';
 import { configLeftovers, roleAtStart } from './redis/redis-config.ts';
@@ -274,7 +274,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     }
   }
 
-  async signOfLife(source: HostSource): Promise<Reply<SignOfLife>> {
+  async liveness(source: HostSource): Promise<Reply<Liveness>> {
     return source.kind === 'file' ? touched(source.path) : answers(source.url);
   }
 
@@ -369,7 +369,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       ...(isEnding ? { stopSeconds: stopOptionsOf(place).stopSeconds } : {}),
       ...(probe.cpuSeconds === undefined ? {} : { cpuSeconds: probe.cpuSeconds }),
       ...(probe.state === 'running' && probe.record?.main !== undefined
-        ? { life: probe.record.main.pid }
+        ? { mainPid: probe.record.main.pid }
         : {}),
       ...(probe.ended === undefined ? {} : { endedSeconds: Math.max(uptimeSeconds() - probe.ended, 0) }),
     };

@@ -19,17 +19,17 @@ import type {
   StartHook,
   StartRecord,
 } from '../../../ports/host.ts';
+import type { HostSource, Liveness } from '../../../ports/liveness.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
 import type { Secret } from '../../../ports/secret.ts';
-import type { HostSource, SignOfLife } from '../../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { leftoversIn, roleAtStartIn } from './config-report.ts';
 import type { RedisAccess } from './lease-command.ts';
 import { NodeCommands } from './node-commands.ts';
+import { livenessInLines } from './node-liveness.ts';
 import type { ScriptCall } from './node-script.ts';
-import { signInLines } from './node-sign.ts';
 import { NodeWitness, type WitnessOptions } from './node-witness.ts';
 import { remoteText } from './remote-text.ts';
 import { isEpoch, isPlainPath, isUnitName } from './script-args.ts';
@@ -234,12 +234,12 @@ export class SshHost implements Required<HostPort> {
     return asked.kind === 'done' ? { kind: 'done', value: rehearsedIn(asked.value) } : asked;
   }
 
-  async signOfLife(source: HostSource): Promise<Reply<SignOfLife>> {
+  async liveness(source: HostSource): Promise<Reply<Liveness>> {
     const { kind } = source;
     const place = kind === 'file' ? source.path : source.url;
     const asked = await this.#ask('sign-of-life', [kind, place], limits.sign);
     if (asked.kind !== 'done') return asked;
-    return { kind: 'done', value: signInLines(asked.value) };
+    return { kind: 'done', value: livenessInLines(asked.value) };
   }
 
   /** Replaces /etc/understudy/NAME for the controller on that node. Without a password it only checks that it could. */

@@ -78,9 +78,9 @@ function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'notifiesRe
 const shownValue = (lines: readonly string[], key: string): string | undefined =>
   lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
 
-function lifeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'life'> {
+function lifeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'mainPid'> {
   const life = count(values.get('MainPID')) ?? 0;
-  return life === 0 ? {} : { life };
+  return life === 0 ? {} : { mainPid: life };
 }
 
 /** undefined for `[not set]`, also when it is written as the largest number that fits (2^64 - 1). */

@@ -1,7 +1,7 @@
 import { unknown } from '../../../../reconcilers/action.ts';
 import type { FenceExam } from '../../../../reconcilers/doctor/examined-group.ts';
 import type { GroupFacts } from '../../../../reconcilers/facts/group-facts.ts';
-import { showsLife } from '../../../../reconcilers/facts/power-fence.ts';
+import { isResponsive } from '../../../../reconcilers/facts/power-fence.ts';
 import { Deadline } from '../../../adapters/time/deadline.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 
@@ -23,6 +23,6 @@ export async function askFences(
   );
   const after = answers.some(({ answer }) => answer.kind === 'done') ? await observe() : before;
   const ranThroughout = (name: string): boolean =>
-    [before, after].every((seen) => seen.nodes.some((node) => node.name === name && showsLife(node)));
+    [before, after].every((seen) => seen.nodes.some((node) => node.name === name && isResponsive(node)));
   return new Map(answers.map(({ name, answer }) => [name, { answer, ranThroughout: ranThroughout(name) }]));
 }

@@ -10,7 +10,7 @@ import { errorText } from '../../../ports/error-code.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { ReadHeartbeat } from '../../../ports/heartbeat.ts';
 import type { RehearsalQuestion } from '../../../ports/host.ts';
-import { unreadable } from '../../../ports/sign-of-life.ts';
+import { unreadable } from '../../../ports/liveness.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
 /** Asks whether the programs work, and whether they could run on the other nodes. */
@@ -153,7 +153,7 @@ class RehearsalPoller {
     const processes = units
       .filter(hasTrackedCode)
       .flatMap(({ name }) => Object.values(nodes).map(({ unitRuns }) => unitRuns?.[name]))
-      .map((run) => (isLoop(run) ? undefined : run?.life))
+      .map((run) => (isLoop(run) ? undefined : run?.mainPid))
       .join();
     if (processes !== this.#processes) this.#dueAt.clear();
     this.#processes = processes;

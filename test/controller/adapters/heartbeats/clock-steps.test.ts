@@ -3,7 +3,7 @@ import { utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { touched } from '../../../../controller/adapters/hosts/local/local-sign.ts';
+import { touched } from '../../../../controller/adapters/hosts/local/local-liveness.ts';
 import { HeartbeatPoller } from '../../../../controller/loop/pass/pollers/program-poller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';

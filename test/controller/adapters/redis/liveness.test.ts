@@ -26,7 +26,7 @@ test("a program's key in Redis is as old as the time in it, or as young as now",
     iso.slice(0, 19),
   ]) {
     await admin.set('alive', written);
-    const reply = await node.signOfLife('alive');
+    const reply = await node.liveness('alive');
     assert.ok(reply.kind === 'done', JSON.stringify(reply));
     assert.equal(Math.round((reply.value.ageSeconds ?? 0) / 5), 6, written);
   }
@@ -35,8 +35,8 @@ test("a program's key in Redis is as old as the time in it, or as young as now",
     () => admin.del('alive').then(() => admin.hset('alive', 'a', '1')),
   ]) {
     await write();
-    assert.deepEqual(await node.signOfLife('alive'), { kind: 'done', value: { ageSeconds: 0 } });
+    assert.deepEqual(await node.liveness('alive'), { kind: 'done', value: { ageSeconds: 0 } });
   }
   await admin.del('alive');
-  assert.deepEqual(await node.signOfLife('alive'), { kind: 'done', value: {} });
+  assert.deepEqual(await node.liveness('alive'), { kind: 'done', value: {} });
 });

@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs';
+import type { Liveness } from '../../../ports/liveness.ts';
 import type { Reply } from '../../../ports/redis-node.ts';
-import type { SignOfLife } from '../../../ports/sign-of-life.ts';
 
 /** How long ago a file was last written. */
-export function touched(path: string): Reply<SignOfLife> {
+export function touched(path: string): Reply<Liveness> {
   const stat = statSync(path, { throwIfNoEntry: false });
   return {
     kind: 'done',
@@ -15,7 +15,7 @@ export function touched(path: string): Reply<SignOfLife> {
 const pageMs = 3_000;
 
 /** Whether the URL answers with status 200 now. */
-export async function answers(url: string): Promise<Reply<SignOfLife>> {
+export async function answers(url: string): Promise<Reply<Liveness>> {
   const signal = AbortSignal.timeout(pageMs);
   const status = await fetch(url, { redirect: 'manual', signal }).then(
     (response) => response.status,

@@ -1,5 +1,5 @@
 /** A program's last heartbeat, as its source reports it. */
-export interface SignOfLife {
+export interface Liveness {
   /** undefined: the source has none. */
   readonly ageSeconds?: number;
   /** The time as it is stored, in any unit. Unlike the age, it stays the same when a clock steps. */

@@ -1,5 +1,5 @@
+import { type Liveness, unreadable } from '../../ports/liveness.ts';
 import type { Reply } from '../../ports/redis-node.ts';
-import { type SignOfLife, unreadable } from '../../ports/sign-of-life.ts';
 import { type Answer, errorOf, list } from './answers.ts';
 
 /** The error for a key that exists but is not a string, such as a hash. */
@@ -11,7 +11,7 @@ const firstInMs = 1e11;
  * A heartbeat's age from the answers to TIME, EXISTS and GETRANGE. It uses the server's clock: the program may run on its
  * machine.
  */
-export function signInKey([time, exists, held]: readonly Answer[]): Reply<SignOfLife> {
+export function livenessInKey([time, exists, held]: readonly Answer[]): Reply<Liveness> {
   const refusal = [time, exists].find((answer) => answer === undefined || 'error' in answer);
   if (time === undefined || exists === undefined || held === undefined || refusal !== undefined)
     return unreadable(`Redis refuses to read the key: ${errorOf(refusal) || 'no answer'}`);
@@ -33,4 +33,4 @@ function timeIn(text: string): number | undefined {
   return Number.isNaN(at) ? undefined : at / 1000;
 }
 
-const justNow: Reply<SignOfLife> = { kind: 'done', value: { ageSeconds: 0 } };
+const justNow: Reply<Liveness> = { kind: 'done', value: { ageSeconds: 0 } };

@@ -4,7 +4,7 @@ import { utimes } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { it } from 'node:test';
-import { signInLines } from '../../../controller/adapters/hosts/ssh/node-sign.ts';
+import { livenessInLines } from '../../../controller/adapters/hosts/ssh/node-liveness.ts';
 import { group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
@@ -28,7 +28,7 @@ onShells('sign-of-life', (stage) => {
     await stage().put(`root${file}`, '');
     await utimes(stage().root + file, stamp, stamp);
     const { stdout } = await stage().run(['sign-of-life', group, 'file', file]);
-    const read = signInLines(stdout.split('\n'));
+    const read = livenessInLines(stdout.split('\n'));
     assert.deepEqual([read.stamp, Math.round((read.ageSeconds ?? 0) / 3600)], [stamp, -24]);
     assert.equal(await sign('file', file), '0');
   });
