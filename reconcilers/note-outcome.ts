@@ -19,7 +19,7 @@ import { noteWrite } from './plan/settings/config-files.ts';
 import { acceptConfig, refuseConfig } from './plan/settings/redis-config.ts';
 import { opensToWrites } from './plan/settings/write-fence.ts';
 import { isLasting } from './transition/failed-attempt.ts';
-import { type Deed, isAliveThere, noteProgress, takeUp } from './transition/progress.ts';
+import { type CompletedStep, isAliveThere, noteProgress, takeUp } from './transition/progress.ts';
 
 /** The adapter's reason (controller/adapters/redis/refusals.ts) for a value that the server does not accept. */
 const invalidSetting = 'InvalidSetting';
@@ -27,7 +27,7 @@ const invalidSetting = 'InvalidSetting';
 const saveBusy = 'SaveBusy';
 
 /** Updates memory with the outcome of one executed action. */
-export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, deed: Deed): Memory {
+export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, deed: CompletedStep): Memory {
   const { endedAt } = deed;
   if (action.kind === 'record') {
     if (outcome.kind !== 'done') return outcome.kind === 'unknown' ? noteSent(memory, action) : memory;

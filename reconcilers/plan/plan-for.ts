@@ -176,7 +176,7 @@ function allowStop(
   const mayStop = (node: NodeFacts): boolean => {
     if (group.spec.paused) return true;
     if (isBusy(node)) return false;
-    return node.name === current ? hasNobody(group, node) : node.primary === undefined;
+    return node.name === current ? hasNoStandby(group, node) : node.primary === undefined;
   };
   return group.nodes
     .filter((node) => node.host.state === 'answers' && node.host.leaving === 'waits' && mayStop(node))
@@ -184,7 +184,7 @@ function allowStop(
 }
 
 /** Whether no standby is worth waiting for. A shutdown stops the programs first, and from then on the wait is downtime. */
-function hasNobody(group: GroupFacts, primary: NodeFacts): boolean {
+function hasNoStandby(group: GroupFacts, primary: NodeFacts): boolean {
   const { nodes, spec, now } = group;
   const programs = wantedPrograms(group);
   const isDown = programs.length > 0 && !programs.some(({ name }) => primary.activeUnits?.includes(name));

@@ -128,7 +128,8 @@ function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis)
       { remedy: roomToMake(current) },
     );
   const remedy = redisToStart(group, current);
-  const back = wayBack(group, current, remedy) ?? (isStoppedByWatchdog(current) ? '' : wayOn(group, current));
+  const back =
+    wayBack(group, current, remedy) ?? (isStoppedByWatchdog(current) ? '' : nextStep(group, current));
   const blocked = { reason, ...say`${analysis}${back}` };
   return { blocked, ...(remedy === undefined ? {} : { remedy }) };
 }
@@ -149,7 +150,7 @@ function ifEnded(
  * Another node has data, but does not replicate from the unreachable primary, so it cannot confirm whether that one is
  * alive. Example: the new primary dies right after a failover, and the old one is back.
  */
-function wayOn(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
+function nextStep(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
   const heir = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);
   if (heir === undefined || host.state !== 'silent')
     return ` Start ${name} or its replica, or repair the network.`;
@@ -196,7 +197,7 @@ function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answe
   const script = scriptToEnd(from);
   if (script !== undefined) return { blocked: endingScript(group, from.name), remedy: script };
   const best = successor(group, from);
-  if ('refusals' in best) return nobody(group, from, analysis, best.refusals);
+  if ('refusals' in best) return noCandidate(group, from, analysis, best.refusals);
   const open = group.status.transition;
   const continues = open !== undefined && open.to === best.name;
   // If the old primary dies during a planned change, before it was demoted, the change is a failover: data may be lost.
@@ -235,7 +236,7 @@ const endingScript = ({ whyIdle }: GroupFacts, from: string): Finding => ({
   message: `A script has been running on ${from} for too long: Redis there answers every client with BUSY. ${whyIdle === undefined ? 'The controller ends the script (SCRIPT KILL).' : `Nobody ends the script: ${whyIdle}.`}`,
 });
 
-function nobody(
+function noCandidate(
   group: GroupFacts,
   from: NodeFacts,
   analysis: Analysis,

@@ -22,7 +22,7 @@ export function nextProbe(
   if (isPutOff) waits.push(momentaryProbeMs);
   if (analysis !== undefined && analysis.verdict !== 'alive') waits.push(unsettledProbe(group, verdict));
   if (group.nodes.some(isMoving)) waits.push(100);
-  waits.push(...group.nodes.flatMap((node) => returnOfFormer(group, node) ?? []));
+  waits.push(...group.nodes.flatMap((node) => returnOfPrevious(group, node) ?? []));
   return waits.length === 0 ? undefined : Math.max(1, Math.min(...waits));
 }
 
@@ -39,7 +39,7 @@ function isMoving(node: NodeFacts): boolean {
  * A previous primary that crashed comes back as a primary and accepts writes until it is demoted: these are lost. So
  * the controller probes it often at first, and less often the longer it is away.
  */
-function returnOfFormer(
+function returnOfPrevious(
   { status, now }: Pick<GroupFacts, 'status' | 'now'>,
   { name, redis, memory }: NodeFacts,
 ): number | undefined {

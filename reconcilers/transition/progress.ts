@@ -9,7 +9,7 @@ import { withFields } from '../fields.ts';
 import { entryOf, type History } from '../lineage/history.ts';
 
 /** When an action ended (ms, of the same clock as `now`), and the epoch that it was done under. */
-export interface Deed {
+export interface CompletedStep {
   readonly endedAt: number;
   readonly epoch: number;
 }
@@ -19,7 +19,7 @@ export function noteProgress(
   noted: Memory,
   action: Effect,
   outcome: Outcome,
-  { endedAt, epoch }: Deed,
+  { endedAt, epoch }: CompletedStep,
 ): Memory {
   const { progress } = noted;
   // The group's epoch may have risen since the change was recorded; it goes on under the newer one.

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { rehearsalOutcome } from '../../controller/commands/cli/rehearse/rehearse-command.ts';
 import { probeReport } from '../../controller/commands/cli/status/status-command.ts';
-import { recalled } from '../../controller/commands/operations/probe.ts';
+import { memoryFromStatus } from '../../controller/commands/operations/probe.ts';
 import { Observer } from '../../controller/loop/pass/observe.ts';
 import { GroupFeed } from '../../controller/serve/page/group-feed.ts';
 import { LagHistory } from '../../controller/serve/page/lag-history.ts';
@@ -44,7 +44,7 @@ async function probe(group: SimGroup, controllerRunning: boolean): Promise<Group
   const { world, spec, status, generation } = group;
   const observation = await new Observer(simClock(world)).observe(simNodes(world, calm()).values());
   const { now } = world;
-  const memory = recalled(status, { observation, now, wall: agreedWall });
+  const memory = memoryFromStatus(status, { observation, now, wall: agreedWall });
   const situation: Situation = {
     spec,
     generation,

@@ -33,7 +33,7 @@ export class SshStore implements BackupStore {
   async names(): Promise<readonly string[]> {
     const files = await this.#open();
     try {
-      return (await answered(promisify(files.readdir.bind(files))(this.#directory))).map(
+      return (await withTimeout(promisify(files.readdir.bind(files))(this.#directory))).map(
         ({ filename }) => filename,
       );
     } catch (cause) {
@@ -79,7 +79,7 @@ export class SshStore implements BackupStore {
     if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);
     this.#session = session;
     try {
-      this.#files = await answered(session.files());
+      this.#files = await withTimeout(session.files());
     } catch (cause) {
       throw failureAt(this.place, cause);
     }
@@ -97,7 +97,7 @@ export class SshStore implements BackupStore {
   }
 
   async #done(begin: (end: (cause?: Error | null) => void) => void): Promise<void> {
-    await answered(promisify(begin)()).catch((cause: unknown) => {
+    await withTimeout(promisify(begin)()).catch((cause: unknown) => {
       throw failureAt(this.place, cause);
     });
   }
@@ -136,7 +136,7 @@ async function* pipelined<T, R>(
 const timeoutMs = 60_000;
 
 /** Adds a timeout: ssh2 never answers a request that is made after the connection has closed. */
-function answered<T>(request: Promise<T>): Promise<T> {
+function withTimeout<T>(request: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new Error(`no reply for ${timeoutMs / 1000} s`)), timeoutMs);
     void request.then(resolve, reject).finally(() => clearTimeout(timer));
@@ -154,10 +154,10 @@ export async function upload(
   let position = 0;
   const send = (block: Buffer): Promise<void> => {
     position += block.length;
-    return answered(write(file, block, 0, block.length, position - block.length));
+    return withTimeout(write(file, block, 0, block.length, position - block.length));
   };
   for await (const _written of pipelined(inBlocks(content, blockBytes), send));
-  await answered(
+  await withTimeout(
     Promise.all([promisify(files.fchmod.bind(files))(file, 0o400), promisify(files.close.bind(files))(file)]),
   );
 }
@@ -165,14 +165,14 @@ export async function upload(
 export async function* download(files: SFTPWrapper, path: string): AsyncGenerator<Buffer> {
   const [file, { size }] = await Promise.all([
     open(files, path, 'r'),
-    answered(promisify(files.stat.bind(files))(path)),
+    withTimeout(promisify(files.stat.bind(files))(path)),
   ]);
   const read = promisify(files.read.bind(files));
   const blockAt = async (position: number): Promise<Buffer> => {
     const block = Buffer.allocUnsafe(Math.min(blockBytes, size - position));
     // A server may return less than was requested.
     for (let filled = 0; filled < block.length; ) {
-      const count = await answered(read(file, block, filled, block.length - filled, position + filled));
+      const count = await withTimeout(read(file, block, filled, block.length - filled, position + filled));
       if (count === 0) throw new Error('the file was truncated during the download');
       filled += count;
     }
@@ -189,6 +189,6 @@ export async function* download(files: SFTPWrapper, path: string): AsyncGenerato
 }
 
 const open = (files: SFTPWrapper, path: string, flag: 'r' | 'w'): Promise<Buffer> =>
-  answered(
+  withTimeout(
     promisify<string, typeof flag, object, Buffer>(files.open.bind(files))(path, flag, { mode: 0o600 }),
   );

@@ -19,7 +19,7 @@ const longestDetail = 300;
 /** Far more is read than shown, so that a secret is whole when it is masked. */
 const longestReply = 65_536;
 /** Upper limit for Retry-After, in ms. */
-const longestRestMs = 3_600_000;
+const maxRetryAfterMs = 3_600_000;
 
 /** Builds a POST request with a JSON body. */
 export const posting = (
@@ -106,7 +106,7 @@ function judged({ status, headers, detail }: Answer): Delivery {
   const rest = Number(headers['retry-after'] ?? Number.NaN) * 1000;
   return {
     ...failed(problem, detail === '' ? undefined : detail),
-    ...(rest > 0 ? { retryAfterMs: Math.min(rest, longestRestMs) } : {}),
+    ...(rest > 0 ? { retryAfterMs: Math.min(rest, maxRetryAfterMs) } : {}),
     ...([400, 413, 422].includes(status) ? { isRefused: true } : {}),
   };
 }

@@ -4,7 +4,7 @@ import { passwordTextIn, withoutNewline } from '../../adapters/secrets/resolve-s
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { Directory, ListedGroup } from '../../serve/clients/directory.ts';
 import { type Listen, splitAddress } from '../../serve/clients/listening.ts';
-import type { SentinelDesk } from '../../serve/sentinel/commands.ts';
+import type { SentinelBackend } from '../../serve/sentinel/commands.ts';
 import { Peers } from '../../serve/sentinel/peers.ts';
 import { SentinelServer } from '../../serve/sentinel/server.ts';
 import { certificateIn } from './certificate-file.ts';
@@ -78,7 +78,7 @@ export function sentinelSide(
           : await certificateIn(certificateFile, { option: '--sentinel-cert-from', warn });
       const password = async () => (passwordFile === undefined ? undefined : passwordIn(passwordFile));
       await password();
-      const desk: SentinelDesk = { directory, version, peers: () => peers.answering, password, failover };
+      const desk: SentinelBackend = { directory, version, peers: () => peers.answering, password, failover };
       const next = new SentinelServer(desk, certificate);
       const { host, port } = splitAddress(sentinel);
       const opened = await next.listen(host, port, listen);

@@ -144,7 +144,7 @@ export class Prober {
       overrides: overridesOf(group.metadata.annotations ?? {}),
       status,
       observation,
-      memory: recalled(status, { observation, now, wall }),
+      memory: memoryFromStatus(status, { observation, now, wall }),
       now,
       wall,
       ...(problem === undefined ? {} : { problem }),
@@ -197,7 +197,7 @@ export function addressesOf(
  * Rebuilds part of the controller's memory from status and this probe: since when the primary has been unavailable, and
  * when each replica that was in sync last heard from it.
  */
-export function recalled(
+export function memoryFromStatus(
   status: Status,
   { observation, now, wall }: Pick<Situation, 'observation' | 'now' | 'wall'>,
 ): Memory {

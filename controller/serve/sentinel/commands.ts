@@ -7,7 +7,7 @@ import { idOf, listedReplicas, peerFields, primaryFields, primaryOf } from './gr
 import type { Reply } from './resp-reply.ts';
 
 /** The data and operations behind the Sentinel commands. */
-export interface SentinelDesk {
+export interface SentinelBackend {
   readonly directory: Directory;
   readonly version: string;
   readonly peers: () => readonly Endpoint[];
@@ -18,7 +18,7 @@ export interface SentinelDesk {
 }
 
 type Args = readonly string[];
-type Answer = (desk: SentinelDesk, client: SentinelClient, args: Args) => Reply | Promise<Reply>;
+type Answer = (desk: SentinelBackend, client: SentinelClient, args: Args) => Reply | Promise<Reply>;
 
 const ok: Reply = { plain: 'OK' };
 const error = (message: string): Reply => ({ error: message });
@@ -71,7 +71,7 @@ const hello: Answer = async (desk, client, [version, ...more]) => {
   };
 };
 
-export const isLockedOut = async (desk: SentinelDesk, client: SentinelClient): Promise<boolean> =>
+export const isLockedOut = async (desk: SentinelBackend, client: SentinelClient): Promise<boolean> =>
   !client.hasPassword && (await desk.password()) !== undefined;
 
 /** For monitoring. The flags of a primary do not say this, since clients would then avoid a node that may work for them. */
@@ -111,7 +111,7 @@ const info: Answer = async ({ directory, version, peers }) => {
 const patience: Patience = { briefMs: 800, longestMs: 8_000 };
 
 const about =
-  (respond: (desk: SentinelDesk, group: ListedGroup) => Reply | Promise<Reply>): Answer =>
+  (respond: (desk: SentinelBackend, group: ListedGroup) => Reply | Promise<Reply>): Answer =>
   (desk, _client, [name = '']) => {
     const group = desk.directory.find(name);
     return group === undefined ? unlisted(desk.directory, noGroup) : respond(desk, group);
@@ -124,7 +124,7 @@ const primaryAddress: Answer = async ({ directory }, _client, [name = '']) => {
   return node === undefined ? noPrimary : [node.redis.host, String(node.redis.port)];
 };
 
-const primary = (desk: SentinelDesk, group: ListedGroup): Reply => ({
+const primary = (desk: SentinelBackend, group: ListedGroup): Reply => ({
   fields: primaryFields(group, primaryOf(group), desk.peers().length),
 });
 
@@ -220,7 +220,7 @@ const open: readonly string[] = ['AUTH', 'HELLO'];
 
 /** Answers everything but the subscription commands. */
 export async function answerCommand(
-  desk: SentinelDesk,
+  desk: SentinelBackend,
   client: SentinelClient,
   [name = '', ...args]: Args,
 ): Promise<Reply> {

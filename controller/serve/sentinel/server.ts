@@ -9,7 +9,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { limitConnections } from '../clients/connection-limit.ts';
 import { closeGracefully, graceMs, type Listen, listenOn } from '../clients/listening.ts';
 import type { SentinelClient } from './client-command.ts';
-import { answerCommand, isLockedOut, type SentinelDesk } from './commands.ts';
+import { answerCommand, isLockedOut, type SentinelBackend } from './commands.ts';
 import { type MoveNews, moveNews, replicaNews } from './groups.ts';
 import { encodeReply, type Reply } from './resp-reply.ts';
 
@@ -46,7 +46,7 @@ interface Connected extends SentinelClient {
 
 /** Emulates a Redis Sentinel from the controller's state, so that Sentinel clients work without changes. */
 export class SentinelServer {
-  readonly #desk: SentinelDesk;
+  readonly #desk: SentinelBackend;
   readonly #clients = new Set<Connected>();
   readonly #listener: Listener;
   /** The hosts that know of the last move, for `replayMs.ioredis`. */
@@ -57,7 +57,7 @@ export class SentinelServer {
   #lastId = 0;
   #isClosing = false;
 
-  constructor(desk: SentinelDesk, certificate?: Certificate) {
+  constructor(desk: SentinelBackend, certificate?: Certificate) {
     this.#desk = desk;
     this.#listener = new Listener((socket) => void this.#serve(socket), certificate);
   }

@@ -7,7 +7,7 @@ import { keepalive } from './imposed-keepalive.ts';
 import { backlogSize, bufferLimit } from './override-record.ts';
 import { isBacklogNeeded, restoreBacklog } from './raised-backlog.ts';
 import { isResyncFailing, widenedBuffer } from './resync-buffer.ts';
-import { syncDelay, waitsInVain } from './sync-delay.ts';
+import { isDelayUseless, syncDelay } from './sync-delay.ts';
 
 interface Temporary {
   readonly isWanted: (group: GroupFacts, node: NodeFacts) => boolean;
@@ -99,7 +99,7 @@ export const overrides: readonly Override[] = [
   },
   {
     name: syncDelay,
-    temporary: { isWanted: waitsInVain, valueFor: () => '0' },
+    temporary: { isWanted: isDelayUseless, valueFor: () => '0' },
     when: '0 while a full resync of 64 MiB or more is due and every replica is admitted, or a restore has yet to back up the current data, unless the spec sets it',
     why: 'The wait protects nobody then',
     kept: 'temporarySettings',

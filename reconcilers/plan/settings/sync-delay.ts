@@ -7,7 +7,7 @@ import { admittedBy, isGuarded } from '../../facts/replication/resync-guard.ts';
 export const syncDelay = 'repl-diskless-sync-delay';
 
 /** Whether the delay is pointless now. It exists to gather further replicas, and to protect unguarded ones. */
-export const waitsInVain = (group: GroupFacts, source: NodeFacts): boolean =>
+export const isDelayUseless = (group: GroupFacts, source: NodeFacts): boolean =>
   !Object.hasOwn(group.spec.redis.config, syncDelay) &&
   (awaitsUndoBackup(group, source) || hasAllReplicasWaiting(group, source));
 

@@ -12,11 +12,11 @@ export function touched(path: string): Reply<Liveness> {
 }
 
 /** HTTP timeout (ms). A program that takes longer counts as hung. */
-const pageMs = 3_000;
+const httpMs = 3_000;
 
 /** Whether the URL answers with status 200 now. */
 export async function answers(url: string): Promise<Reply<Liveness>> {
-  const signal = AbortSignal.timeout(pageMs);
+  const signal = AbortSignal.timeout(httpMs);
   const status = await fetch(url, { redirect: 'manual', signal }).then(
     (response) => response.status,
     () => undefined,

@@ -70,7 +70,7 @@ const limits = {
  */
 const commandSeconds = 3;
 /** Network allowance (ms), added to each of `limits`. */
-const wayMs = 2_500;
+const networkMs = 2_500;
 
 /** A machine with systemd, reached by SSH; everything there is done by deploy/understudy-node. */
 export class SshHost implements Required<HostPort> {
@@ -274,7 +274,7 @@ export class SshHost implements Required<HostPort> {
     input = '',
   ): Promise<Reply<readonly string[]>> {
     const call: ScriptCall = { verb, args: [this.#options.group, ...args], limitSeconds, input };
-    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + wayMs));
+    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + networkMs));
     if ('state' in asked) return unknown(asked.detail);
     const { reply } = asked;
     return reply.kind === 'done'
@@ -292,7 +292,7 @@ export class SshHost implements Required<HostPort> {
     const until = await this.#witness.until(commandSeconds);
     const under = until === undefined ? String(epoch) : `${epoch}/${until}`;
     const call: ScriptCall = { verb, args: [this.#options.group, under, ...args], limitSeconds };
-    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + wayMs));
+    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + networkMs));
     const { name } = this.#connection;
     if ('state' in asked)
       return asked.state === 'unusable' ? refused('HostUnusable', asked.detail) : unknown(asked.detail);

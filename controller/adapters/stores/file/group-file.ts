@@ -17,7 +17,7 @@ const goneMs = 200;
 /** Keeps log and status short; `validate` lists them all. */
 const maxProblems = 20;
 
-export type Taken = 'changed' | 'same' | 'gone' | 'pollAgain';
+export type PollResult = 'changed' | 'same' | 'gone' | 'pollAgain';
 
 /** One YAML file: the last valid document, and the problem of a newer one. */
 export class GroupFile {
@@ -57,7 +57,7 @@ export class GroupFile {
   }
 
   /** Checks the file; costs one stat while nothing changes. `now` in ms of a monotonic clock. Never rejects. */
-  async poll(now: number): Promise<Taken> {
+  async poll(now: number): Promise<PollResult> {
     const found = await stampOf(this.file);
     if (found === 'missing') return this.#missing(now);
     this.#missingSince = undefined;
@@ -79,14 +79,14 @@ export class GroupFile {
     return healed && taken === 'same' ? 'changed' : taken;
   }
 
-  async #missing(now: number): Promise<Taken> {
+  async #missing(now: number): Promise<PollResult> {
     this.#missingSince ??= now;
     if (now - this.#missingSince < goneMs) return 'pollAgain';
     return (await isLink(this.file)) ? this.#cannotRead(danglingLink) : 'gone';
   }
 
   /** The last valid document stays in use until permissions or disk are fixed. */
-  async #cannotRead(why: string): Promise<Taken> {
+  async #cannotRead(why: string): Promise<PollResult> {
     const fault = `${this.file}: cannot be read (${why})`;
     if (this.#readFault === fault) return 'same';
     this.#readFault = fault;
@@ -94,7 +94,7 @@ export class GroupFile {
     return 'changed';
   }
 
-  #readable(): Taken {
+  #readable(): PollResult {
     if (this.#readFault === undefined) return 'same';
     this.#readFault = undefined;
     return 'changed';
@@ -105,7 +105,7 @@ export class GroupFile {
     return this.#moving !== undefined && now - this.#moving.since >= settleMs;
   }
 
-  async #take(text: string, stamp: Stamp, now: number): Promise<Taken> {
+  async #take(text: string, stamp: Stamp, now: number): Promise<PollResult> {
     if (this.#parsed?.text !== text) this.#parsed = { text, result: parseUnlessStray(text, this.file) };
     const parsed = this.#parsed.result;
     // A file that is invalid, or does not end with a newline, may be half written. It counts once it has not changed

@@ -51,13 +51,13 @@ export async function drainCommand(access: GroupAccess, options: DrainOptions): 
   const undrain = operatorCommand(access, 'undrain', node);
   const text = isFree
     ? `${node} can be shut down now.${end} Once it is back, run: ${undrain}`
-    : `Do not shut ${node} down yet. ${nobody ?? (await stillAbsent(access)) ?? whatIsLeft((await access.record()).status, node)} ${howOn(access, options, undrain)}`;
+    : `Do not shut ${node} down yet. ${nobody ?? (await stillAbsent(access)) ?? whatIsLeft((await access.record()).status, node)} ${nextStep(access, options, undrain)}`;
   const code = isFree || options.wait !== true ? ExitCode.done : ExitCode.timeout;
   const outcome = isFree ? 'done' : code === ExitCode.done ? 'requested' : 'timeout';
   return { code, text, document: { outcome, node, canBeShutDown: isFree, ...until } };
 }
 
-const howOn = (access: GroupAccess, { node, wait }: DrainOptions, undrain: string): string =>
+const nextStep = (access: GroupAccess, { node, wait }: DrainOptions, undrain: string): string =>
   wait === true
     ? `The request stays, so it moves as soon as it can. To take it back, run: ${undrain}`
     : `To wait for it, run: ${operatorCommand(access, 'drain', node, '--wait')}`;

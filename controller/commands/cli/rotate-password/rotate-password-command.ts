@@ -72,7 +72,10 @@ async function begin(terminal: Terminal, options: RotateOptions, target: GroupAc
 const userOf = ({ group }: GroupAccess): string => group.spec.redis.auth?.username ?? 'default';
 
 /** Clients that connected before the rotation. They used the previous password, whatever their settings say now. */
-async function stillFormer(target: GroupAccess, { startTime }: Rotation): Promise<readonly RedisClient[]> {
+async function outdatedClients(
+  target: GroupAccess,
+  { startTime }: Rotation,
+): Promise<readonly RedisClient[]> {
   const since = (Date.now() - Date.parse(startTime)) / 1000;
   const user = userOf(target);
   return (await withNodes(target, connectedClients)).filter(
@@ -92,7 +95,7 @@ async function reportProgress(target: GroupAccess): Promise<CommandOutcome> {
     return done('No change of the password is under way: every node takes the present one only.', {
       former: [],
     });
-  const former = await stillFormer(target, open);
+  const former = await outdatedClients(target, open);
   return {
     code: ExitCode.done,
     text: [
@@ -136,7 +139,7 @@ async function finish(
   target: GroupAccess,
   open: Rotation,
 ): Promise<CommandOutcome> {
-  const former = await stillFormer(target, open);
+  const former = await outdatedClients(target, open);
   if (former.length > 0 && options.yes !== true) {
     const lines = [
       'Refused: these are connected with the former password, and could not connect again:',

@@ -1,5 +1,5 @@
 import { probeReport } from '../../../../controller/commands/cli/status/status-command.ts';
-import { recalled } from '../../../../controller/commands/operations/probe.ts';
+import { memoryFromStatus } from '../../../../controller/commands/operations/probe.ts';
 import { fileAdvice } from '../../../../controller/serve/render/controller-advice.ts';
 import type { GroupView } from '../../../../controller/serve/render/group-view.ts';
 import { plainPaint } from '../../../../controller/serve/render/paint.ts';
@@ -105,7 +105,7 @@ export function groupView(options: ViewOptions = {}): GroupView {
     overrides: {},
     status,
     observation: { nodes },
-    memory: recalled(status, { observation: { nodes }, now, wall: agreedWall }),
+    memory: memoryFromStatus(status, { observation: { nodes }, now, wall: agreedWall }),
     now,
     wall: agreedWall,
     isUnattended: !controllerRunning && controllers.length === 0,
