@@ -3,10 +3,10 @@ import type { z } from 'zod';
 import { isDistinctive, maskValue, redacted } from './mask.ts';
 import { nearest } from './nearest-name.ts';
 import { valueAt } from './partial-check.ts';
+import { plural } from './plural.ts';
 import { type Path, shortened } from './problem.ts';
 import { secretParameters } from './spec/fence-agent-rules.ts';
 import { type SchemaField, schemaFieldAt } from './spec/schema-fields.ts';
-import { plural } from './text/plural.ts';
 
 /** One mistake, explained to a person: where it is, what is there, what would be right. */
 export interface Explanation {

@@ -1,4 +1,4 @@
-import type { Remedy, Severity } from '../crd/finding-status.ts';
+import type { Remedy, Severity } from '../crd/status/finding-status.ts';
 import { catalogue } from './reasons/catalogue.ts';
 
 export type Reason = keyof typeof catalogue;

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { attempt } from '../attempt.ts';
 import { utcTime } from '../field-formats.ts';
-import { lastSeenSchema } from '../lineage-status.ts';
 import type { Parsed } from '../parsed.ts';
+import { lastSeenSchema } from '../status/lineage-status.ts';
 import { refusalStatus } from './timed-request.ts';
 
 const failureSchema = z

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { absolutePath, utcTime as time, wholeSeconds } from '../field-formats.ts';
-import { positionSchema } from '../lineage-status.ts';
 import { checkAcross, exactlyOneFaults, exactlyOneRule } from '../partial-check.ts';
+import { positionSchema } from '../status/lineage-status.ts';
 import { scheduleFields } from './schedule-spec.ts';
 import { secretSource } from './secret-source.ts';
 import { sshTarget } from './ssh-target.ts';

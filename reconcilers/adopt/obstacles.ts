@@ -1,4 +1,4 @@
-import { plural } from '../../crd/text/plural.ts';
+import { plural } from '../../crd/plural.ts';
 import { leftoverFindings, rewriteNotes } from '../doctor/config-leftovers.ts';
 import {
   asDoctorFinding,

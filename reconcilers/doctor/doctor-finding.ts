@@ -1,4 +1,4 @@
-import type { Remedy, ReportedFinding, Severity } from '../../crd/finding-status.ts';
+import type { Remedy, ReportedFinding, Severity } from '../../crd/status/finding-status.ts';
 import { printed } from '../facts/advice.ts';
 import { reported, severityOf } from '../findings/reported.ts';
 import { type Finding, traitsOf } from '../reasons.ts';

@@ -1,4 +1,4 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import { noPersistence } from '../findings/redis-limits.ts';
 import { type Found, isAcknowledged, underCauses } from '../findings/reported.ts';
 import { rewriteHazard } from '../plan/settings/config-rewrite.ts';

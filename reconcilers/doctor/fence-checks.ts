@@ -1,4 +1,4 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import { fenceFaults } from '../facts/power-fence.ts';
 import { powerOf } from '../fencing/fence-answers.ts';
 import { fenceFault } from '../findings/power-fences.ts';

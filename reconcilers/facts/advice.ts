@@ -1,4 +1,4 @@
-import type { Remedy } from '../../crd/finding-status.ts';
+import type { Remedy } from '../../crd/status/finding-status.ts';
 import type { Advice } from '../reasons.ts';
 import { commandLine } from './shell-word.ts';
 

@@ -1,4 +1,4 @@
-import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
+import type { KeyCollapse } from '../../crd/status/key-collapse-status.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import type { Attempts } from '../backoff.ts';

@@ -1,6 +1,6 @@
 import type { SourceStatus } from '../../crd/git-source.ts';
-import type { StoredPosition } from '../../crd/lineage-status.ts';
 import type { RestoreJob } from '../../crd/requests/restore-request.ts';
+import type { StoredPosition } from '../../crd/status/lineage-status.ts';
 import type { ContentComparison, SnapshotReport } from '../lineage/content.ts';
 import type { Server } from '../lineage/history.ts';
 import type { Journal } from '../lineage/journal.ts';

@@ -1,5 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import type { Remedy } from '../../crd/finding-status.ts';
+import type { Remedy } from '../../crd/status/finding-status.ts';
 import { printed, runOn, theController } from './advice.ts';
 import { commandLine, optionsOf } from './shell-word.ts';
 

@@ -1,5 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import type { Remedy } from '../../crd/finding-status.ts';
+import type { Remedy } from '../../crd/status/finding-status.ts';
 import type { Advice } from '../reasons.ts';
 import { runOn, say } from './advice.ts';
 import type { NodeFacts } from './group-facts.ts';

@@ -1,6 +1,6 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import { forCount } from '../../crd/plural.ts';
 import type { NodeStatus } from '../../crd/status.ts';
-import { forCount } from '../../crd/text/plural.ts';
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isBehindGate, type UnitView, unitsOn } from '../facts/observation.ts';

@@ -1,4 +1,4 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Condition, NodeStatus, Status } from '../../crd/status.ts';
 import { isSame } from '../facts/is-same.ts';
 import { agreedWall, instantOf, type Wall } from '../facts/time/wall-clock.ts';

@@ -1,5 +1,5 @@
+import { plural } from '../../crd/plural.ts';
 import type { PreservedSnapshot } from '../../crd/status.ts';
-import { plural } from '../../crd/text/plural.ts';
 import type { Effect } from '../action.ts';
 import { joined, say } from '../facts/advice.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';

@@ -1,6 +1,6 @@
-import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
+import { plural } from '../../crd/plural.ts';
+import type { KeyCollapse } from '../../crd/status/key-collapse-status.ts';
 import type { Status } from '../../crd/status.ts';
-import { plural } from '../../crd/text/plural.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { lastSeenOf } from '../facts/last-seen.ts';

@@ -1,5 +1,5 @@
 /** Findings about where pods run. A new leader does not know that at once, so it starts from the record. */
-import type { Remedy } from '../../crd/finding-status.ts';
+import type { Remedy } from '../../crd/status/finding-status.ts';
 import type { Fault } from '../../crd/status/internal-status.ts';
 import { joined, runOn, say, theController } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';

@@ -1,5 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import type { ReportedFinding, Severity } from '../../crd/finding-status.ts';
+import type { ReportedFinding, Severity } from '../../crd/status/finding-status.ts';
 import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';

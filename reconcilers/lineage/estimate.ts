@@ -1,4 +1,4 @@
-import type { LineageEntry } from '../../crd/lineage-status.ts';
+import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import { compare, everythingIn, extraBytesOf } from './compare.ts';
 import {

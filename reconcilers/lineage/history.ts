@@ -1,4 +1,4 @@
-import type { LineageEntry } from '../../crd/lineage-status.ts';
+import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 /**
  * A position in a replication history: one ID and an offset, and the ID that it continued from up to `previousEndOffset`

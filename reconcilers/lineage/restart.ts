@@ -1,4 +1,4 @@
-import type { LineageEntry } from '../../crd/lineage-status.ts';
+import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import { type Counts, lastingKeys } from './expiry-estimate.ts';
 import { type History, hasNoPosition, isRedis6, type Server } from './history.ts';
 

@@ -1,5 +1,5 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { AlertRecord, Incident, Notice } from '../../crd/notice-status.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
+import type { AlertRecord, Incident, Notice } from '../../crd/status/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isAnswer } from '../facts/operator-command.ts';
 import { type Clocks, instantOf, stamp, type Wall } from '../facts/time/wall-clock.ts';

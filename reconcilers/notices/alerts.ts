@@ -1,5 +1,5 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import { causeIn, findingId } from '../findings/reported.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
 

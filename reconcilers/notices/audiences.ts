@@ -1,5 +1,5 @@
 /** People and webhooks are notified of an alert at different times, so each audience has its own entry in status. */
-import type { AlertRecord } from '../../crd/notice-status.ts';
+import type { AlertRecord } from '../../crd/status/notice-status.ts';
 import { alertsAfter, type Context, type Draft } from './alert-record.ts';
 import { separateAlertsIn } from './alerts.ts';
 

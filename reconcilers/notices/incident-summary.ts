@@ -1,4 +1,4 @@
-import type { AlertRecord, Incident, Notice } from '../../crd/notice-status.ts';
+import type { AlertRecord, Incident, Notice } from '../../crd/status/notice-status.ts';
 import type { TransitionRecord } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
 import { hasNothingToRestore } from '../facts/replication/snapshot-comparisons.ts';

@@ -1,6 +1,6 @@
 /** Merges a failure's notifications into an incident: its start, updates and a summary (docs/design/status.md#incidents). */
 
-import type { Incident } from '../../crd/notice-status.ts';
+import type { Incident } from '../../crd/status/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isPending } from '../facts/replication/snapshot-comparisons.ts';
 import { type Clocks, instantOf, stamp } from '../facts/time/wall-clock.ts';

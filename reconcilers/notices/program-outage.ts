@@ -1,5 +1,5 @@
 /** Programs that are down raise an alert, also while no finding says so (docs/design/status.md#notifications). */
-import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Outage } from '../../crd/status/outage-status.ts';
 import { Reason } from '../reasons.ts';
 import { causeText } from '../report/change-lines.ts';

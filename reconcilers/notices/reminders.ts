@@ -1,9 +1,9 @@
 /** Reminds people of unresolved problems, with one message for each sink (docs/design/status.md#reminders). */
 
-import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { AlertRecord } from '../../crd/notice-status.ts';
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Reminders } from '../../crd/status/internal-status.ts';
+import type { AlertRecord } from '../../crd/status/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { type Clocks, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
 import { withFields } from '../fields.ts';

@@ -1,6 +1,6 @@
 import { commitText } from '../../crd/git-source.ts';
-import type { FailingSink, Incident, Notice } from '../../crd/notice-status.ts';
 import { kindOf, type SinkSpec, sinkNames } from '../../crd/spec/notify-spec.ts';
+import type { FailingSink, Incident, Notice } from '../../crd/status/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { withInternal } from '../facts/internal.ts';
 import type { SinkReport } from '../facts/observation.ts';

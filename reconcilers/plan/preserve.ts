@@ -1,5 +1,5 @@
+import { plural } from '../../crd/plural.ts';
 import type { Status } from '../../crd/status.ts';
-import { plural } from '../../crd/text/plural.ts';
 import type { EffectOf } from '../action.ts';
 import { say } from '../facts/advice.ts';
 import { isClosedSinceStart } from '../facts/closed-to-writes.ts';

@@ -1,4 +1,4 @@
-import { plural } from '../../crd/text/plural.ts';
+import { plural } from '../../crd/plural.ts';
 import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';

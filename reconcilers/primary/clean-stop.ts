@@ -1,8 +1,8 @@
 /** A cleanly stopped primary has saved its writes, so no standby that lacks any replaces it (docs/design/failover.md). */
 
+import { plural } from '../../crd/plural.ts';
 import type { CleanStop } from '../../crd/status/internal-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
-import { plural } from '../../crd/text/plural.ts';
 import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';

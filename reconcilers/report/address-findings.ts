@@ -1,6 +1,6 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import { forCount } from '../../crd/plural.ts';
 import { ipsOf } from '../../crd/spec/address-spec.ts';
-import { forCount } from '../../crd/text/plural.ts';
 import { type Check, firstAmong } from '../checklist.ts';
 import { joined, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';

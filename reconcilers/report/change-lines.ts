@@ -1,9 +1,9 @@
-import type { Severity } from '../../crd/finding-status.ts';
-import type { Notice } from '../../crd/notice-status.ts';
+import { forCount } from '../../crd/plural.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
+import type { Severity } from '../../crd/status/finding-status.ts';
+import type { Notice } from '../../crd/status/notice-status.ts';
 import type { Outage } from '../../crd/status/outage-status.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
-import { forCount } from '../../crd/text/plural.ts';
 import { isSameSnapshot, keptId, placeOf } from '../facts/replication/kept-copies.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';

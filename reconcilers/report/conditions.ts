@@ -1,4 +1,4 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Internal } from '../../crd/status/internal-status.ts';
 import type { Condition } from '../../crd/status.ts';
 import { joined } from '../facts/advice.ts';

@@ -1,5 +1,5 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
 import { commitText } from '../../crd/git-source.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Condition, Status, Transition, TransitionKind } from '../../crd/status.ts';
 import type { Action, Outcome } from '../action.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';

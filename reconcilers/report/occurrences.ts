@@ -1,7 +1,7 @@
-import type { Notice } from '../../crd/notice-status.ts';
+import { plural } from '../../crd/plural.ts';
 import type { RepairRecord } from '../../crd/spec/repair-spec.ts';
+import type { Notice } from '../../crd/status/notice-status.ts';
 import type { PreservedSnapshot, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
-import { plural } from '../../crd/text/plural.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
@@ -34,7 +34,7 @@ import {
 } from './change-lines.ts';
 import { powerText } from './power-text.ts';
 import { formatBytes, formatTime } from './quantities.ts';
-import { repairText } from './repairs/repair-text.ts';
+import { repairText } from './timeline/repair-text.ts';
 import { decided, done, type GroupEvent, observed } from './timeline/timeline.ts';
 
 export type Target = Pick<Situation, 'spec' | 'commandOptions'>;

@@ -1,5 +1,5 @@
+import { forCount } from '../../crd/plural.ts';
 import type { TransitionKind } from '../../crd/status.ts';
-import { forCount } from '../../crd/text/plural.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { hasNoHeir, howToUndrain, isVacated } from '../facts/drained-nodes.ts';

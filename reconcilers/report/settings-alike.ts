@@ -1,4 +1,4 @@
-import { forCount } from '../../crd/text/plural.ts';
+import { forCount } from '../../crd/plural.ts';
 import { joined, say } from '../facts/advice.ts';
 import { userGaps } from '../facts/clients/locked-out.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { plural } from '../../crd/text/plural.ts';
+import { plural } from '../../crd/plural.ts';
 import { sourcesOf } from './source-files.ts';
 
 const nouns = 'keys|bytes|writes|databases|subscribers|attempts|rules|users|rows|programs|backups|snapshots';
@@ -18,10 +18,10 @@ test('only one is singular', () => {
   );
 });
 
-test('every count gets its noun and verb from crd/text/plural.ts', () => {
+test('every count gets its noun and verb from crd/plural.ts', () => {
   const found = ['crd', 'reconcilers', 'controller']
     .flatMap(sourcesOf)
-    .filter(({ path }) => path !== 'crd/text/plural.ts')
+    .filter(({ path }) => path !== 'crd/plural.ts')
     .flatMap(({ path, text }) =>
       [...text.matchAll(fixedPlural), ...text.matchAll(ownChoice)].map(([match]) => `${path}: ${match}`),
     );

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { Notice } from '../../crd/notice-status.ts';
 import { noticeKinds, type SinkSpec } from '../../crd/spec/notify-spec.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
+import type { Notice } from '../../crd/status/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { alertsIn, isAftermath, isDisruption } from '../../reconcilers/notices/alerts.ts';
 import type { WorldEvent } from '../support/world/events.ts';

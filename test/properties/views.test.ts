@@ -14,7 +14,7 @@ import { fileAdvice } from '../../controller/serve/render/controller-advice.ts';
 import type { GroupDocument, GroupView } from '../../controller/serve/render/group-view.ts';
 import { plainPaint } from '../../controller/serve/render/paint.ts';
 import { Metrics } from '../../controller/serve/telemetry/metrics.ts';
-import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import { examination } from '../../reconcilers/doctor/examine.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';

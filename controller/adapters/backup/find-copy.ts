@@ -1,6 +1,6 @@
 import { didYouMean } from '../../../crd/nearest-name.ts';
+import { plural } from '../../../crd/plural.ts';
 import type { PreservedSnapshot, Status } from '../../../crd/status.ts';
-import { plural } from '../../../crd/text/plural.ts';
 import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { isDamagedFiles, keptId, placeOf } from '../../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../../reconcilers/report/quantities.ts';

@@ -1,4 +1,4 @@
-import { plural } from '../../../crd/text/plural.ts';
+import { plural } from '../../../crd/plural.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { failureAt } from './failures.ts';
 import type { RdbSummary } from './rdb/read-rdb.ts';

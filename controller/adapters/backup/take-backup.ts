@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { plural } from '../../../crd/text/plural.ts';
+import { plural } from '../../../crd/plural.ts';
 import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import type { ServerView } from '../../../reconcilers/facts/observation.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';

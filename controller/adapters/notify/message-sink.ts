@@ -1,4 +1,4 @@
-import type { AlertRecord, Notice } from '../../../crd/notice-status.ts';
+import type { AlertRecord, Notice } from '../../../crd/status/notice-status.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
 import { Attempts } from './attempts.ts';

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Notice } from '../../../crd/notice-status.ts';
+import type { Notice } from '../../../crd/status/notice-status.ts';
 import { terminalOutput } from '../../ports/terminal-text.ts';
 
 /** A notification as it is sent. Its ID stays the same across retries. */

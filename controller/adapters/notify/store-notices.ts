@@ -1,5 +1,5 @@
 import type { SinkSpec } from '../../../crd/failover-group.ts';
-import type { Notice } from '../../../crd/notice-status.ts';
+import type { Notice } from '../../../crd/status/notice-status.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { type Recipient, recipientsOf } from '../../../reconcilers/notices/recipients.ts';
 import { reminderPeriodMs } from '../../../reconcilers/notices/reminders.ts';

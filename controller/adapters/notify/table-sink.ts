@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from 'pg';
 import { secretsIn } from '../../../crd/mask.ts';
+import { plural } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import { namesIn, replaceNames, type SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import { isTimer } from '../../../crd/spec/unit-spec.ts';
 import type { Status } from '../../../crd/status.ts';
-import { plural } from '../../../crd/text/plural.ts';
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { redactReply } from '../../ports/secret.ts';

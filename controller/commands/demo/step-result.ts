@@ -1,4 +1,4 @@
-import { forCount, plural } from '../../../crd/text/plural.ts';
+import { forCount, plural } from '../../../crd/plural.ts';
 
 /** The measurements of one step. Times are in ms; a field that does not apply is absent. */
 export interface StepResult {

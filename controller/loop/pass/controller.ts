@@ -1,4 +1,4 @@
-import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import { backoffMs } from '../../../reconcilers/backoff.ts';
 import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { ledgerOf } from '../../../reconcilers/facts/group-facts.ts';

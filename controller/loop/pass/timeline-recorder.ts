@@ -1,4 +1,4 @@
-import type { RecordedEvent } from '../../../crd/event-status.ts';
+import type { RecordedEvent } from '../../../crd/status/event-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import { isSame } from '../../../reconcilers/facts/is-same.ts';

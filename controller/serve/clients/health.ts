@@ -1,5 +1,5 @@
+import { plural } from '../../../crd/plural.ts';
 import type { NodeStatus } from '../../../crd/status.ts';
-import { plural } from '../../../crd/text/plural.ts';
 import type { WriteObstacle } from '../../../reconcilers/routing/routes.ts';
 import type { Directory, ListedGroup } from './directory.ts';
 

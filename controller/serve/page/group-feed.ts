@@ -1,4 +1,4 @@
-import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import { isReady } from '../render/conditions.ts';

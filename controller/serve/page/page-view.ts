@@ -1,5 +1,5 @@
-import type { RecordedEvent } from '../../../crd/event-status.ts';
-import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { RecordedEvent } from '../../../crd/status/event-status.ts';
+import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import { isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import { lastBeatAt } from '../../../reconcilers/facts/programs/heartbeat.ts';

@@ -1,4 +1,4 @@
-import type { ReportedFinding, Severity } from '../../../crd/finding-status.ts';
+import type { ReportedFinding, Severity } from '../../../crd/status/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { joined, runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';

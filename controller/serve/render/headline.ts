@@ -1,7 +1,7 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
-import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import { forCount, plural } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
-import { forCount, plural } from '../../../crd/text/plural.ts';
+import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import { joined, say } from '../../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { type Advice, hasMoved, Reason } from '../../../reconcilers/reasons.ts';

@@ -1,4 +1,5 @@
 import { commitText } from '../../../crd/git-source.ts';
+import { forCount, plural } from '../../../crd/plural.ts';
 import type { RolloutRecord, RolloutStep } from '../../../crd/requests/rollout-request.ts';
 import type { DrillRecord } from '../../../crd/spec/drill-spec.ts';
 import type {
@@ -8,7 +9,6 @@ import type {
   Transition,
   TransitionRecord,
 } from '../../../crd/status.ts';
-import { forCount, plural } from '../../../crd/text/plural.ts';
 import { say } from '../../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand, understudy } from '../../../reconcilers/facts/operator-command.ts';
@@ -24,7 +24,7 @@ import {
   formatSeconds,
   formatTime,
 } from '../../../reconcilers/report/quantities.ts';
-import { repairText } from '../../../reconcilers/report/repairs/repair-text.ts';
+import { repairText } from '../../../reconcilers/report/timeline/repair-text.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import {
   freshWatchdogStops,

@@ -1,4 +1,4 @@
-import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { NodeStatus } from '../../../crd/status.ts';
 import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { underCauses } from '../../../reconcilers/findings/reported.ts';

@@ -1,5 +1,5 @@
 import { Gauge, type Registry } from 'prom-client';
-import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, ServerView } from '../../../reconcilers/facts/observation.ts';

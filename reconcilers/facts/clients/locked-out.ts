@@ -1,4 +1,4 @@
-import { plural } from '../../../crd/text/plural.ts';
+import { plural } from '../../../crd/plural.ts';
 import { isSame } from '../is-same.ts';
 import type { AclUser, ClientView } from './client-view.ts';
 import { type CommandComparison, missingRights } from './user-rights.ts';

@@ -1,5 +1,5 @@
+import { forCount } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
-import { forCount } from '../../../crd/text/plural.ts';
 import type { Effect, EffectOf } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';

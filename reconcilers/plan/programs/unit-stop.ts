@@ -1,4 +1,4 @@
-import { forCount } from '../../../crd/text/plural.ts';
+import { forCount } from '../../../crd/plural.ts';
 import type { Effect, EffectOf } from '../../action.ts';
 import { runOn, say } from '../../facts/advice.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';

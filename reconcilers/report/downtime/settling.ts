@@ -1,5 +1,5 @@
 /** Whether an unsettled group should settle by itself, and by when. Argo CD has no timer, so the deadlines are kept here. */
-import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { Settling } from '../../../crd/status/settling-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { conditionOf } from '../../facts/condition-of.ts';

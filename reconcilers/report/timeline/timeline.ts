@@ -1,5 +1,5 @@
-import type { RecordedEvent } from '../../../crd/event-status.ts';
-import type { Severity } from '../../../crd/finding-status.ts';
+import type { RecordedEvent } from '../../../crd/status/event-status.ts';
+import type { Severity } from '../../../crd/status/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { stamp, type Wall } from '../../facts/time/wall-clock.ts';
 import { Reason } from '../../reasons.ts';

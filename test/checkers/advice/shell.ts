@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
-import type { Remedy } from '../../../crd/finding-status.ts';
+import type { Remedy } from '../../../crd/status/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { printed } from '../../../reconcilers/facts/advice.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptDataOfAnnotation, confirmFencedAnnotation } from '../../../crd/annotations.ts';
-import type { Remedy } from '../../../crd/finding-status.ts';
+import type { Remedy } from '../../../crd/status/finding-status.ts';
 import { runOnNode } from '../../support/node/advised-commands.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop, runWithWrites, settledGroup } from '../../support/world/sim-steps.ts';

@@ -8,9 +8,9 @@ import {
   holdAnnotation,
   rolloutAnnotation,
 } from '../../../crd/annotations.ts';
-import type { Remedy } from '../../../crd/finding-status.ts';
 import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
 import { formatRolloutRequest } from '../../../crd/requests/rollout-request.ts';
+import type { Remedy } from '../../../crd/status/finding-status.ts';
 import { isNodeCommand, runOnNode } from '../../support/node/advised-commands.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
 import { acceptData } from './operator.ts';

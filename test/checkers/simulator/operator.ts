@@ -1,5 +1,5 @@
 /** An operator who knows only what status prints. */
-import type { Remedy } from '../../../crd/finding-status.ts';
+import type { Remedy } from '../../../crd/status/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { isNodeCommand, runOnNode } from '../../support/node/advised-commands.ts';
 import type { Stage } from '../../support/node/stage.ts';

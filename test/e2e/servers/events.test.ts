@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { RecordedEvent } from '../../../crd/event-status.ts';
+import type { RecordedEvent } from '../../../crd/status/event-status.ts';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 

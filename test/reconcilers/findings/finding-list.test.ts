@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { FailedAttempt } from '../../../crd/status.ts';
 import { examine } from '../../../reconcilers/doctor/examine.ts';
 import { printed } from '../../../reconcilers/facts/advice.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ReportedFinding } from '../../../crd/finding-status.ts';
-import type { Notice } from '../../../crd/notice-status.ts';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
+import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
+import type { Notice } from '../../../crd/status/notice-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';

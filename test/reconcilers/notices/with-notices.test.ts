@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Notice } from '../../../crd/notice-status.ts';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
+import type { Notice } from '../../../crd/status/notice-status.ts';
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { afterDeliveries, longestTryMs } from '../../../reconcilers/notices/with-notices.ts';

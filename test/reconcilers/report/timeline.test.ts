@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RecordedEvent } from '../../../crd/event-status.ts';
+import type { RecordedEvent } from '../../../crd/status/event-status.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import {
   type GroupEvent,

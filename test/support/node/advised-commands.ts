@@ -1,5 +1,5 @@
 /** The commands that findings advise, as a simulated node runs them. */
-import type { Remedy } from '../../../crd/finding-status.ts';
+import type { Remedy } from '../../../crd/status/finding-status.ts';
 import { startsUnits } from './machine.ts';
 import { type Server, startProcess } from './server.ts';
 import type { Stage } from './stage.ts';

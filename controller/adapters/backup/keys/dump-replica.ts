@@ -1,4 +1,4 @@
-import { forCount, plural } from '../../../../crd/text/plural.ts';
+import { forCount, plural } from '../../../../crd/plural.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { RdbStream } from '../../../ports/rdb-stream.ts';
 import { parseInfo, positionOfInfo } from '../../redis/probe/info.ts';

@@ -1,4 +1,4 @@
-import { forCount, plural } from '../../../../crd/text/plural.ts';
+import { forCount, plural } from '../../../../crd/plural.ts';
 import { formatBytes } from '../../../../reconcilers/report/quantities.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { copyFile, mkdir, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { plural } from '../../../../crd/text/plural.ts';
+import { plural } from '../../../../crd/plural.ts';
 import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
 import { errorText } from '../../../ports/error-code.ts';
 import { copyOfLine, divide, listedCopies } from '../../../ports/files/copy-index.ts';

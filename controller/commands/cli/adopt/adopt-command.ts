@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { dnsLabel, dnsSubdomain } from '../../../../crd/field-formats.ts';
-import { plural } from '../../../../crd/text/plural.ts';
+import { plural } from '../../../../crd/plural.ts';
 import { groupDraft } from '../../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, configNotes, obstaclesOf } from '../../../../reconcilers/adopt/obstacles.ts';
 import { foundPrograms, isSingle } from '../../../../reconcilers/adopt/programs.ts';

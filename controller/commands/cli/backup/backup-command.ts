@@ -1,4 +1,4 @@
-import { plural } from '../../../../crd/text/plural.ts';
+import { plural } from '../../../../crd/plural.ts';
 import { formatBytes } from '../../../../reconcilers/report/quantities.ts';
 import { type Backup, isGood, isRestorable } from '../../../adapters/backup/manifest.ts';
 import type { BackupChoice, BackupResult } from '../../../adapters/backup/manual-backup.ts';

@@ -1,4 +1,4 @@
-import { forCount, plural } from '../../../../crd/text/plural.ts';
+import { forCount, plural } from '../../../../crd/plural.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { compareKeys, type KeyNames } from '../../../adapters/backup/keys/compare-keys.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';

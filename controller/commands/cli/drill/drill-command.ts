@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { drillAnnotation } from '../../../../crd/annotations.ts';
+import { plural } from '../../../../crd/plural.ts';
 import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
 import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../../crd/spec/drill-spec.ts';
 import type { Status } from '../../../../crd/status.ts';
-import { plural } from '../../../../crd/text/plural.ts';
 import { whyNoDrill } from '../../../../reconcilers/drill/due-drill.ts';
 import { usualStartupSeconds } from '../../../../reconcilers/plan/programs/warm-standby.ts';
 import {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RecordedEvent } from '../../../../crd/event-status.ts';
+import type { RecordedEvent } from '../../../../crd/status/event-status.ts';
 import { completeAfter, eventText } from '../../../../reconcilers/report/timeline/timeline.ts';
 import type { GroupAccess, GroupChoice, RecordedStatus } from '../../../ports/group-access.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';

@@ -1,5 +1,5 @@
 import { keysRestoredAnnotation } from '../../../../crd/annotations.ts';
-import { forCount, plural } from '../../../../crd/text/plural.ts';
+import { forCount, plural } from '../../../../crd/plural.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { restoreKeys } from '../../../adapters/backup/keys/restore-keys.ts';
 import { errorText } from '../../../ports/error-code.ts';

@@ -1,5 +1,5 @@
+import { forCount } from '../../../../crd/plural.ts';
 import type { Status } from '../../../../crd/status.ts';
-import { forCount } from '../../../../crd/text/plural.ts';
 import { wrap } from '../../../serve/render/wrap.ts';
 import type { StepResult } from '../step-result.ts';
 import { fit, formatMs, paint } from './styled.ts';

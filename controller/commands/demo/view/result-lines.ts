@@ -1,5 +1,5 @@
 import Table from 'cli-table3';
-import { plural } from '../../../../crd/text/plural.ts';
+import { plural } from '../../../../crd/plural.ts';
 import { wrap } from '../../../serve/render/wrap.ts';
 import { faultsOf, type StepResult } from '../step-result.ts';
 import { formatMs, paint } from './styled.ts';

@@ -8,7 +8,7 @@ import { json } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import type { PageView } from '../../../../controller/serve/page/page-view.ts';
-import type { ReportedFinding } from '../../../../crd/finding-status.ts';
+import type { ReportedFinding } from '../../../../crd/status/finding-status.ts';
 import type { Examination } from '../../../../reconcilers/doctor/examine.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';

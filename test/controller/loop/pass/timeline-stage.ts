@@ -1,5 +1,5 @@
 import { Controller } from '../../../../controller/loop/pass/controller.ts';
-import type { RecordedEvent } from '../../../../crd/event-status.ts';
+import type { RecordedEvent } from '../../../../crd/status/event-status.ts';
 import type { Status } from '../../../../crd/status.ts';
 import type { Outcome } from '../../../../reconcilers/action.ts';
 import type { GroupEvent } from '../../../../reconcilers/report/timeline/timeline.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
-import type { Remedy } from '../../../../crd/finding-status.ts';
+import type { Remedy } from '../../../../crd/status/finding-status.ts';
 import { printed } from '../../../../reconcilers/facts/advice.ts';
 import { until } from '../../../support/redis/until.ts';
 import type { Scenario } from '../scenario.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { drillAnnotation, failbackAnnotation } from '../../../../crd/annotations.ts';
-import type { Notice } from '../../../../crd/notice-status.ts';
 import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
+import type { Notice } from '../../../../crd/status/notice-status.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
 import { endProcess, startProcess } from '../../../support/node/server.ts';
 import { start } from '../../../support/node/unit.ts';

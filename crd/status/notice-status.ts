@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { listOf, utcTime as time } from './field-formats.ts';
-import { noticeKinds } from './spec/notify-spec.ts';
-import type { Internal } from './status/internal-status.ts';
+import { listOf, utcTime as time } from '../field-formats.ts';
+import { noticeKinds } from '../spec/notify-spec.ts';
+import type { Internal } from './internal-status.ts';
 
 const sinkName = z.string().describe('Name of a sink: an entry of spec.notify');
 

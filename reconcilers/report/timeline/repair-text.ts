@@ -1,5 +1,5 @@
-import type { Notice } from '../../../crd/notice-status.ts';
 import type { RepairKind, RepairRecord } from '../../../crd/spec/repair-spec.ts';
+import type { Notice } from '../../../crd/status/notice-status.ts';
 
 /** The announcement of a repair: what was wrong, and what the controller does. */
 type RepairText = Pick<Notice, 'title' | 'text'>;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { listOf, utcTime as time } from './field-formats.ts';
+import { listOf, utcTime as time } from '../field-formats.ts';
 
 const seconds = z.number().min(0);
 const bytes = z.int().min(0);

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { utcTime } from './field-formats.ts';
+import { utcTime } from '../field-formats.ts';
 
 const args = z.array(z.string().describe('The program, or one argument'));
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { utcTime } from './field-formats.ts';
+import { utcTime } from '../field-formats.ts';
 
 const eventSchema = z
   .strictObject({
