@@ -132,7 +132,7 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
 export function pendingPowerOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
   if (!awaitsPowerOff(group, node) || !isResponsive(node)) return undefined;
   const until = node.powerFence?.order?.until;
-  const end = until === undefined ? '' : ` If it still runs at ${until}, the order counts as lost.`;
+  const end = until === undefined ? '' : ` If it still runs at ${until}, the power-off counts as lost.`;
   const message = `${node.name} may go off at any moment: the controller has ordered its fence to power it off, and has no confirmation. It does not become primary by a switchover meanwhile.${end}`;
   return { reason: Reason.PowerOffPending, message };
 }

@@ -229,10 +229,11 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
       ? at(outage?.writesResumeTime)
       : undefined;
   const base = resumed === undefined || promoteSeconds === undefined ? decided : resumed - promoteSeconds;
+  const begun = kind === 'Adoption' ? 'primary confirmed' : `${kind.toLowerCase()} started`;
   const steps: readonly (readonly [string, number | undefined])[] = [
     ['detected', detected],
     [
-      `${record.cause === Reason.Restored ? 'restore' : kind.toLowerCase()} started`,
+      record.cause === Reason.Restored ? 'restore started' : begun,
       decided === (detected ?? 0) ? undefined : decided,
     ],
     ['fenced', fenceSeconds === undefined ? undefined : base + fenceSeconds],

@@ -72,7 +72,7 @@ function keptGoing(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name } = node;
   const missing = missingNode(othersThan(group.nodes, node));
   if (missing !== undefined) {
-    const message = `If ${name}'s machine fell silent, its watch would prove nothing: ${missing} does not answer and might still be its replica. Bring ${missing} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`;
+    const message = `If ${name}'s machine became unreachable, its watchdog might not stop it: ${missing} does not answer, and as its replica might keep its lease alive. Bring ${missing} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`;
     return { reason: Reason.FencingMissing, subject: missing, message };
   }
   // The proof waits for `aloneSince`, which not even a stopped Redis allows.

@@ -25,7 +25,7 @@ export class LastProbe {
   refusal(connection: Wire): Failure | undefined {
     if (this.#connection === undefined || this.#connection === connection) return undefined;
     const message =
-      'Nothing was sent: the connection is not that of the last look; the server may have restarted.';
+      'Nothing was sent: the connection is not that of the last probe; the server may have restarted.';
     return refused(RedisReason.NotConnected, message);
   }
 }

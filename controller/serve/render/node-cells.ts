@@ -90,6 +90,6 @@ const isLocal = ({ situation }: GroupView, node: string): boolean =>
 
 /** An answering host, and whether its lease still holds. */
 function leaseCell(view: Extract<HostView, { state: 'answers' }>): Cell {
-  if (view.lease?.state === 'carryingOn') return { text: 'up, leased by replica', tone: 'warn' };
+  if (view.lease?.state === 'carryingOn') return { text: 'up, lease not renewed', tone: 'warn' };
   return view.lease?.state === 'expired' ? bad('up, lease expired') : { text: 'up' };
 }

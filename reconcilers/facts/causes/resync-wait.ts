@@ -40,12 +40,12 @@ export function whyNoResync(group: GroupFacts, node: NodeFacts, source: NodeFact
   const { data, name } = source;
   if (data === undefined || !awaitsResync(group, node, source))
     return node.replica?.resyncFailed === true
-      ? say`${node.name} has logged in to its primary, but its full resync was cut short. It tries again. If this lasts, check its disk, and that its Redis is no older than the primary's. ${redisLog(group.spec, node)}`
+      ? say`${node.name} has reached its primary, but its full resync was cut short. It tries again. If this lasts, check its disk, and that its Redis is no older than the primary's. ${redisLog(group.spec, node)}`
       : undefined;
-  const waits = `${node.name} has logged in to ${name}, and waits for a full resync.`;
+  const waits = `${node.name} is waiting for a full resync from ${name}.`;
   const child = childOf(data);
   if (child === undefined)
-    return say`${waits} ${name} begins it after repl-diskless-sync-delay. To see that delay, run on ${name}: ${redisCommand(group.spec, source, ['CONFIG', 'GET', 'repl-diskless-sync-delay'])}`;
+    return say`${waits} Check again in a few seconds: Redis delays its start, usually by 5 s. To see the repl-diskless-sync-delay, run on ${name}: ${redisCommand(group.spec, source, ['CONFIG', 'GET', 'repl-diskless-sync-delay'])}`;
   const age = (data.childSeconds ?? 0) > longSeconds ? ', which has run for over a minute' : '';
   return say`${waits} Redis runs one fork at a time, and ${name} is busy with ${child}${age}. If that hangs, check the disk and the swap of ${name}. To see its progress, run on ${name}: ${redisCommand(group.spec, source, ['INFO', 'persistence'])}`;
 }

@@ -24,7 +24,7 @@ for (const [[command, ...args], cause] of waits)
     const { message, remedies = [] } = await group.until('the cause', ({ findings }) =>
       findings?.find((one) => one.reason === 'CandidateLinkDown' && one.message.includes(cause)),
     );
-    assert.match(message, /^b has logged in to a, and waits for a full resync\./);
+    assert.match(message, /^b is waiting for a full resync from a\./);
     assert.deepEqual(
       remedies.map(({ on }) => on),
       ['a'],

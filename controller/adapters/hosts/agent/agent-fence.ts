@@ -70,7 +70,7 @@ export class AgentFence implements FencePort {
     if ('kind' in call) return call;
     // The agent may send the power-off command at any moment, so it must not outlive the leader's term.
     const sending = new CappedDeadline(call.deadline, leftMs);
-    if (sending.left === 0) return unusable(`${agent.name} off: no time was left to send the order.`);
+    if (sending.left === 0) return unusable(`${agent.name} off: no time was left to send the command.`);
     const run = await this.#run(call, 'off', sending);
     if (run.kind === 'killed') {
       const said = complaintIn(run.stderr, call.secrets);

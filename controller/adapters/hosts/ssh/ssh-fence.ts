@@ -85,7 +85,7 @@ export class SshFence implements FencePort {
     await new CappedDeadline(new Deadline(headStartMs), () => sending.left).race(asking, undefined);
     if (sending.left <= 1 || !session.isOpen) {
       session.close();
-      return unsent({ state: 'silent', detail: `${this.#name}: the order could not be sent in time.` });
+      return unsent({ state: 'silent', detail: `${this.#name}: the command could not be sent in time.` });
     }
     const wasOff = before === 'off';
     // The command is sent even if the machine is off, since it may also keep a cluster manager from restarting it.

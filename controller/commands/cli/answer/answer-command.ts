@@ -19,7 +19,7 @@ const answers = {
   'accept-data-of': {
     annotation: acceptDataOfAnnotation,
     effect: (node: string) =>
-      `The controller continues with the data of ${node} and gives up writes that only other nodes have. It still preserves their snapshots, except those that status has reported as impossible. Once that is done, the answer has no further effect.`,
+      `The controller continues with the data of ${node} and gives up writes that only other nodes have. It first saves their data in a snapshot. If status has reported PreserveImpossible for a node, that node is overwritten without one. This answer applies only once.`,
   },
   'confirm-off': {
     annotation: confirmFencedAnnotation,

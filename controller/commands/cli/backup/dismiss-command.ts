@@ -55,7 +55,7 @@ async function selected(access: GroupAccess, { ids, all = false }: DismissOption
   if (unknown !== undefined)
     throw new UnderstudyError(
       'BadUsage',
-      `There is no preserved snapshot ${unknown}.${didYouMean(unknown, known)} Nothing was deleted. ${list}`,
+      `No preserved snapshot has the ID "${unknown}".${didYouMean(unknown, known)} Nothing was deleted. ${list}`,
     );
   return all ? known : [...new Set(ids)];
 }

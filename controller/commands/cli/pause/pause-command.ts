@@ -9,7 +9,7 @@ import { requested, withGitWarning } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
 
 const withoutController =
-  'If you stop the controller, only a group with the start hook keeps the guard, and its replica then reconnects only after a clean restart of the primary.';
+  'Keep the controller running: without it, a replica may not reconnect after the primary crashes. If no node has the start hook, stopping the controller turns the guard off instead.';
 
 /** Sets spec.paused and waits until the controller has read it. */
 export function pauseCommand(

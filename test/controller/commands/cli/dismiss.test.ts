@@ -44,7 +44,7 @@ test('status names the waiting snapshots, and dismiss deletes only those that it
     [[keptId(older)], /add --yes/],
     [['--yes'], /--all/],
     [[keptId(older), '--all', '--yes'], /--all/],
-    [[keptId(older), 'b/other', '--yes'], /no preserved snapshot b\/other/],
+    [[keptId(older), 'b/other', '--yes'], /No preserved snapshot has the ID "b\/other"/],
   ] as const) {
     const refusal = await json(stage, 'dismiss', ...args);
     assert.equal(refusal.exitCode, 2);
