@@ -24,8 +24,8 @@ export interface HungProgram {
   /** The time of its last heartbeat (ms). */
   readonly since: number;
   readonly record: HungUnit | undefined;
-  /** The next step. tell: only report it. stay: nothing ties it to the node. doubt: no heartbeat yet, so maybe no hang. */
-  readonly next: 'restart' | 'move' | 'wait' | 'tell' | 'stay' | 'doubt';
+  /** The next step. report: only report it. stay: nothing ties it to the node. doubt: no heartbeat yet, so maybe no hang. */
+  readonly next: 'restart' | 'move' | 'wait' | 'report' | 'stay' | 'doubt';
 }
 
 /** Restarts in place before the primary moves. */
@@ -99,7 +99,7 @@ function nextStep(
   const { startupSeconds, staleAfterSeconds } = spec;
   const isProven = group.status.heartbeats?.some((one) => one.name === name && one.source === sourceOf(spec));
   if (isProven !== true) return 'doubt';
-  if (record?.moved === true && record.restarts >= mostRestarts) return 'tell';
+  if (record?.moved === true && record.restarts >= mostRestarts) return 'report';
   // If all heartbeats of a source go stale at once, the source may be at fault, such as a database that refuses writes.
   const shared = all.filter((one) => sharedSource(one.name, one.spec) === sharedSource(name, spec));
   const isDoubtful = shared.length > 1 && shared.every((one) => isOverdue(one));
@@ -111,7 +111,7 @@ function nextStep(
   if (restarts < mostRestarts)
     // The program could not start again until it is proved stopped on every other node.
     return proofsElsewhere(group, primary, []).unproved.length === 0 ? 'restart' : 'wait';
-  return group.spec.failover.mode === 'Automatic' && !isDoubtful ? 'move' : 'tell';
+  return group.spec.failover.mode === 'Automatic' && !isDoubtful ? 'move' : 'report';
 }
 
 /** A program that is missing on the primary's host, does not start there or keeps exiting. */

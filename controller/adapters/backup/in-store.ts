@@ -82,6 +82,6 @@ export async function storeOf({
       secretAccessKey: await read('secretAccessKeyFrom'),
       prefix: `${folder}/`,
     },
-    isProbe === true ? { silenceMs: 3_000, firstRetryMs: 100 } : {},
+    isProbe === true ? { idleMs: 3_000, firstRetryMs: 100 } : {},
   );
 }

@@ -34,10 +34,10 @@ export class S3Store implements BackupStore {
   readonly #firstRetryMs: number;
   readonly #closed = new AbortController();
 
-  constructor({ prefix, ...options }: S3Options, { silenceMs = 60_000, firstRetryMs = 1_000 } = {}) {
+  constructor({ prefix, ...options }: S3Options, { idleMs = 60_000, firstRetryMs = 1_000 } = {}) {
     this.#bucket = new S3mini({
       ...options,
-      fetch: s3Fetch(silenceMs, [options.accessKeyId, options.secretAccessKey], this.#closed.signal),
+      fetch: s3Fetch(idleMs, [options.accessKeyId, options.secretAccessKey], this.#closed.signal),
     });
     this.#firstRetryMs = firstRetryMs;
     this.#prefix = prefix;

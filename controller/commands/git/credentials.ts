@@ -8,7 +8,7 @@ import { type GitSource, transportOf } from './git-options.ts';
 import { runTool, type Surroundings } from './run-tool.ts';
 
 /** What one call of git needs beyond the repository. */
-export interface GitSetup extends Pick<Surroundings, 'sent' | 'signal' | 'silenceMs'> {
+export interface GitSetup extends Pick<Surroundings, 'sent' | 'signal' | 'idleMs'> {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
   /** Arguments of `git -c`. */

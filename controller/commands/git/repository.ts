@@ -123,7 +123,7 @@ export class Repository {
     const stopper = new AbortController();
     const signal = AbortSignal.any([stopper.signal, ...(this.#signal ? [this.#signal] : [])]);
     // Packing the ref would lock it against a fetch.
-    const setup = { cwd: '/', env: {}, config: ['gc.packRefs=false'], signal, silenceMs: tidyMs };
+    const setup = { cwd: '/', env: {}, config: ['gc.packRefs=false'], signal, idleMs: tidyMs };
     const done = this.#output(['gc', '--auto', '--quiet'], setup)
       .then(
         () => undefined,

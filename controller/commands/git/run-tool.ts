@@ -13,7 +13,7 @@ export interface Surroundings {
   /** The secrets that the program sends, and that a server may quote. */
   readonly sent?: readonly string[] | undefined;
   /** The program is killed after this long (ms) without output on stderr. */
-  readonly silenceMs?: number | undefined;
+  readonly idleMs?: number | undefined;
 }
 
 export interface Exit {
@@ -40,7 +40,7 @@ function complaintIn(stderr: string): string {
 export function runTool(
   program: string,
   args: readonly string[],
-  { cwd, env, signal, sent = [], silenceMs = fetchIdleMs }: Surroundings,
+  { cwd, env, signal, sent = [], idleMs = fetchIdleMs }: Surroundings,
 ): Promise<Exit> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -55,7 +55,7 @@ export function runTool(
       reject(new UnderstudyError('StoreUnavailable', `${program} ${why}`));
     };
     const cancel = (): void => fail('was cancelled.');
-    const timer = setTimeout(fail, silenceMs, `timed out after ${silenceMs / 1000} s without an answer.`);
+    const timer = setTimeout(fail, idleMs, `timed out after ${idleMs / 1000} s without an answer.`);
     signal?.addEventListener('abort', cancel);
     child.on('error', (error) =>
       fail(

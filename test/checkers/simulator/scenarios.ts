@@ -18,7 +18,7 @@ export const two: Partial<Setting> = {
   writesPerSecond: 100,
   replicationMs: 1,
   fullSyncMs: 500,
-  watchHaste: 0,
+  watchdogHaste: 0,
   wayMs: 1,
   messageFaults: 0,
 };

@@ -83,7 +83,7 @@ export function settingOf(seed: number, placement: Placement = 'apart'): Setting
     bytesPerWrite: 40,
     replicationMs,
     fullSyncMs,
-    watchHaste: watchdogHaste,
+    watchdogHaste,
     watchdog: new Chance(seed, 'watchdog').pick(['older', 'usual', 'fast'] as const),
     wayMs,
     messageFaults,

@@ -56,7 +56,7 @@ export interface Machine {
   copiesForMs: number;
   copying: (Copy & { readonly doneAt: number }) | undefined;
   /** How long (ms) before its deadline the machine's watchdog acts. */
-  readonly watchHaste: number;
+  readonly watchdogHaste: number;
   /** undefined: it has the node script of c86ff7c. */
   killAfterSeconds: number | undefined;
   /** false: its script is older still, and any replica lifts its write fence. */
@@ -78,7 +78,7 @@ export interface Machine {
 export interface MachineOptions {
   readonly units: readonly string[];
   /** How long (ms) before its deadline the watchdog on a node acts. */
-  readonly watchHaste: number;
+  readonly watchdogHaste: number;
   /** The programs wait behind gates on the standbys. */
   readonly isWarm?: boolean;
   /** older: the node script of c86ff7c. oldest: of c05b4ec. previous: of 0.4.0. fast: killAfterSeconds is 2. Absent: usual. */
@@ -88,7 +88,7 @@ export interface MachineOptions {
 }
 
 export function freshMachine(name: string, options: MachineOptions): Machine {
-  const { units, watchHaste, isWarm, watchdog = 'usual' } = options;
+  const { units, watchdogHaste, isWarm, watchdog = 'usual' } = options;
   const stopsRedis = watchdog === 'usual' || watchdog === 'fast';
   return {
     name,
@@ -107,7 +107,7 @@ export function freshMachine(name: string, options: MachineOptions): Machine {
     copies: [],
     copiesForMs: 0,
     copying: undefined,
-    watchHaste,
+    watchdogHaste,
     killAfterSeconds: { oldest: undefined, older: undefined, previous: 3, usual: 3, fast: 2 }[watchdog],
     refusesAll: watchdog !== 'oldest',
     wakesFence: watchdog !== 'oldest' && watchdog !== 'older',

@@ -169,7 +169,7 @@ export class Stage {
     feed.config['min-replicas-to-write'] = fenceValues.closedByController;
     feed.guard = { isOn: false, admitted: this.options.names };
     this.servers.set(name, feed);
-    this.machines.set(name, freshMachine(name, { units: [], watchHaste: 0 }));
+    this.machines.set(name, freshMachine(name, { units: [], watchdogHaste: 0 }));
     this.outside.add(name);
     return feed;
   }

@@ -158,12 +158,12 @@ export function leaseView(node: WatchdogNode): LeaseView {
 /** Without haste, the watchdog acts at the last moment that it may: what holds then holds for any earlier one. */
 export function runWatchdog(node: WatchdogNode): void {
   const { machine, server, now } = node;
-  const { leaseUntil, leaseSeconds: seconds, killAfterSeconds, watchHaste } = machine;
+  const { leaseUntil, leaseSeconds: seconds, killAfterSeconds, watchdogHaste } = machine;
   if (leaseUntil === undefined || !hasWatchdog(node) || now < machine.watchdogResumesAt) return;
   connect(node, leaseUntil);
   if (hasWaker(node)) wakeFence(node);
   else keepPromise(node);
-  const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchHaste);
+  const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchdogHaste);
   const isClosed = Number(server.config['min-replicas-to-write']) === watchdogFence;
   machine.watchdog.hasExpired = now >= Math.max(leaseUntil, extendedUntil(node)) + graceMs;
   if (machine.watchdog.hasExpired) fenceSelf(node);
@@ -175,7 +175,7 @@ export function runWatchdog(node: WatchdogNode): void {
 const aloneAfterMs = 3_500;
 
 function wakeFence({ machine, server, now }: WatchdogNode): void {
-  const earlyMs = Math.min(machine.watchHaste, leaseTimes.slackMs);
+  const earlyMs = Math.min(machine.watchdogHaste, leaseTimes.slackMs);
   const isHeld = now < machine.fenceHeldUntil + leaseTimes.slackMs - earlyMs;
   const isHeard = [...server.acknowledgedAt.values()].some((at) => now < at + aloneAfterMs - earlyMs);
   if (isPrimary(server) && !isHeld && !isHeard) Object.assign(server.config, awakeFence);

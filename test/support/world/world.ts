@@ -23,7 +23,7 @@ const quiet = {
   saveMs: 0,
   replicationMs: 0,
   fullSyncMs: 2_000,
-  watchHaste: 0,
+  watchdogHaste: 0,
 };
 
 /** Simulated nodes that a test drives step by step. In `cut`, the controller is `@`, and its way to the hosts `@host`. */

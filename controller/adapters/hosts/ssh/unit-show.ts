@@ -38,7 +38,7 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
     restarts: count(values.get('NRestarts')) ?? 0,
     enabledAtBoot: bootStates.has(values.get('UnitFileState') ?? ''),
     restartsItself: (values.get('Restart') ?? 'no') !== 'no',
-    ...lifeOf(values),
+    ...mainPidOf(values),
     ...ageOf(values, uptime),
     ...lastExitOf(values),
     ...(absent.has(load) ? {} : typeOf(values)),
@@ -78,9 +78,9 @@ function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'notifiesRe
 const shownValue = (lines: readonly string[], key: string): string | undefined =>
   lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
 
-function lifeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'mainPid'> {
-  const life = count(values.get('MainPID')) ?? 0;
-  return life === 0 ? {} : { mainPid: life };
+function mainPidOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'mainPid'> {
+  const mainPid = count(values.get('MainPID')) ?? 0;
+  return mainPid === 0 ? {} : { mainPid };
 }
 
 /** undefined for `[not set]`, also when it is written as the largest number that fits (2^64 - 1). */

@@ -20,7 +20,7 @@ export interface ClientIdentity {
 
 /** The options of a connection. */
 export interface DialOptions extends RedisNodeOptions {
-  /** Made from `tls` by tlsTerms. Absent: without TLS. */
+  /** Made from `tls` by `tlsOptions`. Absent: without TLS. */
   readonly secure?: ConnectionOptions;
   /** Records how long each handshake and reply took. */
   readonly roundTrip: RoundTrip;

@@ -44,7 +44,7 @@ async function scripted(
   const key = { env: 'KEY' };
   backupSpec.parse({ to: { s3: { endpoint, accessKeyIdFrom: key, secretAccessKeyFrom: key } } });
   const options = { endpoint, region: 'auto', accessKeyId: 'id', secretAccessKey: 'key', prefix: 'group/' };
-  return { store: new S3Store(options, { silenceMs: timeoutMs, firstRetryMs: 1 }), requests };
+  return { store: new S3Store(options, { idleMs: timeoutMs, firstRetryMs: 1 }), requests };
 }
 
 test('a missing bucket is an error, and is not retried', async (t) => {

@@ -54,8 +54,8 @@ const limits: readonly Limit[] = [
   ['HTTP connections', connections, 'controller/serve/telemetry/http-endpoint.ts', 'mostConnections'],
   ['Sentinel request', '# bytes', 'controller/adapters/redis/transport/resp-request.ts', 'longestRequest'],
   ['Sentinel connections', connections, 'controller/serve/sentinel/server.ts', 'mostClients'],
-  ['Sentinel command', '# arguments', 'controller/adapters/redis/transport/resp-request.ts', 'mostWords'],
-  ['Sentinel argument', '# bytes', 'controller/adapters/redis/transport/resp-request.ts', 'longestWord'],
+  ['Sentinel command', '# arguments', 'controller/adapters/redis/transport/resp-request.ts', 'mostArgs'],
+  ['Sentinel argument', '# bytes', 'controller/adapters/redis/transport/resp-request.ts', 'longestArg'],
   ['Sentinel subscriptions', '# per connection', 'controller/serve/sentinel/server.ts', 'mostSubscriptions'],
   ['Sentinel channel name', '# characters', 'controller/serve/sentinel/server.ts', 'longestChannel'],
   [
@@ -66,7 +66,12 @@ const limits: readonly Limit[] = [
   ],
   ['PostgreSQL heartbeat query', '# ms', 'controller/adapters/heartbeats/postgres-pools.ts', 'limitMs'],
   ['Response time of an HTTP sink', '# ms', 'controller/adapters/notify/http-request.ts', 'limitMs'],
-  ['Retry-After of a sink', 'capped at # ms', 'controller/adapters/notify/http-request.ts', 'longestRestMs'],
+  [
+    'Retry-After of a sink',
+    'capped at # ms',
+    'controller/adapters/notify/http-request.ts',
+    'maxRetryAfterMs',
+  ],
   [
     'Queued notifications',
     '#; the oldest are dropped',
