@@ -61,14 +61,14 @@ export class HeldPorts {
     };
   }
 
-  /** For a port that cannot be served: a refusal sends its clients to another controller. */
+  /** Closes a port that cannot be served, so that its clients are refused and try another controller. */
   async releaseUnused(address: string): Promise<void> {
     const inherited = this.#waiting.get(address);
     this.#waiting.delete(address);
     if (inherited !== undefined) await this.#release(inherited);
   }
 
-  /** The unit's ExecStopPost= creates this file, and releases the ports once it has grown old. */
+  /** Deletes the `unserved` marker. The unit's ExecStopPost= creates it, and releases the ports once it has grown old. */
   async markServed(): Promise<void> {
     const folder = process.env.RUNTIME_DIRECTORY;
     if (folder !== undefined) await rm(join(folder, 'unserved'), { force: true }).catch(() => undefined);

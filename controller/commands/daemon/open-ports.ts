@@ -53,7 +53,7 @@ export function checkPortOptions(options: PortOptions): void {
     throw new UnderstudyError('BadUsage', 'The options --sentinel-… do nothing without --sentinel.');
 }
 
-/** Loads only what the options ask for. */
+/** Opens the HTTP and Sentinel ports that the options ask for, and loads only their modules. */
 export async function openPorts(options: PortOptions, context: PortContext): Promise<Ports> {
   const held = await HeldPorts.inherit([options.http ?? [], options.sentinel ?? []].flat(), context.log);
   const http = await httpFor(options, context, held);

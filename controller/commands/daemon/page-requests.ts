@@ -16,7 +16,7 @@ import {
   withRequest,
 } from '../operations/move-request.ts';
 
-/** The web UI submits its requests through the same interface as the commands. */
+/** Implements the web UI's plan, switchover and pause, through the same interface as the commands. */
 export function pageRequests(
   feed: GroupFeed,
   choiceOf: (document: GroupDocument) => GroupChoice,

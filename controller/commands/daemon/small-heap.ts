@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 
-/** Call this before loading anything else. On the command line, V8 would raise a growth factor of 1 to 2. */
+/** Limits V8's heap growth; call it before loading anything else. On the command line, V8 would raise a factor of 1 to 2. */
 export function keepHeapSmall(): void {
   // A small young generation saves 18 MB in a process that runs for months.
   setFlagsFromString('--semi-space-growth-factor=1');

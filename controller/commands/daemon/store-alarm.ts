@@ -153,7 +153,7 @@ export function whyNotWritable(stateDir: string): string | undefined {
   }
 }
 
-/** A failing election tries again within 6 s. */
+/** How long (ms) a fault counts as recent. A failing election tries again within 6 s. */
 const quietMs = 8_000;
 
 /** Terms that end in faults this close together (ms) are one outage, although the lease is won again in between. */

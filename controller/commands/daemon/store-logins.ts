@@ -23,7 +23,7 @@ interface StoreLogin {
   readonly signal?: AbortSignal;
 }
 
-/** Connects afresh to the store of the groups now and then. Reports its certificates, and a login that no longer works. */
+/** Starts a loop of fresh logins to the store. The returned function reports expiring certificates and failing logins. */
 export function storeLoginFindings(login: StoreLogin): () => readonly Finding[] {
   const { subject, name, connect, isServing = () => false, probeMs, signal } = login;
   let chains: Chains = { server: [], client: [] };

@@ -35,7 +35,7 @@ export interface DemoOptions {
   readonly interrupted: AbortSignal;
 }
 
-/** Plays all steps on the stage and measures what each of them cost. */
+/** Runs all steps of the demo, and measures the downtime and lost writes of each. */
 export async function runDemo(options: DemoOptions): Promise<StepResult[]> {
   const { session, narrator, pauseMs } = options;
   const { stage, status } = session;

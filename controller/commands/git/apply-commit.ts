@@ -33,7 +33,7 @@ export async function lostCommit(
   return undefined;
 }
 
-/** Checks every group before it stores the first. Throws UnderstudyError, with GroupInvalid if a check fails. */
+/** Stores a commit's changed groups, after checking them all. Throws UnderstudyError, with GroupInvalid if a check fails. */
 export async function applyCommit(
   destination: Destination,
   groups: readonly CommittedGroup[],
@@ -66,7 +66,7 @@ const isStored = ({ group, origin }: CommittedGroup, stored: StoredGroup | undef
   isDeepStrictEqual(gitOriginOf(stored.group), origin) &&
   isDeepStrictEqual(stored.group.spec, { ...group.spec, ...keptEdits(stored.group, group) });
 
-/** With a secret that cannot be read, a restarted controller could not connect. */
+/** Throws if a new secret cannot be read, since a restarted controller could not connect. */
 async function checkNewSecrets(
   { group, origin }: CommittedGroup,
   live: FailoverGroup | undefined,
@@ -80,7 +80,7 @@ async function checkNewSecrets(
   }
 }
 
-/** A controller that was frozen after its fetch must not put back an older commit than its successor has stored. */
+/** Throws if another commit was stored since the fetch: a controller that was frozen must not put back an older one. */
 function replaced(document: string, committed: CommittedGroup, expected: FailoverGroup | undefined): string {
   const parsed = parseFailoverGroup(document, '');
   const live = parsed.ok ? parsed.group : expected;

@@ -76,7 +76,7 @@ export class Credentials {
     return { cwd: this.#folder, env, config: [] };
   }
 
-  /** Both key rings hold only the keys of the file. */
+  /** Builds SSH and GPG key rings that hold only the keys of --git-signers-from. */
   async #signers(): Promise<GitSetup> {
     const [cwd, text] = [this.#folder, (await this.#read('gitSignersFrom')) ?? ''];
     const pgpKey = /-----BEGIN PGP PUBLIC KEY BLOCK-----.*?-----END PGP PUBLIC KEY BLOCK-----/gs;

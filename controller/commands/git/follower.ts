@@ -109,7 +109,7 @@ export class GitFollower implements SpecSource {
     return sourceReport(this.#state, stored, this.#repository.source);
   }
 
-  /** Rejects only if the branch lacks the requested commit. */
+  /** Fetches the branch and applies its head. Rejects only if the branch lacks the requested commit. */
   sync(request: SyncRequest): Promise<SyncResult> {
     return this.#syncs.add(async () => {
       let result = await this.#attempt(request);
@@ -205,7 +205,7 @@ export class GitFollower implements SpecSource {
     this.#log(this.#state.failure ?? result);
   }
 
-  /** Before the first good commit there is no group with a status, so only the log says what is wrong. */
+  /** Logs what is new in a result. Before the first good commit, no group has a status that could show it. */
   #log(result: SyncResult): void {
     const detail =
       result.kind === 'applied'

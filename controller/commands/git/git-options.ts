@@ -31,7 +31,7 @@ export const transportOf = (url: string): string =>
 /** git-check-ref-format(1) */
 const badBranch = /^$|^[-/.]|[/.]$|\.lock$|\.\.|\/[/.]|@\{|[\p{Cc} ~^:?*[\\]/u;
 
-/** undefined: there is no --git. Throws UnderstudyError. */
+/** Validates the Git flags, and returns the repository to follow; undefined without --git. Throws UnderstudyError. */
 export function checkGitOptions(options: GitOptions): GitSource | undefined {
   const { git: given, gitBranch, gitPath = '', gitInterval = 60 } = options;
   if (given === undefined) return undefined;

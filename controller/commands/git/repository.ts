@@ -206,7 +206,7 @@ export class Repository {
     await this.#output(['init', '--bare', '--quiet', '--template='], { cwd: '/', env, config: [] });
   }
 
-  /** Git fetches only between repositories of the same object format. */
+  /** Recreates the clone if the remote has another object format, since Git cannot fetch across formats. */
   async #matchFormat({ tips }: Remote): Promise<void> {
     const [id] = tips.values();
     const isSha256 = /objectformat = sha256/i.test(
@@ -226,7 +226,7 @@ export class Repository {
       await rm(join(this.#dir, file), { recursive: true, force: true });
   }
 
-  /** Masked before it is cut, or half of a secret would remain. */
+  /** Masks, truncates and escapes a commit's text. Masking comes first, or half of a secret could remain. */
   #plain(text: string): string {
     const characters = [...this.#masker.mask(text.slice(0, 2_000))];
     return terminalText(characters.slice(0, 100).join('')) + (characters.length > 100 ? '…' : '');

@@ -24,7 +24,7 @@ export interface MoveRequest {
   readonly failbackEpoch?: number;
 }
 
-/** `current`: the primary as just probed, if the caller could. */
+/** Builds the request that moves the primary to `to`. `current`: the primary as just probed, if known. */
 export function moveRequest(recorded: Status, to: string, current: string | undefined): MoveRequest {
   const isMet = recorded.lastRequestedPrimary === to && current !== to;
   return isMet ? { to, failbackEpoch: recorded.epoch ?? 0 } : { to };

@@ -276,7 +276,7 @@ export function knowsLessThanController(view: GroupView): boolean {
   );
 }
 
-/** A controller that works on the group has a connection to every Redis. */
+/** Whether a controller keeps status current. One that does is connected to every Redis that answers. */
 const isRecordCurrent = ({ controllerRunning, controllers, situation }: GroupView): boolean =>
   controllerRunning &&
   (controllers.length > 0 || situation.observation.nodes.every(({ redis }) => redis.state !== 'answers'));

@@ -8,7 +8,7 @@ export const expectsController = async (access: GroupAccess): Promise<boolean> =
 const absence = ({ controllerAdvice: { absent, start, isStuck } }: GroupAccess): string =>
   `${absent}. The next one that starts acts on it.${isStuck ? ` ${start.message}\n` : ''}`;
 
-/** After a wait that timed out: the controller that was expected back is still away. */
+/** The message for a wait that timed out, if there is still no controller. */
 export const stillAbsent = async (access: GroupAccess): Promise<string | undefined> =>
   (await access.isControllerRunning()) ? undefined : absence(access);
 

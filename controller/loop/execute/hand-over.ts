@@ -87,7 +87,7 @@ async function untilContinued(
   }
 }
 
-/** The programs may have taken minutes to stop since the probe, and a new primary evicts down to its limit at once. */
+/** Raises the backlog and lifts the write fence. Refuses if maxmemory fell since the probe: a new primary evicts at once. */
 async function prepare(to: GroupNode, options: Options): Promise<Outcome> {
   const { backlogBytes, knownMaxMemoryBytes: knownLimit = Number.POSITIVE_INFINITY } = options;
   // A refusal costs at most a full resync.

@@ -49,7 +49,7 @@ export async function recordAfterRelease(node: GroupNode, epoch: number): Promis
   return done;
 }
 
-/** A server without a config file keeps its role in memory only. The rewrite is skipped if Redis might not start from it. */
+/** Runs CONFIG REWRITE, unless Redis might not start from the result. Without a config file, the role stays in memory. */
 async function rewriteConfig(node: GroupNode): Promise<Outcome> {
   const config = await startupConfig(node);
   if (config !== undefined && config.kind !== 'done') return notPersisted(config);
@@ -61,7 +61,7 @@ async function rewriteConfig(node: GroupNode): Promise<Outcome> {
   return config?.value.mayInclude === false ? done : roleIsKept(node);
 }
 
-/** The file gets the running values, and Redis must not start with a dormant write fence. The next pass undoes this. */
+/** Activates a dormant write fence until the next pass, so that Redis does not start from a file with a dormant one. */
 async function wakeFence({ redis, host }: GroupNode): Promise<Outcome> {
   // safeguard: saved-fence
   if (host === undefined) return done;

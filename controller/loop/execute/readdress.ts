@@ -24,7 +24,7 @@ export async function readdress(
   if (replica?.of.host !== to.endpoint.host || replica.of.port !== to.endpoint.port)
     return refused(Reason.RoleChanged, `${node.name} is no longer a replica of ${to.name}.`);
   const follow = (): Promise<Outcome> => node.redis.follow({ ...to.endpoint, host }, 'verbatim');
-  /** Without its replica, the primary's write fence would refuse writes, and its backlog might overflow. */
+  /** Repoints with writes paused: without its replica, the primary's fence would refuse them, or its backlog overflow. */
   const followInPause = async (): Promise<Outcome> => {
     const limitMs = pauseMs + 2 * Math.max(...[node, to].map(({ redis }) => redis.allowanceMs?.() ?? 0));
     const end = clock.now() + limitMs;

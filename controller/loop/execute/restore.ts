@@ -4,7 +4,7 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { inOrder } from './outcomes.ts';
 
-/** The config file is left alone: the source exists only during this step. Readers reconnect, and are sent elsewhere. */
+/** Makes the node replicate from the backup's source, which is temporary and so not saved. Readers reconnect elsewhere. */
 export function loadBackup(
   { redis }: GroupNode,
   { source }: EffectOf<'loadBackup'>,

@@ -96,7 +96,7 @@ function hearsItsPrimary(view: RedisView): boolean {
 const refusedAsHeard = (node: GroupNode): Outcome =>
   refused(Reason.PrimaryNotAnswering, `${node.name} is connected to its primary, so the primary is alive.`);
 
-/** A node has no replicas when it is promoted: with a write fence it would refuse all writes. */
+/** Lifts the write fence. A newly promoted node has no replicas, so it would refuse all writes. */
 export async function openToWrites(node: GroupNode, view: RedisView): Promise<Outcome> {
   const shut = view.state === 'answers' && hasWriteFence(view);
   return shut ? node.redis.setConfig(fenceOff) : done;
@@ -107,7 +107,7 @@ const reconnectMs = 60;
 /** The wait (ms) after a failover has started programs: saving, and the next pass's repairs, would take their CPU. */
 const programStartMs = 300;
 
-/** During CONFIG REWRITE, the server blocks all clients while it syncs the file to disk: 3–25 ms on an ordinary disk. */
+/** Saves the role for the next start. A primary waits first: CONFIG REWRITE blocks all clients for its fsync (3–25 ms). */
 export async function persistRole(
   reach: Reach,
   node: GroupNode,
@@ -193,7 +193,7 @@ async function holdsUnseen(
   return refused(Reason.RoleChanged, `${node.name} has new data since it was checked.`);
 }
 
-/** Keys that expire move the offset of a primary too. */
+/** Whether only expiring keys, and no client's write, have moved the node's offset. */
 async function hasAcceptedNoWrite(
   { redis }: GroupNode,
   { closed, expectedChanges }: Pick<EffectOf<'repoint'>, 'closed' | 'expectedChanges'>,

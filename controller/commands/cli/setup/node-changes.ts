@@ -54,7 +54,7 @@ const restartSettings = [
   'Restart=no',
 ];
 
-/** The installer itself writes and removes the unit of the virtual IP. */
+/** False for the unit of the virtual IP, which the installer itself writes and removes. */
 export const isProgram = (unit: string): boolean => !unit.startsWith('understudy-address-');
 export const programsOf = ({ spec }: FailoverGroup): string[] =>
   spec.units.map(({ name }) => name).filter(isProgram);
@@ -63,7 +63,7 @@ export const programsOf = ({ spec }: FailoverGroup): string[] =>
 export const printIdentity =
   'echo identity $(cat /proc/sys/kernel/random/boot_id) $(readlink /proc/self/ns/pid)';
 
-/** `logins` are in the order of the spec. Changes nothing. */
+/** Reads each node's state over SSH, and changes nothing. `logins` are in the order of the spec. */
 export async function inspectNodes(
   group: FailoverGroup,
   logins: readonly AdminLogin[],
@@ -119,7 +119,7 @@ export async function inspectNode(
   };
 }
 
-/** A node that the controller reaches with an ordinary login has the script piped to it instead. */
+/** False if the controller uses an ordinary login: the script is then piped to the node. */
 const needsInstallation = ({ ssh, user }: Pick<NodeState, 'ssh' | 'user'>): boolean => ssh.user === user;
 
 export function installedParts({ metadata: { name }, spec }: FailoverGroup, { user }: NodeState): string[] {
@@ -208,7 +208,7 @@ function refuseSecondGroup({ metadata, spec }: FailoverGroup, node: NodeState): 
   );
 }
 
-/** Restart=no is optional, so only a node's first setup adds it. */
+/** Lists the changes that setup makes on a node. Restart=no is optional, so only the node's first setup adds it. */
 export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
   const { file, group, database } = found;
   const { name: on, login, enabledUnits, missingUnits } = node;

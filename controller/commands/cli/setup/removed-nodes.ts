@@ -75,7 +75,7 @@ async function removedFrom({ spec }: FailoverGroup, { nodes, logins }: SetupReco
   );
 }
 
-/** Changes nothing. Throws UnderstudyError if the group still depends on a removed node. */
+/** Plans the cleanup of removed nodes. Throws UnderstudyError if the group still depends on one. */
 export async function nodeRemovals(
   session: Session,
   found: ServiceGroup,
@@ -152,7 +152,7 @@ export async function awaitHandOver(
   return (spec.paused ? refused : timedOut)(message, { message });
 }
 
-/** The primary must be among the nodes that stay, and none of them may replicate from a removed one. */
+/** Throws unless the primary is among the nodes that stay, and none of them replicates from a removed one. */
 async function checkIndependent(choice: GroupChoice, removed: readonly NodeState[]): Promise<void> {
   await checkSettled(choice);
   const { situation, recorded } = await withGroup(choice, (access) => probeBeforeChange(access));
@@ -222,7 +222,7 @@ async function controllerRemoval(
   ];
 }
 
-/** A removed node whose SSH is unreachable may still replicate, and would let an isolated primary accept writes. */
+/** Refuses while a removed node still replicates, since it would let an isolated primary accept writes. */
 export async function refuseAttached(
   access: GroupAccess,
   record: SetupRecord,

@@ -42,7 +42,7 @@ export async function keyChanges(session: Session, spec: FailoverGroupSpec): Pro
   return [{ on: thisMachine, summary: `Create the controller's SSH key, ${file}`, apply }];
 }
 
-/** An existing file is never replaced, since that would start a rotation. */
+/** Plans to save the Redis password. An existing one is never replaced, since that would start a rotation. */
 export async function passwordChanges(
   { redis, nodes }: FailoverGroupSpec,
   options: SurveyOptions,

@@ -44,7 +44,7 @@ export function unfinishedTeardown(): string | undefined {
   return name === undefined ? undefined : join(serviceFolder, name);
 }
 
-/** Throws if a file is invalid, since it may describe the same hosts or use the same secrets. */
+/** Lists the service's groups. Throws if one is invalid, since it may use the same hosts or secrets. */
 export async function serviceGroups(flags: SetupFlags): Promise<ServiceGroup[]> {
   const valid = ({ parsed }: ListedDocument): FailoverGroup => {
     if (parsed.ok) return parsed.group;

@@ -36,7 +36,7 @@ async function run(command: string, args: readonly string[]): Promise<string> {
 const property = (name: string): Promise<string> =>
   systemctl('show', '--timestamp=us+utc', '-P', name, service);
 
-/** A checkout or the npm package has to copy its units. */
+/** Plans to install or update the unit files, for a checkout or the npm package. */
 async function unitChanges(): Promise<Change[]> {
   if (isPackaged()) return [];
   const root = shippedFile();
@@ -75,7 +75,7 @@ async function isOutdated(): Promise<boolean> {
   return files.some((file) => existsSync(file) && statSync(file).ctimeMs > started);
 }
 
-/** `hasNewSecrets` restarts the service, because a drop-in may pass them with LoadCredential=. */
+/** Plans to install, enable and start the service. New secrets restart it: a drop-in may pass them with LoadCredential=. */
 export async function serviceChanges(hasNewSecrets: boolean): Promise<Change[]> {
   const changes = await unitChanges();
   const isActive = (await property('ActiveState')) === 'active';

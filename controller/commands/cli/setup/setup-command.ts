@@ -166,7 +166,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
   );
 }
 
-/** A new program or virtual IP starts as soon as the primary knows it, so the standbys are prepared first. */
+/** Sorts the primary's changes last, since a new program or virtual IP starts as soon as the primary knows it. */
 async function primaryLast(
   found: DraftedGroup,
   changes: readonly Change[],

@@ -164,7 +164,7 @@ async function findRemoval(given: ChangeFlags): Promise<Omit<Removal, 'record'> 
   return { ...found, file, stateDir, primary, others: all.filter((one) => one.file !== file) };
 }
 
-/** Only a stopped controller is certain not to act on the nodes while they are cleaned up. */
+/** Plans to stop the controller, so that it cannot act during the cleanup, and to restore the Redis settings. */
 function release({ file, group, stateDir, record, primary, others }: Removal): Change {
   const apply: Change['apply'] = async (report) => {
     await stopService();

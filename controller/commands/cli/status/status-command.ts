@@ -72,7 +72,7 @@ export function probeReport(view: GroupView, page: Page): StatusReport {
   };
 }
 
-/** When the nodes cannot be probed. `access` is undefined if the group could not be opened. Rethrows an unexpected error. */
+/** Reports recorded status after a failed probe, or rethrows an unexpected error. No `access`: the group did not open. */
 export async function recordReport(
   choice: GroupChoice,
   access: GroupAccess | undefined,

@@ -51,7 +51,7 @@ async function groupNames(choice: GroupChoice): Promise<string[]> {
   return documents.flatMap(({ parsed }) => (parsed.ok ? parsed.group.metadata.name : []));
 }
 
-/** A controller without a group fetches every few seconds by itself. */
+/** How long to wait for the first group. A controller without one fetches every few seconds. */
 const firstCommitSeconds = 20;
 
 async function firstGroup(options: GroupChoice & SyncFlags, say: Say): Promise<string> {
@@ -127,7 +127,7 @@ async function followGroups(
   };
 }
 
-/** A later commit or command may overtake this one, so the stored group is read again with every change. */
+/** Waits for the commit to take effect. Rereads the group on every change: a later commit or command may overtake it. */
 export async function followGroup(access: GroupAccess, seconds: number, say: Say): Promise<CommandOutcome> {
   let { group } = access;
   const record: GroupAccess['record'] = async () => {
@@ -147,7 +147,7 @@ export async function followGroup(access: GroupAccess, seconds: number, say: Say
   );
 }
 
-/** undefined while the primary moves. */
+/** The commit's outcome for a group, or undefined while the primary moves. */
 function effectOf(
   status: Status,
   { primary, paused }: GroupAccess['group']['spec'],

@@ -35,7 +35,7 @@ export async function validateCommand(
   return end(ExitCode.done, `${location}: valid (${groups.join(', ')}).`);
 }
 
-/** Only a warning, because earlier releases accepted such a spec. */
+/** Warns of nodes with identical fences. It is no error, because earlier releases accepted such a spec. */
 function copiedFences(parsed: ParsedGroup): string[] {
   if (!parsed.ok) return [];
   const { metadata, spec } = parsed.group;

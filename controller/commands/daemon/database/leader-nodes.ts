@@ -9,7 +9,7 @@ import type { FollowerNodes } from '../follower-probe.ts';
 
 const firstProbeMs = 100;
 
-/** Each controller would have its own copy of a `local` host, and run the programs there. */
+/** Refuses `local` hosts: each controller would have its own copy, and run the programs there. */
 export const withoutLocalHosts =
   (connect: ConnectGroup): ConnectGroup =>
   async (group, status) => {

@@ -67,7 +67,7 @@ export class PeerFindings {
   }
 }
 
-/** Only the leader checks the fences, so nothing else would show this before the takeover. */
+/** Reports a peer that could not use a fence. Only the leader checks fences, so this would show only after a takeover. */
 function aboutFences({ peers, now }: Controllers): Finding[] {
   const peer = peers.find(
     ({ fenceProblem, heardAt }) => fenceProblem !== undefined && now - heardAt < patienceMs,

@@ -20,7 +20,6 @@ export function toRanges(numbers: readonly number[]): [number, number][] {
   return ranges;
 }
 
-/** Every key, in order. */
 export function* keysOf(acked: readonly AckedKeys[]): Generator<string> {
   for (const { writer, ranges } of acked) {
     for (const [first, last] of ranges) {

@@ -123,7 +123,6 @@ export class Traffic {
     await this.#ask({ kind: 'stop' });
   }
 
-  /** Kills the writer process. */
   async close(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
     const exited = new Promise((resolve) => this.#child.once('exit', resolve));

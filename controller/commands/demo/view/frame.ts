@@ -47,7 +47,7 @@ const indent = ' ';
 
 const marks: Readonly<Record<StepState, string>> = { todo: '○', now: '●', done: '✓' };
 
-/** Exactly frameLines lines, none wider than frameColumns. */
+/** Renders the scene as exactly `frameLines` lines, none wider than `frameColumns`. */
 export function frame(scene: Scene): string[] {
   const head = [
     headline(scene),

@@ -5,7 +5,7 @@ import { isResponsive } from '../../../../reconcilers/facts/power-fence.ts';
 import { Deadline } from '../../../adapters/time/deadline.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 
-/** `fence.timeoutSeconds` may be longer than the time limit of the whole task. */
+/** Caps the wait, since `fence.timeoutSeconds` may exceed the time limit of the whole task. */
 const limitSeconds = 30;
 
 /** Asks every fence for the power state. A node may go off or boot meanwhile, so an "off" triggers another probe. */

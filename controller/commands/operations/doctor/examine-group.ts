@@ -196,7 +196,6 @@ async function logsOf(
   return Object.fromEntries(await Promise.all(logs));
 }
 
-/** The secret files that are world-readable. */
 async function openSecrets({ spec }: FailoverGroup): Promise<readonly string[]> {
   const sources: readonly (SecretSource | undefined)[] = [
     spec.redis.auth?.passwordFrom,

@@ -66,7 +66,7 @@ export interface SshConfig extends SshTarget {
   readonly knownHostsFiles: readonly string[];
 }
 
-/** Connects to nothing. Throws UnderstudyError. */
+/** Resolves a destination with `ssh -G`, without connecting. Throws UnderstudyError. */
 export async function sshConfigOf(place: string, options: readonly string[] = []): Promise<SshConfig> {
   const { code, stdout, stderr } = await ssh(['-G', ...options, '--', place]);
   if (code !== 0) throw new UnderstudyError('BadUsage', `ssh rejects ${place}: ${lastLine(stderr)}`);

@@ -21,7 +21,7 @@ const aliveSeconds = 5;
 
 type Control = Pick<TaskContext, 'say' | 'signal'>;
 
-/** The controller's result, or why it did not take the task (a clause). Throws the task's UnderstudyError. */
+/** Submits a task, and returns its result or why no controller took it (a clause). Throws the task's UnderstudyError. */
 export async function askController(
   access: GroupAccess,
   task: Task,
@@ -52,7 +52,7 @@ export async function askController(
   }
 }
 
-/** undefined: no controller accepted it. */
+/** Resolves with the task's final status, or undefined if no controller accepted it. */
 async function finished(
   access: GroupAccess,
   { id, limitMs }: { id: string; limitMs: number },

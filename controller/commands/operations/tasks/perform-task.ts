@@ -23,7 +23,7 @@ export interface LocalOptions extends Pick<GroupAccess, 'stateDir' | 'databaseFo
 
 type Performer = (task: Task, context: TaskContext, options: LocalOptions) => Promise<unknown>;
 
-/** Each kind is loaded on demand, to keep the controller small. */
+/** The handler of each kind of task, loaded on demand to keep the controller small. */
 const performers = {
   async backup({ from, onlyJoin }, context, { to }) {
     const { joinBackups, manualBackup } = await import('../../../adapters/backup/manual-backup.ts');
