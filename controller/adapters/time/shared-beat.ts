@@ -1,4 +1,4 @@
-/** Waking the process costs more than a routine check does, so these checks run at the multiples of their periods. */
+/** Timers that fire together, at multiples of their periods: waking the process costs more than a routine check does. */
 
 /** Node's timers may fire this much (ms) early. */
 const earlyMs = 2;

@@ -4,7 +4,7 @@ import { ignoredIn } from '../../adapters/stores/file/ignored-groups.ts';
 import type { ListedDocument } from '../../ports/group-access.ts';
 import { type ParsedFile, problemsOfFiles } from './file-checks.ts';
 
-/** A folder may be meant for a cluster, where groups of different namespaces can share a name. */
+/** Validates a folder. Conflicts across namespaces are only warnings, since the folder may be meant for a cluster. */
 export async function checkFolder(
   folder: string,
   documents: readonly ListedDocument[],
@@ -18,7 +18,7 @@ export async function checkFolder(
   return { problems: [], warnings: [...warnings, ...outside] };
 }
 
-/** An invalid file may belong to another program. */
+/** Parses an invalid file again, allowing that it may belong to another program. */
 async function asInFolder({ location: file, parsed }: ListedDocument): Promise<ParsedFile> {
   const text = parsed.ok ? undefined : await readGroupText(file).catch(() => undefined);
   return { file, parsed: text === undefined ? parsed : parseUnlessStray(text, file) };

@@ -9,7 +9,7 @@ const commandTimeoutMs = 500;
 const rememberMs = 2_000;
 
 interface Signs {
-  /** It holds its lock or lease. */
+  /** The controller holds its lock or lease. */
   readonly isRunning: boolean;
   /** Its event loop did not answer. */
   readonly isUnresponsive?: boolean;

@@ -111,7 +111,7 @@ async function withManagedFields(choice: GroupChoice, group: FailoverGroup): Pro
   return { ...group, metadata };
 }
 
-/** In a cluster, a field that the manifest omits is removed only if an earlier manifest has set it. */
+/** The group after a cluster applies the manifest. An omitted field is removed only if an earlier manifest has set it. */
 export function onceApplied(
   live: FailoverGroup,
   { group, written }: Omit<ProposedGroup, 'file'>,

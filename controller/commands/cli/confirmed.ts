@@ -11,7 +11,7 @@ export async function confirmed(terminal: Terminal, what: string, action: string
   return answer.trim().toLowerCase() === 'yes';
 }
 
-/** The same, but throws UnderstudyError if there is no terminal to ask on. */
+/** Asks as `confirmed` does, but throws UnderstudyError if there is no terminal to ask on. */
 export async function agreed(terminal: Terminal, plan: string, action: string): Promise<boolean> {
   if (terminal.isInteractive) return confirmed(terminal, plan, action);
   throw new UnderstudyError(

@@ -5,7 +5,7 @@ import type { ExitCode } from './exit-code.ts';
 import type { CommandOutcome } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
 
-/** What every command of the program works with. */
+/** What each CLI command gets. `ended` sets the exit code; `choice` reads the global flags that select a group. */
 export interface Frame {
   readonly terminal: Terminal;
   readonly ended: (code: ExitCode) => void;

@@ -125,7 +125,7 @@ export class KubeAccess {
     return { cluster: this.#config.getCurrentCluster(), user: this.#config.getCurrentUser() };
   }
 
-  /** The answer's JSON. Rejects with ApiFault only. */
+  /** Sends a request and returns the JSON response. Rejects only with ApiFault. */
   async call<T = KubeObject>(call: ApiCall): Promise<T> {
     const what = `${call.method} ${call.path}`;
     const { givenUp } = this.#connections;

@@ -44,7 +44,7 @@ export class KubernetesSecrets implements SecretsPort {
   readonly #turns = new PQueue({ concurrency: listsPerTurn });
   /** By namespace/name/key. */
   readonly #watched = new Map<string, WatchedSecret>();
-  /** Outlasts a term, and serves while the `PasswordStore` cannot be read. */
+  /** Recent passwords, in memory. They outlast a term, and serve while the `PasswordStore` cannot be read. */
   readonly #seen = new GroupPasswords();
   #passwords: PasswordStore | undefined;
   #listener: () => void = () => undefined;

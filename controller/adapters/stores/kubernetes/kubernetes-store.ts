@@ -32,7 +32,6 @@ const saveSpecMs = 60_000;
 /** How long (ms) a refused write waits to learn whether it conflicted with our own `refreshCheck`. */
 const refreshWaitMs = 100;
 
-/** What is known of one object. */
 interface Known {
   readonly raw: KubeObject;
   readonly object: GroupObject;
@@ -190,7 +189,7 @@ export class KubernetesStore implements StorePort {
     return refresh.finally(() => this.#refreshes.delete(key));
   }
 
-  /** Does not wait for a refresh in progress, and is repeated if that one arrives first. */
+  /** Writes status without waiting for a running `refreshCheck`, and retries once if the two conflict. */
   async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
     const refresh = this.#refreshes.get(key);
     const sent = this.#resourceVersion(key, version);
@@ -228,7 +227,7 @@ export class KubernetesStore implements StorePort {
     return this.#write(key, send, hurry);
   }
 
-  /** After an upgrade, a steady group has no other reason to write its status. */
+  /** Whether `lastValidSpec` is due to be saved. After an upgrade, a steady group has no other reason to write status. */
   #needsSpecSaved(key: string): boolean {
     const { object, spec } = this.#known.get(key) ?? {};
     if (object?.lastValidSpec === spec || object?.status.observedGeneration !== object?.generation)
@@ -278,7 +277,7 @@ export class KubernetesStore implements StorePort {
     return this.#write(key, () => this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge }));
   }
 
-  /** The answer goes into the mirror at once, so that the next pass sees what this one wrote. */
+  /** Queues a write. The response goes into the mirror at once, so that the next pass sees what this one wrote. */
   async #write(key: string, send: () => Promise<KubeObject>, hurry = false): Promise<Outcome> {
     const askedAt = performance.now();
     return this.#queue.add(

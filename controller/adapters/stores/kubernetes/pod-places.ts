@@ -43,7 +43,7 @@ export class PodPlaces {
     this.#options = options;
   }
 
-  /** Does no I/O of its own. undefined: the slices have not been listed yet. */
+  /** The group's pods by node, from the mirror, which the first use starts. undefined: the slices are not listed yet. */
   of({ group: { metadata, spec } }: Pick<StoredGroup, 'group'>): Observation['pods'] {
     const named = spec.nodes.flatMap(({ name: node, redis }) => {
       const pod = podNamedBy(redis.host);

@@ -19,7 +19,7 @@ const trustedMs = 60_000;
 export class PrunedStatuses {
   readonly #pruned = new Map<string, Pruned>();
 
-  /** Takes the answer to a write of status, by key. */
+  /** Records whether the server dropped a field of `written`. `kept` is the status that it stored. */
   note(key: string, written: Status, kept: Status): void {
     const field = missingIn(written, kept, 'status');
     if (field === undefined) this.#pruned.delete(key);

@@ -4,7 +4,7 @@ import { ApiFault } from './api-fault.ts';
 import type { KubeAccess, KubeObject, WatchEvent } from './kube-access.ts';
 
 export interface ReflectorOptions {
-  /** Of the collection: /apis/GROUP/VERSION[/namespaces/NS]/RESOURCE */
+  /** The collection's path: /apis/GROUP/VERSION[/namespaces/NS]/RESOURCE */
   readonly path: string;
   /** labelSelector, fieldSelector */
   readonly query?: Readonly<Record<string, string>>;
@@ -40,7 +40,7 @@ export class Reflector {
   readonly #objects = new Map<string, KubeObject>();
   readonly #stopping = new AbortController();
   #watching = new AbortController();
-  /** Undefined: list first. */
+  /** The resourceVersion to watch from. undefined: a list must come first. */
   #version: string | undefined;
   #heardAt: number | undefined;
   #restarts = 0;

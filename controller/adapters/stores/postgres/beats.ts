@@ -10,7 +10,7 @@ const stepMs = 250;
 /** A sequence that is further from the clock (ms) is set, not stepped. */
 const driftMs = 2_500;
 
-/** Commands up to 0.4.0 read a lease's age from its revision. That of a beating lease is therefore this far (ms) ahead. */
+/** How far (ms) a beating lease's revision is ahead of the clock: commands up to 0.4.0 read the lease's age from it. */
 export const leadMs = 60_000;
 
 export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
@@ -34,7 +34,7 @@ export const beatsChecked = 'SET LOCAL understudy.beats_checked = on;';
 const trigger = 'understudy_guard_lease';
 const hasTrigger = `SELECT FROM pg_trigger WHERE tgrelid = 'understudy_state'::regclass AND tgname = '${trigger}'`;
 
-/** Returns the new beat. Returns none if the row has to be written instead. */
+/** SQL that advances a row's sequence and returns the new beat, or nothing if the row has to be written instead. */
 export const beatStatement =
   (group: string, kind: string, revision: number): Statement =>
   (quote) => {
@@ -71,7 +71,7 @@ const isBlindTakeover = `CASE WHEN OLD.kind = 'lease' THEN OLD.value->>'beats' =
   AND OLD.value->>'holderIdentity' IS DISTINCT FROM NEW.value->>'holderIdentity'
   AND current_setting('understudy.beats_checked', true) IS DISTINCT FROM 'on' END`;
 
-/** One unreadable sequence fails a pg_dump of the whole database. This covers all groups, since 0.5.0 granted nothing. */
+/** Makes every beat sequence readable, since 0.5.0 granted nothing. One unreadable sequence fails a whole pg_dump. */
 const grantReading = `DECLARE name regclass; BEGIN
   FOR name IN SELECT seqrelid FROM pg_sequence JOIN pg_class ON oid = seqrelid
     WHERE relname ~ '^understudy_beat_[0-9a-f]+$' AND pg_table_is_visible(oid) AND pg_has_role(relowner, 'USAGE')

@@ -49,7 +49,7 @@ export const groupNamesIn = (rows: readonly Row[]): string[] =>
 
 export const locationOf = (name: string): string => `database/${name}`;
 
-/** undefined if there is no such group. `parse` may be a cache. */
+/** Parses a group's spec and status rows. undefined: there is no such group. `parse` may be a cache. */
 export function readGroupRows(
   specRow: Row | undefined,
   statusRow: Row | undefined,

@@ -40,7 +40,7 @@ export class Mirror {
     this.#options = options;
   }
 
-  /** Since the table was last read (ms). */
+  /** The time (ms) since the table was last read. */
   get staleMs(): number {
     return performance.now() - this.#readAt;
   }
@@ -184,7 +184,7 @@ export class Mirror {
   }
 }
 
-/** Any other error is a bug, and crashes the process. */
+/** Returns a DatabaseFault, and rethrows any other error: that is a bug, and crashes the process. */
 export function asFault(cause: unknown): DatabaseFault {
   if (cause instanceof DatabaseFault) return cause;
   throw cause;

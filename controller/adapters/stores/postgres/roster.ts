@@ -114,7 +114,7 @@ export class Roster {
       await this.#mirror.put(key, value, { expected: 'any' });
   }
 
-  /** Creates what is missing: at the start, and after a restore of a table that lacks it. */
+  /** Creates missing sequences and the trigger: at the start, and after a restore of a table that lacks them. */
   async #install(key: RowKey): Promise<void> {
     if (performance.now() < this.#installAt) return;
     this.#installAt = performance.now() + reinstallMs;

@@ -79,7 +79,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
     return cause instanceof DatabaseFault;
   }
 
-  /** A restored row may say that the lease is free, or ours, while another controller's term still runs. */
+  /** Reads a row as a lease. A restored row gets `unknownHolder`: it may say "free" or "ours" during another's term. */
   #seen(row: Row | undefined): SeenLease | undefined {
     if (row === undefined) return undefined;
     this.#highest = Math.max(this.#highest, row.revision);

@@ -10,11 +10,11 @@ import { type ListedRow, NoSchema, type Table } from './table.ts';
 export const rowOf = (rows: readonly ListedRow[], group: string, kind: string): ListedRow | undefined =>
   rows.find((row) => row.group === group && row.kind === kind);
 
-/** Empty before the first write. */
+/** Lists all rows, or none if the table has not been created yet. */
 export const rowsIfAny = (table: Table): Promise<readonly ListedRow[]> =>
   table.list().catch((cause: unknown) => (cause instanceof NoSchema ? [] : Promise.reject(cause)));
 
-/** Throws UnderstudyError with every problem. */
+/** Parses a group's YAML. Throws UnderstudyError with every problem. */
 export function validGroup(
   document: string,
   location: string,
@@ -87,7 +87,7 @@ export async function importGroup(
   await changeSpec(table, group, () => ({ document, generation: Math.max(generation, 1), requests }));
 }
 
-/** The rows stay, empty: controllers would take missing ones for a restore, and write them back. */
+/** Empties the group's rows. Controllers would take missing ones for a restore, and write them back. */
 export async function deleteGroup(table: Table, group: string): Promise<void> {
   await changeSpec(table, group, () => ({ generation: 0, requests: {} }));
   await table.put({ group, kind: 'status' }, { status: {} } satisfies StatusValue, { expected: 'any' });

@@ -73,7 +73,7 @@ const stampOf = ({ revision, beat }: StoredStamp): Stamp => ({
   ...(beat === null ? {} : { beat: Number(beat) }),
 });
 
-/** Unlike a revision, a beat follows a clock that steps back. So one in the future is not recent. */
+/** A row's age (ms). Unlike a revision, a beat follows a clock that steps back, so one in the future is not recent. */
 const ageOf = ({ value, revision, beat }: Row, at: number): number =>
   beat === undefined || beatsIn(value) === undefined ? at - revision : Math.abs(at - beat);
 

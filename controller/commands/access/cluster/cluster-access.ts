@@ -263,7 +263,7 @@ export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeOb
   }
 }
 
-/** The Lease is in the controller's namespace, which a command does not know. */
+/** Searches all namespaces, since a command does not know the controller's. */
 async function leasesNamed(api: Pick<KubeAccess, 'call'>, name: string): Promise<readonly SeenLease[]> {
   const { items } = await api.call<{ items: readonly KubeObject[] }>({
     method: 'GET',

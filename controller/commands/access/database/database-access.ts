@@ -55,7 +55,7 @@ export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAc
   }
 }
 
-/** The records are those of the moment of the listing. */
+/** Lists the groups in the database. Their records are read once, and never refreshed. */
 export async function listDatabase(choice: DatabaseChoice): Promise<Listing> {
   const view = await DatabaseView.open(choice.databaseFrom, choice);
   view.close();

@@ -11,7 +11,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 /** If the standby fails with the leader on it, nothing renews the primary's lease until the other controller leads. */
 const shortestLeaseSeconds = pairFailover.leaseSeconds;
 
-/** A spec in a database must mean the same on every machine, and allow for an election. Throws UnderstudyError. */
+/** Throws UnderstudyError unless the spec means the same on every machine, and its lease outlasts an election. */
 export function checkPortable({ spec }: FailoverGroup, location: string): void {
   const leaseSeconds = leaseSecondsOf(spec);
   const isShort = leaseSeconds > 0 && leaseSeconds < shortestLeaseSeconds;

@@ -45,7 +45,7 @@ export async function acceptMarkCommand(
       );
 }
 
-/** undefined: the group has that mark, or may yet take it. */
+/** Why the mark cannot be accepted. undefined: the group has that mark, or may yet take it. */
 function whyWrongMark(access: GroupAccess, status: Status, id: string): string | undefined {
   const { groupId, findings = [], nodes = [] } = status;
   if (groupId === id) return undefined;

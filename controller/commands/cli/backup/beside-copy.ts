@@ -80,7 +80,7 @@ function primaryOf(node: GroupNode | undefined, username: string | undefined): L
   return new LivePrimary(node, { username, password });
 }
 
-/** Both semi-spaces together. */
+/** The target size of V8's young generation: both semi-spaces together. */
 const wantedBytes = 16 * 1_048_576;
 const checkMs = 20;
 

@@ -45,7 +45,7 @@ export async function dismissCommand(
   return (kept.length === 0 ? done : failed)(text, { runBy, dismissed, failed: kept });
 }
 
-/** The request names each snapshot, so one that is preserved meanwhile is never deleted unseen. */
+/** Resolves the arguments to explicit IDs, so that a snapshot that is preserved meanwhile is never deleted unseen. */
 async function selected(access: GroupAccess, { ids, all = false }: DismissOptions): Promise<string[]> {
   const list = `To list them, run: ${operatorCommand(access, 'backups')}`;
   if (all === ids.length > 0)

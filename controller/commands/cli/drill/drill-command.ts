@@ -125,7 +125,7 @@ interface DrillReport {
   readonly outcome: string;
   readonly drill: DrillRecord;
   readonly targetSeconds: number;
-  /** Only reported: the target does not apply to it. */
+  /** The programs' downtime. It is only reported: the target does not apply to it. */
   readonly programs: DrillDowntime;
 }
 

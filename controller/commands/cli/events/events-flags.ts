@@ -17,7 +17,7 @@ export function addEventsCommand(program: Command, { terminal, ended, choice }: 
     });
 }
 
-/** A time without a zone is local, as for journalctl. */
+/** Parses --since into Unix time (ms). A time without a zone is local, as for journalctl. */
 function since(text: string): number {
   // Eight or more digits are a date or a Unix time rather than seconds ago.
   const ago = /^\d{8}/.test(text) ? undefined : parseDuration(text, 's');

@@ -62,7 +62,7 @@ const peersOf = ({ address, nodes }: FailoverGroup['spec'], own: string): string
 
 export type Source = Pick<GroupAccess, 'group' | 'secrets'> & Partial<Pick<GroupAccess, 'record'>>;
 
-/** An uninstallation also works when the secrets are gone: the node then prints what is left to do in Redis. */
+/** The Redis credentials for an uninstall. Unreadable secrets are omitted: the node then prints what is left to do. */
 async function redisAccess(
   { group, secrets }: Source,
   redisPort: number | undefined,

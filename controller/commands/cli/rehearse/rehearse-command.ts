@@ -26,7 +26,7 @@ export async function rehearseCommand(access: GroupAccess, seconds: number): Pro
 /** How long (s) the controller gets to notice a fix, such as a check that passes now. */
 const catchUpSeconds = 10;
 
-/** If the checks ran and only this command's probe failed, the controller's record is enough. */
+/** The group's health after the checks. If they ran and only this command's probe failed, it comes from status. */
 async function accountAfter(access: GroupAccess, rehearsal: Rehearsal): Promise<Account> {
   const { results } = rehearsal;
   const view = await reliableProbe(access).catch((error: unknown) => {
@@ -56,7 +56,7 @@ function obstaclesIn(account: Partial<Account> | Status, skipsFailedChecks: bool
   );
 }
 
-/** One message for each file that differs between a standby and the primary (`model`). */
+/** One message for each file that differs between a standby and the primary. */
 function differencesTo(model: Result | undefined, { node, files = {} }: Result): string[] {
   const held = model?.files ?? {};
   return Object.keys(held)

@@ -189,7 +189,7 @@ function unattended({ controllerAdvice: { absent, start } }: GroupAccess): Comma
   return timedOut(message, { message });
 }
 
-/** Does not wait for Ready if a node is down, which prevents it. A node that is only loading its data is waited for. */
+/** True if the group is Ready, or its programs run and a node is down, which prevents Ready. A loading node is not down. */
 const isSettled = (status: Status): boolean =>
   isTrue(status, 'Ready') ||
   (isTrue(status, 'UnitsPlaced') &&
@@ -241,6 +241,6 @@ async function outcomeOf(
   return done(`${primary} is primary with the data of ${id}.${hint}`, { id, primary, before });
 }
 
-/** The result is recorded just before the primary accepts writes. An unwritable config stays listed, hence the limit. */
+/** Whether the primary's config is saved, or 3 s have passed (it may be unwritable). The result precedes the first write. */
 const acceptsWrites = ({ configNotSaved = [], currentPrimary = '' }: Status, waitedMs: number): boolean =>
   !configNotSaved.includes(currentPrimary) || waitedMs > 3_000;

@@ -10,7 +10,7 @@ import type { ExitCode } from '../exit-code.ts';
 import { done, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** `understudy restore --keys`. */
+/** Copies the keys that match --keys from a backup or preserved snapshot to the primary. */
 export async function restoreKeysCommand(
   terminal: Terminal,
   options: CopyOptions & { readonly keys: string; readonly replace?: boolean | undefined },
@@ -40,7 +40,7 @@ export async function restoreKeysCommand(
   return printOutcome(terminal, options, done(text, { id, ...result }));
 }
 
-/** The keys are back either way, so a caller who may not submit requests gets only a warning. */
+/** Marks the snapshots' key counts in status as outdated. A failure is only a warning: the keys are back either way. */
 async function outdateComparisons(terminal: Terminal, access: GroupAccess): Promise<void> {
   try {
     if ((await access.record()).status.preserved === undefined) return;

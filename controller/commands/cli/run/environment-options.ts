@@ -81,7 +81,7 @@ export function skippedLines(text: string, environment: NodeJS.ProcessEnv): Slip
   return slips;
 }
 
-/** systemd keeps a comment in the value. After a quoted value, it drops the space before the #. */
+/** Strips a trailing comment from the variable. systemd keeps it, and after a quoted value drops the space before the #. */
 function removeComment(name: string, slips: Slips): void {
   const text = process.env[name] ?? '';
   const value = text.replace(/(\s+#(?!\d)|#\s).*/, '');

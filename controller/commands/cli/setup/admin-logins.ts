@@ -53,7 +53,7 @@ export async function withSession<T>(
   }
 }
 
-/** Connects to nothing. Rejects a host that the controller could not reach as ssh does. */
+/** Resolves a host through ssh_config, without connecting. Rejects one behind a proxy, which the controller cannot use. */
 export async function destinationOf(place: string, options: readonly string[] = []): Promise<Destination> {
   const config = await sshConfigOf(place, options);
   if (config.proxy === undefined) return { place, config };
@@ -92,7 +92,7 @@ export async function logIn(
   return checked;
 }
 
-/** --yes does not confirm a changed key: an impostor would get the Redis password and all data. */
+/** Has a changed host key confirmed, then logs in. --yes is not enough: an impostor would get the password and all data. */
 async function withReplacedKey(
   session: Session,
   { destination, hostKeys: old }: AdminLogin,

@@ -11,7 +11,7 @@ export interface ChangeFlags extends Pick<GroupChoice, 'group' | 'stateDir' | 'd
   readonly file?: string | undefined;
   readonly as?: string;
   readonly identity?: string;
-  /** Fingerprints. */
+  /** The fingerprints of changed host keys that the operator accepts. */
   readonly newHostKey?: readonly string[];
   readonly yes?: boolean;
   readonly dryRun?: boolean;
@@ -35,7 +35,7 @@ export interface Change {
   readonly on: string;
   readonly summary: string;
   readonly details?: readonly string[];
-  /** For the manual (docs/reference/changes.md). */
+  /** How to undo the change, for the manual (docs/reference/changes.md). */
   readonly undo?: string;
   /** It may move the primary or stop a program. */
   readonly isDisruptive?: boolean;
@@ -91,7 +91,7 @@ export async function review(
   return isConfirmed ? undefined : stop(ExitCode.refused, 'refused', 'Nothing was changed.');
 }
 
-/** Returns the outcome if a change fails. */
+/** Applies the changes in order. Stops at the first that fails, and returns an outcome only then. */
 export async function applyChanges(
   terminal: Terminal,
   changes: readonly Change[],

@@ -6,7 +6,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
 export const secretsFolder = '/etc/understudy';
 
-/** Empty if the file does not exist. */
+/** Reads a text file. A missing one counts as empty. */
 export async function textOf(file: string): Promise<string> {
   try {
     return await readFile(file, 'utf8');
@@ -16,7 +16,7 @@ export async function textOf(file: string): Promise<string> {
   }
 }
 
-/** Atomic, and independent of the umask. */
+/** Writes a file atomically, with exactly `mode` whatever the umask. Creates its folder if needed. */
 export async function putFile(file: string, text: string, mode: number): Promise<void> {
   try {
     await mkdir(dirname(file), { recursive: true, mode: dirname(file) === secretsFolder ? 0o700 : 0o755 });

@@ -47,7 +47,7 @@ export interface DraftedGroup extends ServiceGroup {
   readonly draft?: string;
 }
 
-/** Inspects the hosts as `adopt` does, and writes nothing. */
+/** Inspects the hosts as `adopt` does, and drafts a group or returns the blockers as an outcome. Writes nothing. */
 export async function newGroup(
   { terminal, flags }: Session,
   logins: readonly AdminLogin[],

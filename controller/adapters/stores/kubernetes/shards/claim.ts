@@ -43,7 +43,7 @@ export const holdMs = 20_000;
 export const takeoverMs = holdMs + 5_000;
 /** A live shard releases, takes or answers for a group within this time (ms), so a shorter wait stays out of status. */
 export const quietMs = 2_000;
-/** Limits the writes that overlapping selectors cause. */
+/** The delay (ms) after an answered challenge. It limits the writes that overlapping selectors cause. */
 const challengeAgainMs = 30_000;
 
 /** `overlap`: the holder has answered the challenge, so its selector matches too. */

@@ -85,7 +85,7 @@ export class ShardClaims {
     return hold?.isOver === false ? hold : undefined;
   }
 
-  /** The group's last pass has ended and its connections are closed. */
+  /** Releases the claim if its hold is over. Call it once the group's last pass has ended and its connections are closed. */
   handOver(key: string): void {
     const { api, term } = this.#options;
     const hold = this.#holds.get(key);
@@ -99,7 +99,7 @@ export class ShardClaims {
     this.#inBackground(api.release(key, term));
   }
 
-  /** Groups that were relabelled while the shard had no leader. The mirror never shows them. */
+  /** Releases the groups that were relabelled while the shard had no leader. The mirror never shows them. */
   async #releaseStrays(): Promise<void> {
     const { api, store, term } = this.#options;
     const strays = (await api.claimed()).filter(
@@ -159,7 +159,7 @@ export class ShardClaims {
     if (store.claimOn(key)?.version !== claim.version) await this.#review(key);
   }
 
-  /** A controller records status before it acts, so a group without any has never been managed. */
+  /** Whether the claim needs no challenge. Status is recorded before any action, so a group without it was never managed. */
   #isFree(key: string, { holder }: Claim): boolean {
     const { store, shard } = this.#options;
     if (holder !== undefined) return holder === released || holder === shard.id;

@@ -29,7 +29,7 @@ async function runHere(script: string): Promise<string> {
   throw new UnderstudyError('EditFailed', stderr.trim() || `exit code ${status}`);
 }
 
-/** `logins` are in the order of the spec. */
+/** Root shells on this machine and on the group's nodes. `logins` are in the order of the spec. */
 export async function machinesOf(group: FailoverGroup, logins: readonly AdminLogin[]): Promise<Machines> {
   const own = { name: (await ownNode(group))?.name ?? thisMachine, run: runHere };
   const nodes = group.spec.nodes.flatMap(({ name }, index): Machine | never[] => {

@@ -55,7 +55,7 @@ export const storeDraft = (draft: string, database: string): Promise<void> =>
     importGroup(table, { document: draft, generation: 1, status: {}, requests: {} }),
   );
 
-/** The file is renamed before any controller uses the database, so the group is never managed from both. */
+/** The step that moves a group into the database. It renames the file, so the group is never managed from both. */
 export function moveIn(
   { file, group }: ServiceGroup,
   database: string,
@@ -109,7 +109,7 @@ export const retireService = (): Change => ({
   apply: () => systemctl('disable', '--now', service),
 });
 
-/** The controller's copy of the rows must go, or it would write the group into the next database. */
+/** Deletes the connection string, and the copy of the rows, which the controller would write into the next database. */
 const forgetDatabase = `rm -rf ${serviceDatabaseFile} /var/lib/understudy-controller/.state/store-url-* /var/lib/understudy-state/.state/store-url-*`;
 
 export const forgetDatabaseHere = (own: Machine): Change => ({
@@ -164,7 +164,7 @@ export async function moveOut(leaving: Leaving, { own, nodes }: Machines): Promi
   return [...nodes.map(stopChange), save, ...after];
 }
 
-/** A change of primary that has begun meanwhile is part of the status, and the next controller finishes it. */
+/** Saves spec, status and requests to files. The next controller finishes a change of primary that has begun meanwhile. */
 async function copyToFile({ file, group, database, stateDir }: Leaving): Promise<void> {
   const view = await DatabaseView.open(database);
   view.close();

@@ -82,7 +82,7 @@ export async function shareChanges({ own, nodes }: Machines, sharing: Sharing): 
   return (await Promise.all(changes)).flat();
 }
 
-/** Outdated secrets must not replace the working ones of the other controller. */
+/** Throws UnderstudyError if this machine's secrets may be outdated: they must not replace another controller's. */
 function checkOwnSecrets(
   { group, choice }: Sharing,
   copies: ReadonlyMap<string, string>,

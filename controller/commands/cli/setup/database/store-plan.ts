@@ -29,7 +29,7 @@ export interface StorePlan {
   settle(): Promise<void>;
 }
 
-/** Changes nothing. `reconfigured`: the machines whose service gets new options. Throws UnderstudyError. */
+/** Plans the steps without applying any. `reconfigured`: machines whose service gets new options. Throws UnderstudyError. */
 export async function storePlan(
   found: DraftedGroup,
   logins: readonly AdminLogin[],

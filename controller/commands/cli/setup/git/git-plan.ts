@@ -42,7 +42,7 @@ export interface GitPlan extends Subject {
 
 const syncSeconds = 120;
 
-/** Fetches only with a Git flag, so a plain setup works while the server is down. Returns an outcome to stop the setup. */
+/** Plans the Git steps, or returns an outcome to stop the setup. Fetches only with a Git flag, as the server may be down. */
 export async function gitPlan(session: Session, subject: Subject): Promise<GitPlan | CommandOutcome> {
   const [{ flags }, { found, logins }] = [session, subject];
   const { own, nodes } = await machinesOf(found.group, logins);

@@ -33,7 +33,7 @@ function serverOf(url = ''): URL | null {
   return URL.parse(short === undefined ? url : `ssh://${short}`);
 }
 
-/** Credentials stay with the server that they were given for. Required signatures stay in any case. */
+/** The options that carry over to `url`. Another server gets no credentials; required signatures stay in any case. */
 function keptOptions(current: GitOptions, url: string | undefined): GitOptions {
   const [before, after] = [current.git, url ?? current.git].map(serverOf);
   if (before?.protocol === after?.protocol && before?.host === after?.host) return current;

@@ -84,7 +84,7 @@ export async function readSource(machines: readonly Machine[]): Promise<ServiceS
   return { options, files: new Map(found.toReversed().flatMap((texts) => [...texts])) };
 }
 
-/** Throws UnderstudyError. ssh needs a passwd entry, which the service's dynamic user gets from libnss-systemd. */
+/** Throws UnderstudyError if a package for Git is missing. ssh needs libnss-systemd for the dynamic user's passwd entry. */
 export async function checkPackages(machine: Machine, { options, files }: ServiceSource): Promise<void> {
   if (options.git === undefined) return;
   const checks = [

@@ -15,7 +15,7 @@ import type { DraftedGroup } from '../new-group.ts';
 import { choiceOf, type ServiceGroup, serviceGroups } from '../service-group.ts';
 import type { Fetched } from './trial-fetch.ts';
 
-/** `logins` are in the order of the spec. */
+/** The group that is being set up, and the logins on its nodes in the order of the spec. */
 export interface Subject {
   readonly found: DraftedGroup;
   readonly logins: readonly AdminLogin[];

@@ -17,7 +17,7 @@ export interface Fetched {
   readonly groups: readonly CommittedGroup[];
 }
 
-/** Nothing can be fetched before the server knows the key, so this is all that the first run does. */
+/** Creates a deploy key and ends this run of the setup, since nothing can be fetched before the server knows the key. */
 export async function createDeployKey(session: Session, file: string): Promise<CommandOutcome> {
   const { terminal, flags } = session;
   const create: Change = {
