@@ -69,7 +69,7 @@ export async function removeBackup(store: BackupStore, backup: Backup): Promise<
   await store.remove(dataName(id));
 }
 
-/** Also deletes the partial file of a join that was killed. */
+/** Deletes the files of a two-part backup, and the partial file of a join that was killed. */
 export async function removeParts(store: BackupStore, id: string): Promise<void> {
   const names = await store.names();
   for (const name of Object.values(partNames(id))) if (names.includes(name)) await store.remove(name);

@@ -39,7 +39,7 @@ export async function* inBlocks(
   if (filled > 0) yield block.subarray(0, filled);
 }
 
-/** zlib compresses in Node's thread pool, while this thread reads the next block. */
+/** Compresses a stream. zlib works in Node's thread pool, while this thread reads the next block. */
 export async function* gzipped(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const gzip = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: gzipBlockBytes });
   yield* pipeline(Readable.from(inBlocks(content, gzipBlockBytes)), gzip, () => undefined);

@@ -75,7 +75,7 @@ export class DirectoryStore implements BackupStore {
   }
 }
 
-/** Uses a hard link, which unlike a rename never overwrites a file. Some network shares have no hard links. */
+/** Gives `part` its final name by a hard link, which never overwrites a file. Renames it on a share without hard links. */
 async function putInPlace(part: string, target: string): Promise<void> {
   try {
     await link(part, target);

@@ -34,7 +34,7 @@ export async function dismissSnapshots(context: Context, ids: readonly string[])
   return { dismissed, failed };
 }
 
-/** Returns why it failed, if it did. */
+/** Deletes one snapshot. Returns an error message, or undefined on success. */
 async function remove(
   snapshot: PreservedSnapshot,
   nodes: readonly Node[],

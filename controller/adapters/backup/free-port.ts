@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { codeOf } from '../../ports/error-code.ts';
 
-/** The kernel gives outgoing connections ports from 32768 on: one of those could be taken while its server starts. */
+/** The range ends below the kernel's ephemeral ports, which an outgoing connection could take while the server starts. */
 const [first, end] = [10_000, 32_768];
 
 /** A port that is free on that address now. Another process may take it before it is used, but that is unlikely. */

@@ -42,7 +42,7 @@ export async function inStore<T>(
   }
 }
 
-/** Each group has a folder of its own. */
+/** Opens the group's own folder in the backup store. The caller closes it. */
 export async function storeOf({
   group,
   secrets,

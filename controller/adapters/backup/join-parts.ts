@@ -68,7 +68,7 @@ async function storeWhole({ store, signal }: JoinOptions, parts: Backup): Promis
   );
 }
 
-/** Throws Damaged. */
+/** Reads the joined file back and builds its manifest. Throws Damaged. */
 async function manifestOfWhole({ store, signal }: JoinOptions, parts: Backup): Promise<Manifest> {
   const { id, canUndo: _, ...first } = parts;
   const [hash, reader] = [createHash('sha256'), new RdbReader()];

@@ -52,7 +52,7 @@ export const manifestName = (id: string): string => `${id}.json`;
 
 type Files = Readonly<Record<'manifest' | 'data', string>>;
 
-/** Parts have their own file names, so that no script or earlier release mistakes the first part for a whole backup. */
+/** The file names of a two-part backup: distinct, so that no script or earlier release takes a part for a whole backup. */
 export const partNames = (id: string): Files & { readonly writes: string } => ({
   manifest: `${id}.parts`,
   data: `${id}.base.gz`,
@@ -66,7 +66,7 @@ export const filesOf = (backup: Pick<Backup, 'id' | 'format'>): Files =>
 
 export const isGood = ({ keys, problem }: Manifest): boolean => keys !== undefined && problem === undefined;
 
-/** Manifests of version 0.2 have no `damaged` field, and record damage only in the text of `problem`. */
+/** Whether no damage is recorded. Manifests of version 0.2 have no `damaged`, and record damage only in `problem`. */
 export const isRestorable = ({ damaged, problem = '' }: Manifest): boolean =>
   !(damaged ?? /is damaged|cannot be read/.test(problem));
 

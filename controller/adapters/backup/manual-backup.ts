@@ -60,7 +60,7 @@ export async function joinBackups(
   };
 }
 
-/** A backup that stays in two parts can still be restored, so a failure is only a warning. */
+/** Joins every two-part backup, and returns failures as warnings: a backup in two parts can still be restored. */
 async function joinAll(context: JoinContext, store: BackupStore): Promise<string[]> {
   const warnings: string[] = [];
   const backups = await backupsIn(store).catch(() => []);

@@ -155,7 +155,7 @@ export class S3Store implements BackupStore {
 /** Hashing this much holds up the event loop for about 2 ms. */
 const hashedBytes = 1_048_576;
 
-/** A bucket with Object Lock refuses an upload without this header. */
+/** The Content-MD5 header, without which a bucket with Object Lock refuses an upload. */
 async function checksumOf(body: Buffer): Promise<Record<string, string>> {
   // In FIPS mode there is no MD5.
   const hash = attempt(() => createHash('md5'));

@@ -98,7 +98,7 @@ function dated(time: string, [newest]: readonly Backup[]): Pick<Manifest, 'time'
   return isInOrder ? { time } : { time, sortTime: wholeSecond(rankOf(newest) + 1_000) };
 }
 
-/** IDs have a resolution of one second, and S3 overwrites silently. */
+/** Waits for a second that no stored ID has, and returns the time. S3 would silently overwrite a backup with the same ID. */
 async function unusedSecond(store: BackupStore): Promise<number> {
   const names = await store.names();
   for (;;) {

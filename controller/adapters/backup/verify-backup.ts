@@ -18,7 +18,7 @@ interface Options {
 
 /**
  * Reads a stored backup back, and loads it if this machine's server can. It is verified if its checksums match and either the
- * RDB reader or that server got through every key. Live data is no reference, since it changes and expires meanwhile.
+ * RDB reader or that server got through every key. It is not compared with live data, which changes meanwhile.
  */
 export async function verify(
   stored: Dataset,

@@ -67,7 +67,7 @@ export async function clearDrafts(file: string): Promise<void> {
       await rm(join(dirname(file), name), { force: true });
 }
 
-/** A failover waits for each trip to the thread pool, so only the call that can block on the disk goes there. */
+/** Fsyncs a file or folder. Only the fsync uses the thread pool, since a failover waits for each trip there. */
 export async function flushPath(path: string): Promise<void> {
   const descriptor = openSync(path, 'r');
   try {

@@ -34,7 +34,7 @@ export function stampNow(file: string): Stamp | 'missing' | { readonly fault: st
 export const isMissing = (error: unknown): boolean =>
   ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '');
 
-/** Synchronous, like `stampNow`: a failover waits for this read, and the thread pool would take four round trips. */
+/** A file's text, or undefined if it is missing. Synchronous: a failover would wait for four trips to the thread pool. */
 export function readOrAbsent(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');

@@ -89,7 +89,7 @@ export class PostgresPools {
     return made;
   }
 
-  /** The next query chooses host and transport again, since either may have changed. */
+  /** Closes a pool, so that the next query chooses host and transport again: either may have changed. */
   #discard(connection: string, pool: Promise<Pool>): void {
     if (this.#pools.get(connection) !== pool) return;
     this.#pools.delete(connection);
@@ -158,7 +158,7 @@ type ServerState = Pick<Liveness, 'hindrance' | 'lagSeconds'>;
 /** A standby that has had changes to replay for this long (s) is stalled. */
 const longestReplaySeconds = 10;
 
-/** A reader's own role is often read-only, which does not hinder the program. Any role may ask all of this. */
+/** Finds what blocks writes for all roles; the reader's own is often read-only, which is harmless. Needs no privileges. */
 const aboutServer = `SELECT pg_is_in_recovery() AS "isStandby",
   EXISTS (SELECT FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on'
     AND source IN ('configuration file', 'command line'))

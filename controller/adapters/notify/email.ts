@@ -127,13 +127,13 @@ async function transportTo(url: URL) {
   });
 }
 
-/** Mail servers refuse an IP address as the sender's domain. */
+/** The default From address. Its domain is this machine's name in place of an IP address, which mail servers refuse. */
 function senderOf(url: URL): string {
   const user = decodeURIComponent(url.username);
   return user.includes('@') ? user : `understudy@${isIP(hostOf(url)) === 0 ? url.hostname : ownName()}`;
 }
 
-/** Mails about one alert form a thread, since they share a References header. */
+/** Builds a mail. Those about one alert form a thread, since they share a References header. */
 function mail(message: Message, to: readonly string[], from: string) {
   const { id, group, subject, text, time } = message;
   const name = (localPart: string): string => `<${localPart.replace(/[^A-Za-z0-9.-]/g, '-')}@understudy>`;
@@ -148,7 +148,7 @@ function mail(message: Message, to: readonly string[], from: string) {
   };
 }
 
-/** AUTH PLAIN joins user and password with a zero byte. */
+/** Masks the credentials in a reply, also as AUTH PLAIN sends them: joined by a zero byte. */
 const withoutLogin = (reply: string, url: URL): string =>
   redactReply(reply, [...loginOf(url), `${url.username}\0${url.password}`]);
 

@@ -63,7 +63,7 @@ interface Answer {
   readonly detail: string;
 }
 
-/** Avoids fetch, which needs 10 MB more memory. Redirects are not followed. */
+/** Sends the request and reads the response, without following redirects. Avoids fetch, which needs 10 MB more memory. */
 async function answerTo(
   { method = 'POST', url, headers = {}, body = '' }: HttpRequest,
   trust: { readonly ca?: string[] } = {},

@@ -105,7 +105,7 @@ export class MessageSink implements Sink {
     return left.find(({ id }) => (this.#refusals.get(id) ?? 0) < mostRefusals) ?? left[0];
   }
 
-  /** A lost repetition does no harm: the next one comes before the alert expires. */
+  /** Resends the firing alerts every minute. A failure is ignored: the next repetition comes before the alert expires. */
   #repeat(group: string, alerts: readonly AlertRecord[]): void {
     const { name, clock } = this.#context;
     const firing = alerts.flatMap(({ told = [], as, subject, since }): Message[] =>

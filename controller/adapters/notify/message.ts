@@ -8,11 +8,11 @@ export interface Message extends Omit<Notice, 'id' | 'to'> {
   readonly group: string;
 }
 
-/** A notice may quote a program's log, which was written for a terminal. */
+/** Strips terminal control codes, since a notice may quote a program's log. */
 const plain = (text: string): string =>
   terminalOutput(stripVTControlCharacters(text).replace(/\r\n?/g, '\n'), false);
 
-/** The ID includes the time, so it stays unique even if a lost status file restarts the numbering. */
+/** Turns a notice into a message. The ID includes the time, so it stays unique if a lost status restarts the numbering. */
 export function messageOf(group: string, { id, to: _to, ...notice }: Notice): Message {
   return {
     ...notice,

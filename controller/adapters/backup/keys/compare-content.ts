@@ -60,7 +60,7 @@ async function firstDifference(
   return undefined;
 }
 
-/** A key may expire between the two reads, so a difference counts only if it is still there at a second try. */
+/** The keys that differ twice in a row. Once is not enough: a key may expire between the reads of the two servers. */
 async function unequalOf(keys: readonly Buffer[], replica: LiveKeys, primary: LiveKeys): Promise<Buffer[]> {
   return differing(await differing(keys, replica, primary), replica, primary);
 }

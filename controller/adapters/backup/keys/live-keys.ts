@@ -24,9 +24,9 @@ export interface Values {
 export class LiveKeys {
   /** The databases that had keys when it was opened. */
   databases: readonly number[] = [];
-  /** How many keys it had then. */
+  /** The number of keys when it was opened. */
   keys = 0;
-  /** Some were hashes with a TTL on a field. */
+  /** Whether it had a hash with a TTL on a field when it was opened. */
   hasExpiringHashes = false;
   readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;
   readonly #signal: AbortSignal;

@@ -56,7 +56,7 @@ export class SidecarStore implements FileStore {
     }
   }
 
-  /** A reply is the request's output, followed by + or by -. */
+  /** Sends the sidecar a request and returns its output. A reply ends with + for success or - for failure. */
   async #ask(request: string, input?: Buffer): Promise<Buffer> {
     const id = randomUUID();
     if (input !== undefined) await this.#client.callBuffer('SET', `input:${id}`, input, 'EX', replySeconds);

@@ -45,7 +45,7 @@ export function snapshotPlaces({
   return places;
 }
 
-/** The sidecar has only the default user, and learns of a new password a few seconds after Redis. */
+/** Logs in to the sidecar as its only user, `default`. Also tries old passwords: it gets a new one seconds after Redis. */
 async function openSidecar({ username: _, ...options }: RedisNodeOptions): Promise<FileStore> {
   const passwords = [options.password, ...(options.formerPasswords ?? [])];
   for (let attempt = 0; attempt < sidecarAttempts; attempt += 1) {

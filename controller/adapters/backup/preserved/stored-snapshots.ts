@@ -81,7 +81,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   #listedRunId: string | undefined;
   /** By folder: a token of the latest listing, so that a slower, earlier one cannot overwrite its result. */
   readonly #listings = new Map<string, object>();
-  /** By folder. */
+  /** The result of `ranksIn`, by folder. */
   readonly #ranks = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(options: StoredOptions) {
@@ -213,7 +213,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   }
 }
 
-/** Deletes the label first: a label without its snapshot would allow a resync. */
+/** Deletes a snapshot's files, the label before the data: a label without its snapshot would allow a resync. */
 async function removeFrom(store: FileStore, path: string): Promise<void> {
   const own = (await store.names()).filter((name) => name.split('_')[0] === basename(path));
   for (const name of own.sort().reverse()) await store.remove(name);

@@ -97,7 +97,7 @@ export class RdbReader {
     return this.#entries.splice(0);
   }
 
-  /** Throws Damaged. */
+  /** Verifies the end marker and the checksum, and summarizes the file. Throws Damaged. */
   end(): RdbSummary {
     const stored = this.#tail.subarray(1);
     const computed = this.#crc.update(this.#tail, 1).seal(Buffer.alloc(checksumBytes));

@@ -46,12 +46,12 @@ export function toPayload({ metadata = none, type, body, version }: StoredValue)
   return new Crc64().update(payload, payload.length - 8).seal(payload);
 }
 
-/** Ignores encodings, and hash fields that have expired by `now`. Module data and unknown types are compared by their bytes. */
+/** Compares content, ignoring encodings and hash fields expired by `now`. Module data and unknown types compare by bytes. */
 export function isSameValue(one: StoredValue, other: StoredValue, now: number): boolean {
   return finished(comparing(one, other, now));
 }
 
-/** The same, but the event loop runs between slices: decoding a million elements takes seconds. */
+/** As `isSameValue`, but the event loop runs between slices: decoding a million elements takes seconds. */
 export async function isSameLargeValue(one: StoredValue, other: StoredValue, now: number): Promise<boolean> {
   const steps = comparing(one, other, now);
   for (let step = steps.next(); ; step = steps.next()) {
@@ -89,7 +89,7 @@ const typesWithFieldTtls: readonly number[] = [
 const isExpiredField = ([, , expiry]: readonly string[], now: number): boolean =>
   expiry !== '0' && Number(expiry) <= now;
 
-/** A server deletes such a hash, although the key has no TTL. */
+/** Whether the value is a hash whose fields have all expired. A server deletes it, although the key has no TTL. */
 export function hasOnlyExpiredFields(stored: StoredValue, now: number): boolean {
   if (!typesWithFieldTtls.includes(typeOf(stored.type, stored.version))) return false;
   let hasLiveField = false;
@@ -124,7 +124,7 @@ function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> 
   return (yield* visitAll(stored, visit)) ? `${ordered.digest('hex')} ${unordered}` : undefined;
 }
 
-/** Returns false if the format is unknown. */
+/** Calls `visit` for each element of the value. Returns false if the format is unknown. */
 function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<boolean> {
   const scanner = new Scanner((input) => value(input, typeOf(type, version), visit));
   try {

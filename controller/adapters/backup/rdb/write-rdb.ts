@@ -58,7 +58,7 @@ export async function* rdbFile(batches: AsyncIterable<readonly Buffer[]>): Async
   yield crc.update(end, 1).seal(end);
 }
 
-/** A promise for each small part would cost more than all else, and copying a huge value would hold up the event loop. */
+/** Concatenates small parts, to save a promise for each. Large ones are not copied, which would block the event loop. */
 function* joinSmall(parts: readonly Buffer[]): Generator<Buffer> {
   let small: Buffer[] = [];
   for (const part of parts) {

@@ -111,7 +111,7 @@ export class AgentFence implements FencePort {
     this.#closed.abort();
   }
 
-  /** The exit code alone is not enough: 2 also stands for bad arguments, or a script that Python cannot open. */
+  /** Runs `status`; `done` means off. Checks the output too: code 2 also means bad arguments, or an unreadable script. */
   async #status(call: Call): Promise<Outcome> {
     const run = await this.#run(call, 'status');
     if (run.kind === 'exited' && run.code === 2 && /^Status: OFF$/m.test(run.stdout)) return done;
@@ -123,7 +123,7 @@ export class AgentFence implements FencePort {
     return unusable(isVague ? await this.#withCause(message, call) : message);
   }
 
-  /** fence_pve says "Connection failed" for a bad certificate, a closed port and a hung API alike. */
+  /** Appends a diagnosis: fence_pve says "Connection failed" for a bad certificate, a closed port and a hung API alike. */
   async #withCause(message: string, { deadline }: Call): Promise<string> {
     const { agent, trustStore } = this.#options;
     const { ip, ipport = '8006', ssl_insecure: insecure = '0' } = agent.parameters ?? {};

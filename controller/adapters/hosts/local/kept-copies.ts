@@ -55,7 +55,7 @@ export class KeptCopies {
     return this.#running;
   }
 
-  /** The index is left to the next copy, which may be running in another process; a probe skips entries without a file. */
+  /** Deletes a snapshot. The next copy, perhaps running in another process, updates the index; probes skip stale entries. */
   async remove(folder: string, path: string): Promise<void> {
     if (dirname(path) !== folder || !snapshotName.test(basename(path)))
       throw new HostFault('NoSuchCopy', `${path} is not a preserved snapshot.`);

@@ -58,7 +58,7 @@ interface CachedUnit {
   readonly parsed: ParsedUnit;
 }
 
-/** These need systemd or the node script. */
+/** The methods that need systemd or the node script. */
 type Unsupported = 'examine' | 'clients' | 'logOf' | 'startHook';
 
 /** The controller's own machine as the host of a node. The controller runs the units of a folder itself, without systemd. */
@@ -68,7 +68,6 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #copies = new KeptCopies();
   readonly #startRecord: LocalStartRecord;
   readonly #cache = new Map<string, CachedUnit>();
-  /** Units that are being stopped. */
   readonly #ending = new Set<string>();
   readonly #ignoring = new Set<string>();
   #folder: UnitFolder | undefined;
@@ -384,7 +383,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes));
   }
 
-  /** undefined when there is no file. */
+  /** Parses the unit file, cached until it changes. undefined when there is no file. */
   #parsed({ name, file }: UnitPlace): ParsedUnit | undefined {
     const stat = statSync(file, { throwIfNoEntry: false });
     if (stat === undefined) {

@@ -84,7 +84,7 @@ export class PulledSnapshots implements PulledSnapshotsPort {
     this.#closed.abort();
   }
 
-  /** The position is the stream's own: a primary takes a new replication ID when its first replica connects. */
+  /** Saves the RDB. Returns the stream's own position: a primary's replication ID changes with its first replica. */
   async #fetch(command: PullCommand, target: string): Promise<Position> {
     const { signal } = this.#closed;
     await this.#checkRoom();

@@ -22,7 +22,7 @@ export interface UnitDefinition {
   readonly restartSeconds: number;
   /** SuccessExitStatus=, as `$?` has them. */
   readonly successCodes: readonly number[];
-  /** Type=oneshot: the host reports such a unit but never starts it. */
+  /** Type=oneshot: the host starts such a unit only as a check. */
   readonly runsOnce: boolean;
 }
 

@@ -71,7 +71,7 @@ export class NodeCommands {
     return this.#connection.deadline(floorMs);
   }
 
-  /** Never rejects; returns by the deadline, plus what a slow link or host needs (SshSession). `Unreached`: not sent. */
+  /** Runs a verb by the deadline, plus what a slow link or host needs (SshSession). Never rejects. `Unreached`: not sent. */
   async ask(call: ScriptCall, deadline: Deadline): Promise<Asked | Unreached> {
     const args = [call.verb, ...call.args];
     if (!args.every(isScriptArg)) {
@@ -120,7 +120,7 @@ export class NodeCommands {
   }
 
   /**
-   * A held channel saves the host a session, a sudo call and a shell: probes come each second, and clients wait
+   * Sends the call over the held channel, to save a session, sudo and a shell: probes come each second, and clients wait
    * for commands. undefined: the call needs its own session, also if the channel is busy, so that none waits for a hung one.
    */
   async #held(
@@ -158,7 +158,7 @@ export class NodeCommands {
     return { state: 'silent', detail: `${this.#connection.name}: the login is still in progress` };
   }
 
-  /** Part of the login, so it outlasts the call that began it. */
+  /** Runs `hello` and caches how the host runs the script. As part of the login, it outlasts the call that began it. */
   async #greet(session: SshSession): Promise<ScriptEnd | Unreached> {
     const ran = await session.run({ command: 'understudy-node hello', limitMs: loginMs });
     if (ran.kind === 'lost') return { state: 'silent', detail: `${this.#connection.name}: ${ran.detail}` };

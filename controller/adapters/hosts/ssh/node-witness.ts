@@ -41,7 +41,7 @@ export class NodeWitness {
   readonly #refused = new RefusedUnits();
   readonly #onProbe: (probe: NodeProbe | undefined) => void;
   readonly #time = new NodeTime();
-  /** From the last reply. An older script lacks this feature, and refuses a hold on the write fence. */
+  /** Whether the last reply had `wakes-fence`. An older script lacks it, and refuses a hold on the write fence. */
   #wakesFence = false;
   /** The options hash excludes the password, so each controller arms once. That does not restart the node's watchdog. */
   #isArmedByUs = false;
@@ -66,7 +66,7 @@ export class NodeWitness {
     return units.filter((name) => !this.#notSetUp.has(name));
   }
 
-  /** Never rejects; see `probeMs` for the timeout. */
+  /** Probes the node, and renews, arms or disarms its lease as `requested`. Never rejects; see `probeMs` for the timeout. */
   async probe(requested: LeaseOptions | undefined): Promise<HostView> {
     const deadline = this.#deadline().ignoreStalls();
     const askedAt = performance.now();
@@ -197,7 +197,7 @@ export class NodeWitness {
     return true;
   }
 
-  /** For a group that no longer uses leases: without renewals, the watchdog would stop its units. */
+  /** Stops the watchdog of a group that no longer uses leases: without renewals, it would stop the units. */
   async #disarm({ epoch }: LeaseOptions): Promise<boolean> {
     const call = { verb: 'disarm', args: [this.#options.group, String(epoch)], limitSeconds: scriptSeconds };
     const asked = await this.#commands.ask(call, this.#deadline());
@@ -259,7 +259,7 @@ class RefusedUnits {
   readonly #names = new Set<string>();
   #since = 0;
 
-  /** Whether the reply refuses some of `asked`. */
+  /** Remembers the units of `asked` that the reply refuses, and returns whether there are any. */
   note(reply: ScriptReply, asked: readonly string[]): boolean {
     const names = refusedAmong(asked, reply);
     if (names.length === 0) return false;

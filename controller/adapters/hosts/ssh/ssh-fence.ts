@@ -24,7 +24,7 @@ export interface SshFenceOptions {
   readonly keepMs?: number;
 }
 
-/** What the confirming command reports. `unusable`: it failed. `unreachable`: it did not finish, or was never sent. */
+/** What the confirming command reports. `unusable`: it failed. `silent`: it did not finish, or was never sent. */
 interface Answer {
   readonly state: 'off' | 'on' | 'unusable' | 'silent';
   readonly text: string;
@@ -163,7 +163,7 @@ export class SshFence implements FencePort {
     return outcome;
   }
 
-  /** A kept connection must leave room for the login of a power-off. `hasRoom`: two have just been open at once. */
+  /** Keeps a connection only if the host allows a second, for a power-off. `hasRoom`: two have just been open at once. */
   async #keep(session: SshSession, hasRoom: boolean): Promise<void> {
     const { limitMs, keepMs = defaultKeepMs } = this.#options;
     const kept: Kept = { until: new Deadline(keepMs) };
@@ -175,7 +175,7 @@ export class SshFence implements FencePort {
     else second.close();
   }
 
-  /** The confirmation decides even if the power-off command failed, since the node may be off already. */
+  /** Confirms a power-off and returns its outcome. It checks even if the command failed: the node may be off already. */
   async #conclude(call: Call, result: Ran): Promise<Outcome> {
     const { command, limitMs } = this.#options;
     const hasFailed = isFailure(result);

@@ -147,7 +147,7 @@ export class SshHost implements Required<HostPort> {
     return this.#ask('examine', args, limits.examine);
   }
 
-  /** An installed script of an older version refuses the verb. */
+  /** Whether the host can connect to the endpoint. Always false with an older installed script, which refuses the verb. */
   async reaches({ host, port }: Endpoint): Promise<boolean> {
     const asked = await this.#ask('reach', [`${host}:${port}`], limits.reach);
     return asked.kind === 'done' && asked.value.includes(`reaches ${host}:${port} yes`);

@@ -28,10 +28,10 @@ export class StartRecorder implements StartHook {
   readonly #host: RecordingHost;
   /** undefined before the first probe. */
   #isAnswering: boolean | undefined;
-  /** From the last probe that was answered. Until then the config file is left alone. */
+  /** Set by each answered probe. True before the first, so that the config file is left alone. */
   #mayHaveHook = true;
   #reported: string | undefined;
-  /** A probe shows neither settings nor passwords, and an earlier controller may have stored others. */
+  /** Whether this controller has stored a record. An earlier one's settings and passwords may differ, unseen by probes. */
   #isStored = false;
   #failedAt = Number.NEGATIVE_INFINITY;
   #sending: Promise<Outcome> | undefined;

@@ -58,7 +58,7 @@ async function locate(
   return { file: join(dir, folder, increments), position };
 }
 
-/** Only a new process selects the database that is already selected. So the bytes before it did not replace a lost tail. */
+/** Whether `position` repeats the last SELECT. Only a new process does that, so earlier bytes replaced no lost tail. */
 async function isProcessStart(file: string, position: number): Promise<boolean> {
   const [, selection] = leadingSelect.exec(await read(file, position, headBytes)) ?? [];
   if (selection === undefined) return false;

@@ -6,7 +6,7 @@ import { shippedFile } from '../../../../ports/shipped-files.ts';
 import { leftoversIn, roleAtStartIn } from '../../ssh/config-report.ts';
 import type { UnitDefinition } from '../unit-file.ts';
 
-/** Absent where something else runs Redis. */
+/** How the local host runs Redis. Callers pass none if something else runs it. */
 export type RedisUnit = Pick<UnitDefinition, 'command' | 'workingDirectory'>;
 
 export async function roleAtStart(file: string, unit?: RedisUnit): Promise<RoleAtStart | undefined> {

@@ -50,7 +50,7 @@ export class LocalStartRecord {
     this.#address = address;
   }
 
-  /** Never rejects: the next call retries. `unit` is asked only if there is something to write. */
+  /** Writes the record if it has changed, and only then calls `unit`. Never rejects: the next call retries. */
   store(record: StartRecord, epoch: number, unit: () => HookedUnit | undefined): Promise<void> {
     const text = JSON.stringify([record, epoch]);
     if (text === this.#stored) return this.#writing;
@@ -63,7 +63,7 @@ export class LocalStartRecord {
     return this.#writing;
   }
 
-  /** The assignment lasts until the next record. */
+  /** Assigns the standby role, until the next record is stored. */
   async assignStandby(unit: HookedUnit, epoch: number): Promise<void> {
     await this.#writing;
     this.#stored = undefined;
@@ -71,7 +71,7 @@ export class LocalStartRecord {
     await writeDurably(beside(unit, 'standby'), String(epoch));
   }
 
-  /** From now on, and while this process lives, a primary starts closed. */
+  /** Registers this process with the start hook. While the process lives, a primary starts closed. */
   announceController(unit: HookedUnit): void {
     mkdirSync(beside(unit), { recursive: true });
     if (this.#address === undefined || this.#isClosed) return;

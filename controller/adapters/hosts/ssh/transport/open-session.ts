@@ -130,13 +130,13 @@ async function logIn(
   }
 }
 
-/** ssh2 sends keepalives even while data arrives, with no option to stop it. Without its private method they just go on. */
+/** Postpones keepalives while data arrives. ssh2 has no option for that; without its private method, this is a no-op. */
 function postponeKeepalives(ssh: NodeSSH, socket: Socket): void {
   const client = ssh.connection as { _resetKA?: () => void } | null;
   socket.on('data', () => client?._resetKA?.());
 }
 
-/** ssh2 writes a message in three parts. Each would be a packet of its own, and wake sshd. */
+/** Batches the writes of one tick. ssh2 writes a message in three parts, each of which would be a packet and wake sshd. */
 function joinWrites(socket: Socket): void {
   socket.write = new Proxy(socket.write, {
     apply(write, _this, parts): boolean {
@@ -149,7 +149,7 @@ function joinWrites(socket: Socket): void {
   });
 }
 
-/** TCP keepalives end a login whose host has restarted meanwhile. */
+/** Opens a socket with a connect timeout. TCP keepalives end a login whose host has restarted meanwhile. */
 function connectWithin({ host, port, lookup }: SshLogin, limitMs: number): Socket {
   const socket = connect({
     host,
@@ -194,7 +194,7 @@ const algorithmSettings: readonly (readonly [RegExp, string])[] = [
   [/no matching .*MAC/, 'hmac-sha2-256-etm@openssh.com to MACs'],
 ];
 
-/** A host that boots or shuts down (pam_nologin) closes the connection instead, which fail2ban does not count. */
+/** Whether the key was refused. At boot or shutdown (pam_nologin) a host disconnects instead, which fail2ban ignores. */
 const isRefusal = ({ level }: { level?: string | undefined }): boolean => level === 'client-authentication';
 
 function why(login: SshLogin, cause: unknown, keyPlace: string): Unreached {

@@ -35,7 +35,7 @@ export type Ran =
   /** The connection was lost, or the command timed out. It may have run, or still be running. */
   | { readonly kind: 'lost'; readonly detail: string };
 
-/** Beside the held program. OpenSSH takes 10 sessions a connection (MaxSessions) and hosts are often set to fewer. */
+/** Concurrent calls on one connection. OpenSSH allows 10 sessions (MaxSessions), and hosts are often set to fewer. */
 const mostChannels = 4;
 /** SSH_OPEN_CONNECT_FAILED (RFC 4254, 5.1): OpenSSH says so when it has no session left. */
 const openFailed = 2;
