@@ -3,7 +3,7 @@ import type { Repair } from './facts/repairs.ts';
 import type { Changes } from './lineage/expiry.ts';
 import type { History } from './lineage/history.ts';
 
-/** A unit may start only with one of these for every other node. */
+/** Proof that a node's units have stopped. A unit starts only with such a proof for every other node. */
 export interface ProvedStopped {
   readonly node: string;
   readonly proof: FencingProof;
@@ -247,7 +247,6 @@ export type Effect =
 
 export type Action = Recording | Effect;
 
-/** The effect of one kind. */
 export type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>;
 
 /** The outcome of an action. `unknown` (a timeout, a lost connection) never counts as `done` or `refused`. */

@@ -3,7 +3,7 @@ import type { Finding } from './reasons.ts';
 /** Checks for one obstacle. Gives the finding, or undefined when there is no obstacle. */
 export type Check<Input> = (input: Input) => Finding | undefined;
 
-/** The first finding wins: a list of checks is in the order in which its findings matter. */
+/** Runs the checks in order, and returns the first finding. List the most important check first. */
 export function firstFinding<Input>(checks: readonly Check<Input>[], input: Input): Finding | undefined {
   return firstAmong(checks, (check) => check(input));
 }

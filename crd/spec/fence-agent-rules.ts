@@ -89,7 +89,7 @@ export function nameFault(name: string): { message: string; suggestion?: string 
   return suggestion === undefined ? { message } : { message, suggestion };
 }
 
-/** Agents put values into command lines unquoted, after splitting them at commas. So no part may be or add an option. */
+/** One comma-separated part of a value. Agents put it into command lines unquoted, so it must not be or add an option. */
 const word = '[A-Za-z0-9_/:\\[][A-Za-z0-9_/:.@=+\\[\\]-]*';
 export const valuePattern = new RegExp(`^${word}(,${word})*$`);
 const addressPattern = /^([\w.-]+(:\d+)?|\[?[\da-f]*:[\da-f]*:[\da-f:.]*\]?)$/i;

@@ -87,7 +87,6 @@ export type FenceSpec = z.infer<typeof fenceSpec>;
 export const fenceLimitMs = ({ timeoutSeconds = defaultFenceTimeoutSeconds }: FenceSpec): number =>
   timeoutSeconds * 1_000;
 
-/** Whether the fence has a way to power a machine on. */
 export const canPowerOn = ({ agent, powerOn }: FenceSpec): boolean =>
   agent !== undefined || powerOn !== undefined;
 

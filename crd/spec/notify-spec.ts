@@ -12,7 +12,6 @@ import {
 } from '../partial-check.ts';
 import { secretSource } from './secret-source.ts';
 
-/** The kinds of notification. */
 export const noticeKinds = ['PrimaryChanged', 'ProtectionLost', 'ProgramTrouble', 'ActionNeeded'] as const;
 
 const urlFrom = (what: string) => secretSource.describe(`Source of the URL: ${what}`);
@@ -224,11 +223,11 @@ export const sinkSpec = checkAcross(fields, faults).meta({
 export type SinkSpec = z.infer<typeof sinkSpec>;
 export type NoticeKind = (typeof noticeKinds)[number];
 
-/** The names of the sinks, in their order. One without a name has that of its kind. */
+/** The names of the sinks, in order. The default name is the sink's kind. */
 export const sinkNames = (sinks: readonly SinkSpec[]): readonly string[] =>
   sinks.map((sink) => sink.name ?? kindOf(sink));
 
-/** Notifications are queued by sink name. So names must be unique, and must not depend on the position in the list. */
+/** Rejects duplicate sink names. Notifications are queued by name, so a name must not depend on the list order. */
 export function sinkFaults(sinks: readonly unknown[]): readonly Fault[] {
   const names = sinks.map(
     (sink) => valueAt(sink, 'name') ?? sinkKinds.find((kind) => valueAt(sink, kind) !== undefined),
@@ -242,7 +241,7 @@ export function sinkFaults(sinks: readonly unknown[]): readonly Fault[] {
   });
 }
 
-/** The schema makes sure that there is exactly one. */
+/** The kind of a sink. The schema ensures that it has exactly one. */
 export const kindOf = (sink: SinkSpec): SinkKind =>
   sinkKinds.find((kind) => sink[kind] !== undefined) ?? 'webhook';
 

@@ -3,7 +3,6 @@ import { z } from 'zod';
 import { attempt } from '../attempt.ts';
 import { checkText, type Fault, valueAt } from '../partial-check.ts';
 
-/** A cron schedule. */
 export interface Schedule {
   /** Five fields, as in a crontab. */
   readonly schedule: string;
@@ -72,7 +71,7 @@ const datedSchedules = (spec: unknown): readonly Fault[] =>
       message: `${wanted}: with a date, no ${section} ever starts`,
     }));
 
-/** Node.js reads other abbreviations as Java did: BST is Bangladesh, and EST has no summer time. */
+/** Safe zone abbreviations. Node.js reads others as Java did: BST is Bangladesh, and EST has no summer time. */
 const unambiguous = /^(UTC|UCT|GMT|[CEMW]ET|JST|HST|[CE]AT|PRC|RO[CK])$/i;
 
 /** The zone of a failback window. Read as Dhaka, a window in BST would move the primary in the British working day. */
@@ -102,7 +101,7 @@ export interface Due {
   readonly next: number;
 }
 
-/** undefined: it has never been due, or never will be again. */
+/** The due times around `now`. undefined: the schedule has never been due, or never will be again. */
 export function dueAt({ schedule, timeZone }: Schedule, now: number): Due | undefined {
   const cron = new Cron(schedule, { mode: '5-part', timezone: timeZone });
   // The library excludes the given time itself, hence the extra millisecond.

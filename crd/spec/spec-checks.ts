@@ -82,7 +82,7 @@ function unitFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] 
   return faults;
 }
 
-/** A local host has no systemd. */
+/** Rejects timers in a group with a local node, which has no systemd. */
 function localTimerFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] {
   const local = nodes.findIndex((node) => valueAt(node, 'local') !== undefined);
   if (local < 0) return [];

@@ -19,7 +19,7 @@ export interface Violation {
 
 const uncounted: readonly unknown[] = ['space', 'newline', 'comment', 'scalar'];
 
-/** Stops at the first limit that the text exceeds: parsing all of it would block the controller's loop. */
+/** The first size limit that the text exceeds. Parsing stops there, since the rest could block the controller's loop. */
 export function exceededLimit(text: string): Violation | undefined {
   if (Buffer.byteLength(text) > maxBytes) return { offset: 0, message: tooLarge };
   const parser = new Parser();

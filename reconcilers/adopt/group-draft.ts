@@ -136,7 +136,7 @@ export const lanFailover = { unreachableAfterSeconds: 2, leaseSeconds: 5, killAf
  */
 export const pairFailover = { leaseSeconds: 9, killAfterSeconds: 2 } as const;
 
-/** Such settings as lines of `spec.failover`. */
+/** Formats settings as lines of `spec.failover`, below a comment. */
 const failoverLines = (settings: object, ...comment: readonly string[]): string =>
   [
     ...comment.map((line) => `    # ${line}`),

@@ -91,7 +91,6 @@ const strays = (hosts: readonly SurveyedHost[]): Finding[] =>
     })),
   );
 
-/** Clients on other machines. */
 function outsiders(hosts: readonly SurveyedHost[]): Finding[] {
   const inside = new Set(hosts.map(({ address }) => address));
   const all = hosts.flatMap(({ redis }) => redis?.clients ?? []);

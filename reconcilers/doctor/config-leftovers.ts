@@ -99,7 +99,7 @@ export const rewriteNotes = (nodes: readonly string[]): Finding[] =>
         },
       ];
 
-/** A Redis that rejects the controller does not name its config file. */
+/** Suggests a `user default` line as the cause of a rejected login. That Redis does not name its config file. */
 function possibleCause({ facts, leftovers, ignoresRequirepass }: ExaminedNode): Finding[] {
   if (facts.redis.state !== 'unauthorised' || leftovers !== undefined || ignoresRequirepass) return [];
   const message = `The config file of Redis on ${facts.name} could not be checked. If its requirepass is right, look for a 'user default' line from CONFIG REWRITE, which overrides it. Delete that line and restart Redis.`;

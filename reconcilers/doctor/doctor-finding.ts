@@ -44,7 +44,7 @@ export function withDefaults(finding: WithFix<Finding>): WithFix<ReportedFinding
   return { ...reported({}, finding), ...(on && { on }) };
 }
 
-/** The checks that only `adopt` runs name no subject, and are printed without `reason` and `about`. */
+/** Converts a finding for `adopt`. Its own checks name no subject, and are printed without `reason` and `about`. */
 export function asObstacle(finding: WithFix<Finding>): DoctorFinding {
   const { reason, subject, message, on, command } = finding;
   if (subject !== undefined) return asDoctorFinding(withDefaults(finding));

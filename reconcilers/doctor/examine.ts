@@ -50,7 +50,7 @@ export function examination(
   };
 }
 
-/** Doctor has read the config files, and knows where CONFIG REWRITE must not be advised. */
+/** Removes CONFIG REWRITE from the advice for `NoPersistence` where the config files show that it is unsafe. */
 function withSafeRemedy(finding: ReportedFinding, { group, nodes }: ExaminedGroup): ReportedFinding {
   const node = nodes.find(({ facts }) => facts.name === finding.subject);
   if (finding.reason !== Reason.NoPersistence || !node?.config || !rewriteHazard(node.config)) return finding;
@@ -71,7 +71,7 @@ const withLogs = (findings: readonly ReportedFinding[], { nodes }: ExaminedGroup
     return { ...found, reason: 'program', message: [found.message, ...tails].join('\n') };
   });
 
-/** `findings`: those of the group, as status shows them. `more`: the results of checks that need I/O. */
+/** Runs doctor's checks, and merges them with the `findings` of status. `more`: the results of checks that need I/O. */
 export function examine(
   examined: ExaminedGroup,
   findings: readonly ReportedFinding[],

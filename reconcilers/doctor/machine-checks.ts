@@ -74,7 +74,7 @@ const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
 const script: MachineCheck = ({ facts: { name }, machine }, { group }) =>
   machine?.isScriptCurrent === false && outdatedScript(group, name);
 
-/** An unreachable host has a finding of its own. */
+/** Reports a reachable host whose examination failed. An unreachable host has a finding of its own. */
 const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { group }) => {
   if (examFailure === undefined || host.state !== 'answers') return undefined;
   const skipped = 'its kernel, clock, disk and network were not checked';

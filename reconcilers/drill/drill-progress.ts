@@ -16,7 +16,7 @@ const baselineMs = 1_000;
 /** Minimum wait (ms) after killing the programs, because the next probe may not show their exit yet. */
 const missedMs = 3_000;
 
-/** The status with the progress of the open drill, and with one that is due. */
+/** Returns the status after advancing the open drill, or opening one that is due. */
 export function withDrill(group: GroupFacts): Status {
   const { status } = group;
   const known = withProbe(group, scheduleInForce(group.spec.drill, status.drills, group));

@@ -21,7 +21,7 @@ const lateMs = 600_000;
 
 type Wanted = Pick<Drill, 'kind' | 'maxSeconds' | 'request'>;
 
-/** The records with the answer to a request, or with the drill of the schedule that begins now. */
+/** Updates `status.drills`: opens or refuses a requested drill, or opens the scheduled one if it is due. */
 export function withDueDrill(group: GroupFacts, known: Drills | undefined): Drills | undefined {
   const { drill: asked } = group.overrides;
   // A server may take minutes to boot.
@@ -33,7 +33,7 @@ export function withDueDrill(group: GroupFacts, known: Drills | undefined): Dril
   return open === undefined || 'reason' in open ? answered : { ...known, open };
 }
 
-/** undefined: the group is not fit for it yet, so it waits. */
+/** The record of a new drill, or the finding that refuses it. undefined: the group is not ready, so the drill waits. */
 function opened(group: GroupFacts, wanted: Wanted): Drill | Finding | undefined {
   const from = group.status.currentPrimary;
   if (from === undefined || whyNoDrill(group, wanted.kind) !== undefined) return undefined;

@@ -7,7 +7,6 @@ import { fenceFaults } from './power-fence.ts';
 type Recorded = Pick<Status, 'conditions'>;
 type Report = Pick<Status, 'conditions' | 'findings'>;
 
-/** A condition as status has it. */
 export const conditionOf = ({ conditions }: Recorded, wanted: ConditionType): Condition | undefined =>
   conditions?.find(({ type }) => type === wanted);
 

@@ -24,14 +24,13 @@ import { hears, isIdle, isInSync } from './replication/replication-link.ts';
 import { serverOf } from './replication/server-abilities.ts';
 import { isCurrentOverride, type Situation } from './situation.ts';
 
-/** A node that no probe reached. */
 const unseen = (name: string): NodeObservation => ({
   name,
   redis: { state: 'silent' },
   host: { state: 'silent' },
 });
 
-/** The machine of a foreign Redis is foreign too, even if it is a clone with the same SSH keys. */
+/** The node's probe. The host of a foreign Redis counts as unreachable, even if it is a clone with the same SSH keys. */
 function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeObservation {
   const probe = nodes.find((node) => node.name === name) ?? unseen(name);
   return 'isForeign' in probe.redis && ssh?.host === redis.host

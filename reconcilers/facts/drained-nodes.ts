@@ -50,7 +50,6 @@ export const hasNoHeir = (
   node: string,
 ): boolean => nodes.every(({ name }) => name === node || drained.some((one) => one.name === name));
 
-/** Advice on how to undrain the node. */
 export function howToUndrain(group: GroupFacts, node: string): Advice {
   const isNode = ({ name }: { readonly name: string }): boolean => name === node;
   if (isRemoved(group.spec.nodes.find(isNode))) return say`To keep ${node}, put it back into spec.nodes.`;

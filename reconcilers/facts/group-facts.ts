@@ -110,7 +110,7 @@ export function othersThan(nodes: readonly NodeFacts[], { name }: Pick<NodeFacts
   return nodes.filter((node) => node.name !== name);
 }
 
-/** A new process starts from the ledger in status. */
+/** The lineage of replication IDs: from memory or, in a new process, from status. */
 export const ledgerOf = ({ memory, status }: Pick<GroupFacts, 'memory' | 'status'>): Ledger =>
   memory.ledger ?? status.lineage ?? [];
 

@@ -64,7 +64,7 @@ export const withoutRemoved = (group: FailoverGroup): FailoverGroup => ({
   spec: { ...group.spec, nodes: group.spec.nodes.filter((node) => !isRemoved(node)) },
 });
 
-/** The commands of a fence over SSH are omitted, since they may hold a password. An agent has only references to secrets. */
+/** A node as status stores it. An SSH fence is omitted: unlike an agent, its commands may contain a password. */
 export const memberOnRecord = ({ name, redis, ssh, local, fence }: NodeSpec) => ({
   name,
   node: JSON.stringify({ redis, ssh, local, fence: fence?.agent && fence }),
@@ -73,7 +73,7 @@ export const memberOnRecord = ({ name, redis, ssh, local, fence }: NodeSpec) => 
 const hasName = (nodes: readonly { readonly name: string }[] | undefined, name: string): boolean =>
   nodes?.some((node) => node.name === name) === true;
 
-/** The SSH credentials may have left the spec together with the last host. */
+/** Drops the node's `ssh` if the SSH credentials have left the spec together with the last host. */
 function reachableWith(spec: FailoverGroupSpec, node: NodeSpec): NodeSpec {
   const { ssh: _ssh, ...hostless } = node;
   return spec.ssh === undefined && spec.nodes.every(({ ssh }) => ssh === undefined) ? hostless : node;

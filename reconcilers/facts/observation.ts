@@ -159,7 +159,7 @@ export interface PrimaryView extends RedisData {
   readonly backlog?: { readonly start: number; readonly bytes: number };
   /** It has had no replica yet, so its writes do not move its offset. */
   readonly hasNoBacklog?: boolean;
-  /** It may be a few seconds old. A command's single probe finds only `failover`. */
+  /** Why it accepts no writes, as of a few seconds ago. A CLI command's single probe finds only `failover`. */
   readonly writeBlock?: WriteBlock;
 }
 
@@ -276,7 +276,7 @@ export interface UnitView {
     readonly enabledAtBoot: boolean;
     /** systemd's Result, if its last run failed. */
     readonly failedWith?: string;
-    /** As above, or the timer triggered another service during `node install`. */
+    /** Its permit drop-in was deleted or overridden, or the timer triggered another service during `node install`. */
     readonly isUnguarded?: boolean;
   };
   /** It has ended in this state, but is `stopping` because of leftover processes. Any start or stop kills them first. */

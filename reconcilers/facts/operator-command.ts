@@ -32,7 +32,7 @@ export const acceptDataOf = (target: Target, node: string): Remedy =>
 /** The command with which an operator confirms that a node is powered off. */
 export const confirmOff = (target: Target, node: string): Remedy => understudy(target, 'confirm-off', node);
 
-/** Whether the command is one of these two. Status stores a remedy only as its arguments. */
+/** Whether the remedy is `accept-data-of` or `confirm-off`. Status stores a remedy only as its arguments. */
 export const isAnswer = ({ args }: Remedy): boolean =>
   args[1] === 'accept-data-of' || args[1] === 'confirm-off';
 

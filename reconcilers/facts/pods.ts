@@ -30,7 +30,7 @@ export function chartPodOf({ spec, host }: NodeFacts): (PodName & { readonly cla
     : undefined;
 }
 
-/** The unreachable time restarts with each new pod, and with any reply: even a refusal comes from a running machine. */
+/** Tracks an absent pod. Its unreachable time restarts with a new pod or any reply: even a refusal shows a live machine. */
 export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pick<NodeMemory, 'podAbsence'> {
   const { podAbsence: before, previousView: last } = node.memory;
   if (node.data !== undefined) return before === undefined ? {} : { podAbsence: undefined };

@@ -76,7 +76,7 @@ export const isDependable = (fence: Pick<PowerFence, 'state'> | undefined): bool
 export const isInUse = ({ powerFence }: Pick<NodeFacts, 'powerFence'>): boolean =>
   isDependable(powerFence) || powerFence?.state === 'Failing';
 
-/** Whether a power-off may still hit the node. That of a running drill is meant to. */
+/** Whether an unconfirmed power-off may still hit the node. Always false during a power-off drill, which intends that. */
 export const awaitsPowerOff = ({ status }: Pick<Situation, 'status'>, { powerFence }: NodeFacts): boolean =>
   (powerFence?.isSending === true || powerFence?.isInDoubt === true) &&
   status.drills?.open?.kind !== 'power-off';

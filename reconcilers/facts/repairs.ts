@@ -25,7 +25,7 @@ const isSameRepair = (one: Subject, other: Subject): boolean =>
 export const isRepairOn = ({ repair }: Pick<FailoverGroupSpec, 'repair'>, kind: RepairKind): boolean =>
   repair?.[kind] !== false;
 
-/** A record from the future counts as old: a clock that was set back must not hold a repair up. */
+/** The repairs within `episodeMs`. A record from the future counts as old, so that a clock set back delays no repair. */
 const recent = (known: Known): RepairRecord[] =>
   (known.status.repairs ?? []).filter(({ time }) => known.now - pastInstantOf(known, time) < episodeMs);
 
@@ -33,7 +33,7 @@ const recent = (known: Known): RepairRecord[] =>
 export const recentRepair = (known: Known, repair: Repair): RepairRecord | undefined =>
   recent(known).find((one) => isSameRepair(one, repair));
 
-/** How many attempts in a row have not lasted. One has if its node became primary afterwards. */
+/** The number of failed attempts in a row. 0 if the node has become primary since the last one. */
 export function failedRepairs(known: Known, repair: Repair): number {
   const last = recentRepair(known, repair);
   if (last === undefined) return 0;
@@ -61,7 +61,7 @@ export function mayRepair(
   return group.now >= backoffEnd({ at: Math.max(heldAt, instantOf(group.wall, last.time)), count });
 }
 
-/** Old records go only when a new one is written, so that a group at rest writes nothing. */
+/** Adds the planned repairs to status. Old records are dropped only then, so that an idle group writes nothing. */
 export function repairsOnRecord(known: Known, planned: readonly Repair[] = []): Pick<Status, 'repairs'> {
   if (planned.length === 0) return {};
   const time = stamp(known.wall, known.now);

@@ -19,7 +19,7 @@ const problems: Readonly<Record<Exclude<RedisView['state'], 'refused'>, string>>
   unusable: 'cannot be used',
 };
 
-/** What to do about that. Only a closed port shows that no Redis runs. */
+/** Advice for a `redisProblem`. Only a closed port shows that no Redis runs. */
 export const redisCure = (redis: RedisView): string =>
   'isForeign' in redis ? 'Fix its address in the spec.' : (cures[redis.state] ?? '');
 

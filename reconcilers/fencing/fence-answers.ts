@@ -130,7 +130,7 @@ function darkSince(node: NodeFacts): number | undefined {
   return isResponsive(node) || redisHeardAt === undefined ? undefined : Math.max(redisHeardAt, hostHeardAt);
 }
 
-/** A fence that said "off" just as another node became unreachable points at that one, and would seem right again later. */
+/** Marks the fence `Wrong`, or `Misdirected` if another node went down at its "off": that fence would later seem right. */
 function asWrong(fence: FenceMemory, node: NodeFacts, { nodes }: GroupFacts): FenceMemory {
   if (!isInUse(node)) return fence;
   const since = (fence.offSince ?? 0) - shutdownMs;
@@ -177,7 +177,7 @@ const withVictim: Step = (fence, node, { nodes, wall }) => {
   return victim === undefined ? fence : misdirected(fence, victim, true);
 };
 
-/** A drill retries a misdirected fence, so a power-off that has hit no other node counts whatever the fence's state is. */
+/** Turns an undisputed "off" into a proof. After our power-off, any state counts: a drill retries a misdirected fence. */
 const withProof: Step = ({ claim, ...fence }, node, group) => {
   if (claim === undefined) return fence;
   const isBelieved = isInUse({ powerFence: fence }) || fence.order !== undefined;
@@ -190,7 +190,7 @@ const withProof: Step = ({ claim, ...fence }, node, group) => {
   return { ...withoutPowerOff(proved), offByOrder: fence.offByOrder === true || hasPowerOffActed(fence) };
 };
 
-/** The node that was hit is back. If its Redis has run all the time, it was only out of reach. */
+/** Updates `hit` once that node is back. If its Redis never restarted, it was only unreachable, and `hit` is cleared. */
 const withHitReviewed: Step = (fence, _node, { nodes }) => {
   const { hit } = fence;
   if (hit === undefined) return fence;

@@ -95,7 +95,7 @@ function withFence(memory: Memory, node: string, change: Partial<FenceMemory>): 
 export const notePowerOffSent = (memory: Memory, node: string): Memory =>
   withFence(withNodeMemory(memory, node, { switchedOnAt: undefined }), node, { isSending: true });
 
-/** A node that is off without our command counts as powered off by an operator. */
+/** Records a fence's unverified "off". Without our command, the node counts as powered off by an operator. */
 export const claimOf = (fence: FenceMemory | undefined, at: number): FenceMemory['claim'] => ({
   proof: fence?.order === undefined ? 'OperatorConfirmed' : 'PoweredOff',
   at,
@@ -128,7 +128,7 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
   });
 }
 
-/** A node that works again, but may lose its power at any moment. */
+/** The finding for a node that responds again while an unconfirmed power-off may still hit it. */
 export function pendingPowerOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
   if (!awaitsPowerOff(group, node) || !isResponsive(node)) return undefined;
   const until = node.powerFence?.order?.until;

@@ -23,7 +23,7 @@ export function canUseRefusal(
 }
 
 /**
- * Whether the primary should refuse writes when no replica acknowledges them, where that helps at all (canUseRefusal). If
+ * Whether the primary should refuse writes when no replica acknowledges them, where that helps at all (`canUseRefusal`). If
  * its standby stalls, this turns false before Redis would refuse writes, and true again only when the standby has been
  * steady for a while.
  */

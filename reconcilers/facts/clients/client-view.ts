@@ -31,6 +31,6 @@ export interface ClientView {
   readonly users?: AclUsers;
   /** The users of its connected clients. Read only before a planned move, and only if another node would lock some out. */
   readonly connectedUsers?: readonly string[];
-  /** Likewise, if only the categories can tell whether two users may run the same commands. */
+  /** Read only before a planned move, and only if the command rules of two users cannot be compared without them. */
   readonly categories?: Categories;
 }

@@ -15,7 +15,6 @@ export interface UserGap {
   readonly lack: string;
 }
 
-/** At most this many rules are named. */
 const namedRules = 4;
 
 /** The users of `from` whose clients could not log in on `to`, or could do less there. Empty unless both list users. */
@@ -73,7 +72,7 @@ function lackOf(
 
 const gapText = ({ user, lack }: UserGap, node: string): string => `the ACL user ${user} ${lack} on ${node}`;
 
-/** At most five, so that a message stays short. */
+/** Describes the first five gaps and counts the rest, so that a message stays short. */
 export function gapTexts(gaps: readonly UserGap[], node: string): string[] {
   const texts = gaps.slice(0, 5).map((gap) => gapText(gap, node));
   return gaps.length > 5

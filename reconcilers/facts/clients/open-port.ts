@@ -21,7 +21,7 @@ export function withPortOfUnit(node: NodeFacts): NodeFacts {
 /** A replica acknowledges every second, and INFO rounds to whole seconds. */
 const acknowledgedSeconds = 2;
 
-/** A timeout keeps `drops` as it is: a tunnel may close some connections only after the probe has timed out. */
+/** Tracks since when the port drops connections. A timeout keeps `drops`: a tunnel may close only after the probe ends. */
 export function dropsNow({ redis, data, primary, memory }: NodeFacts, begunAt: number): PortMemory {
   const hadReplica =
     data === undefined ? memory.hadReplica : primary && acknowledging(primary, acknowledgedSeconds) > 0;

@@ -25,7 +25,7 @@ export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
 
 export type WatchdogAccess = Pick<NodeMemory, 'turnsAway' | 'stopsRedis'>;
 
-/** `hasRejected`: Redis has lately counted a rejected connection. A timeout changes nothing. */
+/** Whether Redis rejects connections (`hasRejected`: it lately did), and the watchdog can stop it. Ignores timeouts. */
 export function watchdogAccessNow(
   node: NodeFacts,
   nodes: readonly NodeFacts[],

@@ -32,7 +32,7 @@ export function failedLoadsAfter(
   return warm.length === 0 ? undefined : Object.fromEntries(warm.map(({ name }) => [name, countOf(name)]));
 }
 
-/** Since the last probe. The supervisor counts neither an exit with 0 nor one from before the controller's last start. */
+/** Counts exits since the last probe. The supervisor omits exits with 0, and those before the controller's last start. */
 function exitsWhileLoading({ unitRuns, warmUps }: NodeMemory, unit: UnitView, { ends }: UnitRun): number {
   const last = unitRuns?.[unit.name];
   if (last === undefined || last.isAsked === true || last.gate !== undefined) return 0;

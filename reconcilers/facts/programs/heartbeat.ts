@@ -45,7 +45,6 @@ export const isUnreadable = (
   now: number,
 ): boolean => now - goodAt > staleAfterSeconds * 1000 * unreadablePart;
 
-/** A short hash of the heartbeat source. */
 export const sourceOf = ({ postgres, redis, file, http }: HeartbeatSpec): string =>
   shortHash([postgres, redis, file, http]);
 

@@ -5,9 +5,9 @@ import { isBehindGate, type UnitView, unitsOn } from '../observation.ts';
 import { instantOf, stamp } from '../time/wall-clock.ts';
 import type { LoadedCode, RehearsalMemory } from './rehearsal.ts';
 
-/** The files changed around the start, so the process may have either version. It equals no version. */
+/** Placeholder that equals no version: the files changed around the start, so the process may have loaded either. */
 const eitherVersion = 'unknown';
-/** Status names no process, or each crash would cause a write. */
+/** Placeholder that matches any process. Status stores no process ID, or each crash would cause a write. */
 const anyProcess = 'any';
 
 export const hasTrackedCode = ({ standby, sameFiles = [] }: UnitSpec): boolean =>

@@ -1,7 +1,7 @@
 import { withFields } from '../../fields.ts';
 import type { CheckView, RehearsalView } from '../observation.ts';
 
-/** The host's clock is read over the network (ms). */
+/** Tolerance (ms) for a host's times, since its clock is read over the network. */
 export const clockErrorMs = 5_000;
 
 /** How the last finished run of a check went. */
@@ -20,7 +20,6 @@ interface FileMemory {
   readonly since: number;
 }
 
-/** What is known of a node's rehearsals. */
 export interface RehearsalMemory {
   readonly checks: Readonly<Record<string, CheckMemory>>;
   readonly files: Readonly<Record<string, FileMemory>>;

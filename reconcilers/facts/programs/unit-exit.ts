@@ -31,13 +31,13 @@ export const awaitsRestart = ({ state, result, endedSeconds }: UnitView): boolea
 export const isBetweenRuns = (unit: UnitView): boolean =>
   isUnitDown(unit) || awaitsRestart(unit) || unit.isQueued === true;
 
-/** systemd forgets the result at the next start. Without the host's record, nothing shows that the program failed. */
+/** The result of the last exit. systemd forgets it at the next start, so the host's own record is the fallback. */
 export const resultOfExit = ({ result, lastExit }: UnitView): string =>
   result === 'success' ? (lastExit?.result ?? result) : result;
 
 /**
- * Only RuntimeMaxSec= times out a program that has been running. The start limit counts good runs too, and does not replace
- * the result of a failed one.
+ * Whether the run ended without an error. Only RuntimeMaxSec= times out a program that has been running. The start limit
+ * counts good runs too, and does not replace the result of a failed one.
  */
 export function isCleanResult(run: EndingRun, unit: UnitView): boolean {
   const result = resultOfExit(unit);

@@ -17,7 +17,7 @@ export const calmMs = 600_000;
 const patienceMs = 15_000;
 /** This many refused starts in a row are a failure. */
 const failedStarts = 3;
-/** More on a standby, where the controller also stops waiting programs itself. */
+/** The threshold on a standby is higher, because the controller also stops waiting programs there. */
 const failedWarmUps = 5;
 /** A failed start is retried within this time (ms), so an older start has succeeded. */
 export const retriedWithinMs = 120_000;

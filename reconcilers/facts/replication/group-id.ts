@@ -1,7 +1,7 @@
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 
-/** An older node script would neither start Redis with the mark, nor remove it in a `take-over`. */
+/** Whether the node supports the mark. An older script neither starts Redis with it, nor removes it in a `take-over`. */
 const canCarryMark = ({ data, host, spec }: NodeFacts): boolean =>
   data?.guard?.canCarryMark === true &&
   (spec?.ssh === undefined || (host.state === 'answers' && host.keepsMark === true));

@@ -67,7 +67,7 @@ export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe)
   return server === undefined ? known : { runId: data.runId, errorReplies: 0, ...known, server };
 }
 
-/** The last counters of a process are never read. That matters if it was a server that can drop its primary's writes. */
+/** Marks a restarted server `Unverified` if it could have dropped writes, since its final counters were never read. */
 function afterRestart(
   before: KnownIntegrity | undefined,
   { runId }: ServerView,

@@ -25,7 +25,7 @@ export function sharedIp(
 const sourceOf = ({ nodes }: GroupFacts, { follows }: NodeFacts): NodeFacts | undefined =>
   nodes.find(({ name, primary }) => name === follows && primary !== undefined);
 
-/** Redis sends the server name of TLS only if it was given one, and a proxy may route by it. */
+/** Whether the replica must use the host name: only then does Redis send the TLS server name, by which a proxy may route. */
 export const needsName = ({ spec }: GroupFacts, { replica }: NodeFacts, { data }: NodeFacts): boolean =>
   spec.redis.tls !== undefined && (data?.isBehindProxy === true || replica?.linkIp !== data?.ip);
 
@@ -40,7 +40,7 @@ export function failingPinNow(group: GroupFacts, node: NodeFacts): NodeFacts['me
     : { ip: replica.linkIp, since: group.now };
 }
 
-/** An address that has worked, and at which the primary still is, is right: the network is at fault. */
+/** Whether the pinned IP keeps failing. False if it has worked and the primary still has it: that is a network fault. */
 export function hasWrongPin(group: GroupFacts, node: NodeFacts): boolean {
   const { replica, memory, recorded } = node;
   const { ip, since = group.now } = memory.failingPin ?? {};

@@ -27,7 +27,6 @@ export interface Preserving {
 /** How long (ms) each pause of a node's writes lasts while its data is copied. */
 export const holdMs = 60_000;
 
-/** Upper limit (ms) of the backoff. */
 const longestPauseMs = 300_000;
 
 /** When (ms) a failed copy is tried again. */
@@ -50,7 +49,7 @@ export interface ClosedData {
 }
 
 /**
- * A primary gets a new replication ID, without a previous one, when its first replica connects. While it refuses writes,
+ * Tracks a closed primary's replication IDs. It gets a new, unrelated one when its first replica connects. While closed,
  * both IDs stand for the same data.
  */
 export function closedNow(

@@ -11,7 +11,7 @@ export const unheardAfterSeconds = ({ unreachableAfterSeconds }: Policy): number
   Math.max(unreachableAfterSeconds, 2);
 
 /**
- * The evidence of a replica is how long ago it heard from the primary: master_link_status stays up for repl-timeout
+ * Whether the replica has recently heard from its primary. master_link_status is no evidence: it stays up for repl-timeout
  * (60 s) after a power loss, which closes no connection.
  */
 export function hears(replica: ReplicaView, policy: Policy): boolean {

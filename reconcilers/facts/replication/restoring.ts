@@ -42,7 +42,7 @@ export function isExpendable({ internal }: Status, name: string, view: ServerVie
   return view.role === 'replica' || isClosedToWrites(view);
 }
 
-/** Less data than this is copied in about a second, so no setting is changed to speed that up. */
+/** Whether the data is large enough to tune settings for its transfer. Less is copied in about a second. */
 export const isLarge = (memoryBytes: number): boolean => memoryBytes >= 67_108_864;
 
 /** The time that a transfer of so much data may take. */

@@ -5,7 +5,7 @@ import type { ServerView } from '../observation.ts';
 export const dualChannel = 'dual-channel-replication-enabled';
 
 /**
- * A replica does not name its version on the second channel, so the primary picks a format that has no field TTLs
+ * Whether a dual-channel resync fails: the replica names no version there, so the primary picks a format without field TTLs
  * (https://github.com/valkey-io/valkey/issues/4103).
  */
 export const failsOverDualChannel = (

@@ -118,7 +118,7 @@ export function withoutPendingSnapshot(
   return preserved.some((one) => isPending(one) && place === `${one.node}:${one.path}`) ? rest : record;
 }
 
-/** The result depends on the replication positions of the primary and of the snapshot, which only their probes show. */
+/** Whether this probe shows the replication positions of the primary and the snapshot, on which the result depends. */
 const canJudge = (group: GroupFacts, { node, onController }: PreservedSnapshot): boolean =>
   primaryOf(group) !== undefined && (onController === true || nodeOf(group, node).host.state === 'answers');
 
