@@ -22,9 +22,9 @@ export interface Sink {
   test(stored: OnRecord): Promise<Delivery>;
   /** Why its settings are unsafe, if they are. */
   warning?(): Promise<string | undefined>;
-  /** It was removed from the spec, and starts nothing new. */
+  /** Called when the sink is removed from the spec. It then starts no new delivery. */
   stop?(): void;
-  /** undefined: it was not tried yet. */
+  /** undefined before the first attempt. */
   readonly report: SinkReport | undefined;
 }
 

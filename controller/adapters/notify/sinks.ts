@@ -18,7 +18,7 @@ const messages =
   (settings, context) =>
     new MessageSink(define(settings, context.secrets), context);
 
-/** A receiver can recognise a duplicate by its key. */
+/** Sends the request with an idempotency key, by which a receiver can recognise a duplicate. */
 const post = ({ id }: Message, request: HttpRequest): Promise<Delivery> =>
   send({ ...request, headers: { 'idempotency-key': id, ...request.headers } });
 

@@ -11,7 +11,7 @@ import { sinkFor } from './sinks.ts';
 export interface Outage {
   readonly since: number;
   readonly message: string;
-  /** Absent: no watchdog is known to have stopped them during this outage. */
+  /** Absent: no watchdog is known to have stopped the programs during this outage. */
   readonly programs?: Programs | undefined;
 }
 

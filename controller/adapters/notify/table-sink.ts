@@ -18,12 +18,11 @@ import type { OnRecord, Sink, SinkContext } from './sink.ts';
 
 type Settings = NonNullable<SinkSpec['postgres']>;
 
-/** A table that shows where the programs run. It is written on every change, and once by each new controller process. */
+/** Writes where the programs run to a PostgreSQL table: on every change, and once in each new controller process. */
 export class TableSink implements Sink {
   readonly #settings: Settings;
   readonly #context: SinkContext;
   readonly #attempts: Attempts;
-  /** The content that this process wrote last. */
   #shown: string | undefined;
   #isWriting = false;
 
@@ -80,7 +79,6 @@ const limitMs = 10_000;
  */
 const lockWaitMs = 100;
 
-/** The content that a table is to show. */
 interface TableContent {
   readonly statement: string;
   readonly group: string;
@@ -180,7 +178,6 @@ function judged(cause: unknown, connectionString: string): Delivery {
   return failed(`the database refused the ${what} (SQLSTATE ${code}).${hints[code] ?? ''}`, detail);
 }
 
-/** The role of one program on one node. */
 interface ProgramRole {
   readonly unit: string;
   readonly node: string;

@@ -31,7 +31,7 @@ export async function clientClassFor(
   };
 }
 
-/** These listeners precede the library's, so a refused server never gets the password. */
+/** Disconnects if the server's login method is not allowed. It listens before the library does, so no password is sent. */
 function checkLogin(
   connection: Connection,
   { require_auth: methods, channel_binding: binding }: ConnectionParameters,

@@ -23,7 +23,7 @@ const variables = {
 export const parseConnectionString = (written: string, inCluster = false): ConnectionParameters =>
   inCluster ? confined(read(written).parameters) : read(written).parameters;
 
-/** For a group in a cluster, which must not log in as the controller. A CA file is no credential. Throws UnderstudyError. */
+/** Keeps a cluster's group from using the controller's credentials, which a CA file is not. Throws UnderstudyError. */
 function confined(parameters: ConnectionParameters): ConnectionParameters {
   const { user, hostaddr, host = hostaddr ?? '' } = parameters;
   const file = ['sslkey', 'sslcert'].find((keyword) => parameters[keyword] !== undefined);
@@ -44,7 +44,7 @@ export const connectionWarning = (written: string): string | undefined =>
 
 const uriStart = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i;
 
-/** An unescaped password may extend to the last @ of a URI, or from `password=` to the end. */
+/** The part that may be an unescaped password: up to the last @ of a URI, or from `password=` to the end. */
 function secretPartOf(text: string): string {
   const plain = decoded(text);
   return [/:\/\/[^:]*:(.*)@/s, /(?:password|passwd|pwd)\s*=(.*)/is]

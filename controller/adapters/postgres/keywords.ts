@@ -70,7 +70,7 @@ const rules: Readonly<Record<string, Rule>> = {
   schema: matching(/^public$/, "the role's search_path"),
 };
 
-/** `secret`: the part of the string that may belong to a password. */
+/** What is wrong with one entry, if anything. `secret`: the part of the string that may belong to a password. */
 export function flawOf(
   keyword: string,
   value: string,

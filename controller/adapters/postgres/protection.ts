@@ -45,7 +45,7 @@ function atLeast(sslmode: string, all: ConnectionParameters): ConnectionParamete
   return { sslmode: sslModes[Math.max(...[sslmode, ...hidden].map(rankOf))] };
 }
 
-/** A string that turns TLS off has no certificate to verify. */
+/** Like `atLeast`, unless the string turns TLS off: then there is no certificate to verify. */
 const verified = (sslmode: string, all: ConnectionParameters): ConnectionParameters =>
   requestedSslMode(all) === 'disable' ? {} : atLeast(sslmode, all);
 

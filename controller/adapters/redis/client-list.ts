@@ -1,10 +1,10 @@
 import { type Answer, type Command, textOf } from './answers.ts';
 
-/** Its reply has about 330 bytes for each client of the server. */
+/** Lists the normal clients. The reply has about 330 bytes for each. */
 export const listClients: Command = ['client', 'LIST', 'TYPE', 'normal'];
 /** Up to this many clients, that reply fits into TCP's first window. */
 export const fewClients = 32 /* safeguard: few-clients */;
-/** Time limit (ms) for a longer one. */
+/** Timeout for listing more than `fewClients` clients. */
 export const longListMs = 60_000;
 
 export const listById = (ids: readonly (string | number)[]): Command => ['client', 'LIST', 'ID', ...ids];

@@ -112,12 +112,12 @@ export class ControllerList {
     if (this.#scan === undefined) this.#start(listClients);
   }
 
-  /** After our absence, another controller may have taken over without a claim. */
+  /** Drops an old scan: while we were away, another controller may have taken over without a claim. */
   forgetUnlessRecent(): void {
     if (this.#scan?.recent.left === 0) this.#scan = undefined;
   }
 
-  /** We have just killed every other connection, the tripwire too, so there is nobody to scan for. */
+  /** Replaces the tripwire after we have killed every other connection. If we were alone, that needs no full scan. */
   noteClientsKilled(): void {
     if (this.#scan === undefined) return;
     // Another controller will reconnect at once.

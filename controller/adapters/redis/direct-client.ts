@@ -9,7 +9,7 @@ import { tlsOptions } from './transport/tls-options.ts';
 
 /** Command timeout (ms). It is long, since an operator's commands may be slow. */
 const commandMs = 60_000;
-/** Until ioredis has its first reply: TCP, up to two for TLS, its login, its ready check and the command. */
+/** Round trips until ioredis has its first reply: TCP, up to two for TLS, its login, its ready check and the command. */
 const firstReplyTrips = 6;
 
 export function directClient(options: RedisNodeOptions, other?: OtherLogin): DirectClient {

@@ -11,7 +11,6 @@ import type { Wire } from './transport/connection.ts';
 /** A connection that announces the epoch of the last claim, or why nothing may be sent. */
 export type Ready = { readonly kind: 'ready'; readonly connection: Wire } | Failure;
 
-/** Where connections come from. */
 interface Held {
   get(
     deadline: Deadline,

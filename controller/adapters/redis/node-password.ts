@@ -80,7 +80,7 @@ export class NodePassword {
     return requirepass === this.#current.reveal() ? 'only' : 'accepted';
   }
 
-  /** `directive` needs the answer to `inventory`, in case ACL LIST is denied. */
+  /** Whether `directive` needs the answer to `inventory`, in case ACL LIST is denied. */
   get isChanging(): boolean {
     return this.#mayHaveOthers || this.#addedHash !== undefined;
   }
@@ -105,7 +105,7 @@ export class NodePassword {
     return [['acl', 'SETUSER', this.#username ?? 'default', `#${hashOf(this.#current)}`]];
   }
 
-  /** Redis refuses to remove a hash that it lacks, so a removal adds it first, in the same command. */
+  /** Adds or removes a password hash. Redis refuses to remove a hash that it lacks, so a removal adds it first. */
   hashCommands(hash: string, isAccepted: boolean): Command[] {
     this.#addedHash = hash;
     const rules = isAccepted || hash === hashOf(this.#current) ? [`#${hash}`] : [`#${hash}`, `!${hash}`];

@@ -5,10 +5,9 @@ import { Connection, type DialOptions } from './transport/connection.ts';
 import { RoundTrip } from './transport/round-trip.ts';
 import { tlsOptions } from './transport/tls-options.ts';
 
-/** The TTL (s) of the keys that it writes. */
 const keptSeconds = 600;
 
-/** Connects on the first command, and again on the first one after a disconnect. */
+/** Writes and counts keys as an application would. It connects on the first command, and again after a disconnect. */
 export class OrdinaryClient implements ClientPort {
   readonly #options: DialOptions;
   #connection: Connection | undefined;

@@ -154,7 +154,7 @@ export class RedisNode implements Required<RedisNodePort> {
     if (ip !== undefined) this.#options.membership?.noteReached(this.#options, ip);
   }
 
-  /** Another group may have marked the server since the login. */
+  /** Checks the membership again, since another group may have marked the server since the login. */
   #unlessTaken(connection: Connection, view: RedisView): RedisView {
     const standing = this.#options.membership?.standingOf(this.#options, this.#probe);
     if (view.state !== 'answers' || standing !== 'foreign') return view;
@@ -353,7 +353,7 @@ export class RedisNode implements Required<RedisNodePort> {
       : outcome;
   }
 
-  /** Redis 7 has functions besides scripts. Its refusal says when the other command is needed. */
+  /** Kills the running script or, if Redis's refusal says so, the running function. */
   async endScript(): Promise<Outcome> {
     const script = failureOf(await this.#held.once([['script', 'KILL']]));
     if (script?.message.includes('FUNCTION KILL') !== true) return script ?? { kind: 'done' };

@@ -35,8 +35,8 @@ export async function dropLink(send: Send): Promise<Outcome> {
 const resyncPauseMs = 5_000;
 
 /**
- * A promotion changes the replication ID, which rules out a partial resync. The pause keeps clients from writing in between,
- * as MULTI would, which the controller's user may not run.
+ * Forces a full resync by a brief promotion, which changes the replication ID. The pause keeps clients from writing in
+ * between, as MULTI would, which the controller's user may not run.
  */
 export async function forceResync(send: Send, { host, port }: Endpoint): Promise<Outcome> {
   const reply = await send([
@@ -48,7 +48,7 @@ export async function forceResync(send: Send, { host, port }: Endpoint): Promise
   return reply.kind === 'done' ? { kind: 'done' } : reply;
 }
 
-/** Behind NAT the primary knows the replica by another address, and this closes nothing. */
+/** Closes a replica's link on the primary. Behind NAT the primary knows another address, and this closes nothing. */
 export const killReplica = (address: string): Command => [
   'client',
   'KILL',

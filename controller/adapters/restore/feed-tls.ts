@@ -107,7 +107,7 @@ async function localIdentity(
   );
 }
 
-/** The server names the path, which may be a device or a pipe. */
+/** Reads only a small regular file: the server names the path, which may be a device or a pipe. */
 async function pemIn(file: string): Promise<Buffer> {
   const found = await stat(file);
   return found.isFile() && found.size <= maxPemBytes ? readFile(file) : Buffer.alloc(0);

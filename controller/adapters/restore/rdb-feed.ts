@@ -95,7 +95,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** The replica accepts the transfer only with the closing mark, which damaged data never gets. */
+/** Yields the reply to PSYNC and the RDB. Damaged data never gets the closing mark, so the replica rejects it. */
 async function* fullResync({
   replicationId,
   offset,

@@ -32,7 +32,7 @@ export class Tail {
     this.#signal = signal;
   }
 
-  /** Call it once the primary refuses writes. */
+  /** Makes the next read the last. Call it once the primary refuses writes. */
   end(): void {
     this.#ended.abort();
   }

@@ -56,7 +56,7 @@ export async function saveCurrent(options: Options, ahead: string | undefined): 
   return backUp(options);
 }
 
-/** Call it only once status names the whole backup that replaces this one. */
+/** Deletes the backup that was saved ahead. Call it only once status names the whole backup that replaces it. */
 export async function removeSuperseded(store: BackupStore, ahead: string): Promise<void> {
   const backup = (await backupsIn(store)).find(({ id }) => id === ahead);
   // A failure is ignored: a restore must work with credentials that cannot delete.

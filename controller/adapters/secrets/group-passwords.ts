@@ -28,7 +28,7 @@ const bySourceSchema = z.object({
 
 const nameOf = ({ metadata }: FailoverGroup): string => `${metadata.namespace ?? ''}/${metadata.name}`;
 
-/** A name can be reused. It is still the same group if it has the same UID or, without one, one of the same servers. */
+/** Identifies a group, since a name can be reused: by its UID or, without one, by any of its servers. */
 function ownerOf({ metadata: { uid }, spec }: FailoverGroup): string[] {
   return uid === undefined ? spec.nodes.map(({ redis }) => `${redis.host}:${redis.port}`) : [uid];
 }

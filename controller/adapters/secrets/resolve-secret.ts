@@ -104,7 +104,7 @@ export async function textIn(file: string, option: string): Promise<string> {
   }
 }
 
-/** The same for a password or token. */
+/** Like `textIn`, for a password or token, which must be valid UTF-8 or UTF-16. */
 export async function passwordTextIn(file: string, option: string): Promise<string> {
   const text = await textIn(file, option);
   if (!isMisread(text, true)) return text;

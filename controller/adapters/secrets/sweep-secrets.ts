@@ -1,10 +1,9 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { StorePort } from '../../ports/store.ts';
 
-/** How often (ms) secrets that no group refers to are forgotten. */
 const sweepMs = 60_000;
 
-/** The timer does not keep the process alive. */
+/** Periodically forgets the secrets that no group refers to. The timer does not keep the process alive. */
 export function sweepSecrets(
   secrets: { keepOnly(groups: readonly FailoverGroup[]): void },
   store: Pick<StorePort, 'keys' | 'get'>,

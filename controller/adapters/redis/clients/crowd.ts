@@ -3,13 +3,13 @@ import type { Answer, Command } from '../answers.ts';
 import { textOf } from '../answers.ts';
 import { type ClientLine, countClients, fieldOf, hasFlag, idOf, linesOf, listById } from '../client-list.ts';
 
-/** Redis closes about 50 connections in a millisecond, so this many are worth a list. */
+/** With more clients than this, listing them first saves time: Redis closes about 50 connections in a millisecond. */
 export const crowdSize = 500;
 /** Each CLIENT KILL ID walks through all clients. With more active ones than this, closing them all is about as fast. */
 const maxActive = 1_000;
-/** Connections that are opened between the list and the pause have the next IDs. */
+/** This many IDs after the highest listed one count as active, for connections opened between the list and the pause. */
 const newcomers = 200;
-/** The longer (ms) a pause lasts, the likelier an idle client is to begin a blocking read, which no pause holds. */
+/** How long into a pause the list is trusted. An idle client may begin a blocking read, which no pause holds. */
 const trustedMs = 100;
 
 /** With more clients than this that were last used 2 to 4 s ago, one may well wake during the handover. */
@@ -24,7 +24,7 @@ const isBlocked = (line: ClientLine): boolean => hasFlag(line, /b/);
 const isActive = (line: ClientLine): boolean =>
   Number(fieldOf(line, 'idle')) < 2 || isBlocked(line) || blocks.test(fieldOf(line, 'cmd'));
 
-/** A replica refuses a write before a pause can hold it, so a client that wakes just after the demotion gets READONLY. */
+/** Whether an idle client may wake soon. Just after the demotion it would get READONLY, which no pause prevents. */
 function isOccasional(line: ClientLine): boolean {
   const idle = Number(fieldOf(line, 'idle'));
   const isUsedSinceLogin = Number(fieldOf(line, 'age')) > idle + 1;
@@ -56,12 +56,12 @@ export class Crowd {
     return new Crowd([...active, ...Array.from({ length: newcomers }, (_, at) => last + 1 + at)]);
   }
 
-  /** To follow CLIENT PAUSE in its round trip, and once more in the next. */
+  /** The commands to send behind CLIENT PAUSE, and once more in the next round trip. */
   get questions(): readonly Command[] {
     return this.#held === undefined && this.#active.length > 0 ? [countClients, listById(this.#active)] : [];
   }
 
-  /** `known`: how many blocked clients the demotion disconnects anyway. */
+  /** Records the answers to `questions`. `known`: how many blocked clients the demotion disconnects anyway. */
   take([count, listed]: readonly Answer[], known: number): void {
     if (listed === undefined) return;
     const lines = linesOf(listed).filter((line) => !hasFlag(line, /[MS]/));

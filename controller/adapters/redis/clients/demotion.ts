@@ -16,7 +16,7 @@ interface Server {
   readonly send: Send;
   readonly sendUnclaimed: Send;
   readonly list: Lister;
-  /** Every other connection has ended. */
+  /** Called after all other clients were disconnected. */
   readonly onKilled: () => void;
 }
 
@@ -38,7 +38,7 @@ export class Demotion {
   /** A disconnect that waits for a child process. */
   #isDropOwed = false;
   #crowd: Crowd | undefined;
-  /** A RESP3 subscriber can block or write too. */
+  /** IDs of the subscribers that also block or write, as RESP3 allows. */
   #busySubscribers: readonly number[] = [];
   #late: LateClients | undefined;
   /** No subscriber is left from a demotion by an earlier controller. */
@@ -49,7 +49,7 @@ export class Demotion {
     this.#server = server;
   }
 
-  /** Takes a probe, and makes up for a disconnect that had to wait. */
+  /** Records a probe, and carries out a deferred disconnect. */
   note(view: ServerView): void {
     const { role, deniedCommands = [], renamedCommands = [] } = view;
     const missing = [...deniedCommands, ...renamedCommands];
@@ -78,7 +78,7 @@ export class Demotion {
     this.#busySubscribers = busy.map(idOf);
   }
 
-  /** To be asked with the pause, and with each position after it. */
+  /** The commands to send with the pause, and with each read of the replication position after it. */
   get questions(): readonly Command[] {
     return this.#crowd?.questions ?? [];
   }
@@ -87,7 +87,7 @@ export class Demotion {
     this.#crowd?.take(answers, this.#busySubscribers.length);
   }
 
-  /** A child may have started since the last probe, for example while the programs stopped. */
+  /** Rechecks for a child process, which may have started since the last probe, for example while the programs stopped. */
   notePosition(answers: readonly Answer[]): void {
     this.#areSocketsHeld =
       childHoldsSockets(this.#view?.version) &&
@@ -121,7 +121,7 @@ export class Demotion {
     return { kind: 'done', ...(this.#isReplica && subscribers > 0 && { detail: { subscribers } }) };
   }
 
-  /** After another controller's demotion it runs unclaimed: at worst, clients reconnect to a node that was just promoted. */
+  /** Disconnects `LateClients`. After another controller's demotion it claims no epoch: at worst, clients reconnect. */
   async dropLateClients(seconds?: number): Promise<Outcome> {
     if (this.#isChecking || this.#areSocketsHeld || !this.#isReplica)
       return unknown('The clients cannot be checked yet.');
@@ -136,7 +136,7 @@ export class Demotion {
     return { kind: 'done' };
   }
 
-  /** 0.4.0 left subscribers on a demoted node. They connected before that change ended, unlike deliberate ones. */
+  /** Disconnects subscribers that 0.4.0 left on a demoted node. Unlike deliberate ones, they predate that change's end. */
   async #dropOldSubscribers(seconds: number): Promise<void> {
     const late = this.#late;
     const answers = await this.#server.list([listSubscribers], longListMs);
@@ -146,7 +146,7 @@ export class Demotion {
     this.#isRidOfOldSubscribers ||= outcome.kind === 'done';
   }
 
-  /** The node may be promoted during each wait, which ends `#late`. */
+  /** Disconnects the clients that came back. The node may be promoted during each wait, which clears `#late`. */
   async #dropReturned(late: LateClients): Promise<void> {
     const { send, sendUnclaimed, list } = this.#server;
     const counters = await sendUnclaimed(readCounters);

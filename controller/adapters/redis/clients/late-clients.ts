@@ -15,19 +15,19 @@ const pausesMs = [1_000, 2_000, 4_000, 8_000, 16_000, 32_000];
 /** A client that first writes this long (ms) after the demotion has also chosen this node. */
 const longestMs = 900_000;
 
-/** A node that cannot save reports that first. */
+/** The counters of refused writes. A node that cannot save answers MISCONF instead of READONLY. */
 const refusals = /^errorstat_(READONLY|MISCONF):.*/gm;
 /** Redis 6.2 counts a script's refused write only as a failed script. */
 const failedScripts = /(?<=^cmdstat_eval(sha)?:.*)failed_calls=[1-9]\d*/gm;
-/** These include the messages that the primary passes on. */
+/** The counters of published messages, including those replicated from the primary. */
 const publications = /^cmdstat_s?publish:calls=\d+/gm;
 
 const isPublisher = (line: ClientLine): boolean =>
   /^s?publish$/.test(fieldOf(line, 'cmd')) && !hasFlag(line, /[MS]/);
 
 /**
- * Clients with a stale address come back to a demoted primary. Many writers stay there despite READONLY, and publishers and
- * subscribers get no error at all. Times are in ms.
+ * Decides when to disconnect clients that a stale address has led back to a demoted primary. Many writers stay there
+ * despite READONLY, and publishers and subscribers get no error at all. Times are in ms.
  */
 export class LateClients {
   readonly until: number;

@@ -5,12 +5,12 @@ import { type ClientLine, fieldOf, hasFlag } from '../client-list.ts';
 export const listSubscribers: Command = ['client', 'LIST', 'TYPE', 'pubsub'];
 export const killSubscribers: Command = ['client', 'KILL', 'TYPE', 'pubsub'];
 
-/** A pod's hooks subscribe too, but wait for no message. */
+/** Counts a pod's hooks, which subscribe too but wait for no message. */
 export const countHooks: Command = ['pubsub', 'NUMSUB', '__understudy__:stopping', '__understudy__:unlisted'];
 
 export const hooksIn = (counts: Answer | undefined): number =>
   Number(list(counts)[1] ?? 0) + Number(list(counts)[3] ?? 0);
 
-/** A RESP3 subscriber may send any command. On a replica its writes fail, and its messages reach nobody on the primary. */
+/** False for a RESP3 subscriber that sends other commands. On a replica its writes fail and messages miss the primary. */
 export const onlyListens = (line: ClientLine): boolean =>
   hasFlag(line, /P/) && !hasFlag(line, /[btx]/) && /^([ps]?(un)?subscribe|ping)$/.test(fieldOf(line, 'cmd'));

@@ -18,7 +18,7 @@ interface Server {
   readonly list: Lister;
 }
 
-/** Reads what the check before a planned move needs of one server. */
+/** Reads one server's ACL users, its command categories and who is connected, for the check before a switchover. */
 export class UserAccess implements UserAccessPort {
   readonly #server: Server;
   #last: { readonly connected: readonly string[]; readonly rest: Deadline } | undefined;

@@ -6,7 +6,7 @@ import { isGuardUser, permissionTrial } from './guard-users.ts';
 
 /** While a permission is missing, only one full probe in this many asks again: each refusal goes to the ACL LOG. */
 const probesBetween = 6;
-/** A probe stands in for another reading for this long (ms). */
+/** How long the state that a probe has read may be reused. */
 const freshMs = 1_000;
 
 export const isDenial = (answer: Answer | undefined): boolean =>
@@ -28,7 +28,7 @@ export class GuardProbe {
     this.options = options;
   }
 
-  /** Call this once for each full probe, since it counts them. */
+  /** The commands to add to a full probe. Call it once for each, since it counts them. */
   commands(connection: object): readonly Command[] {
     if (this.#allowedOver === connection) return [listUsers, countCommands];
     this.#probesLeft -= 1;

@@ -48,7 +48,7 @@ export function stampOfInfo(info: string, counts: string = info): SaveStamp {
   };
 }
 
-/** In the form of a password hash. A disabled ACL user holds it, which outlives the controller and needs no key. */
+/** Encodes the stamp as a password hash. A disabled ACL user holds it, which outlives the controller and needs no key. */
 function formatStamp(stamp: SaveStamp): string {
   const hex = (field: keyof typeof digits): string =>
     Number(stamp[field]).toString(16).padStart(digits[field], '0');
@@ -92,8 +92,8 @@ interface Replies {
 }
 
 /**
- * Users that were loaded from disk show what the files hold. An exported ACL LIST includes the stamp, so a stamp of this
- * process does not rule out a load.
+ * Computes `GuardState.safe`. Users that were loaded from disk show what the files hold. An exported ACL LIST includes
+ * the stamp, so a stamp of this process does not rule out a load.
  */
 function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean): SaveStamp {
   if (stored.runId !== current.runId)
@@ -175,7 +175,7 @@ export class GuardState {
     return this.#options.membership?.markOf(node, this.#masterauth) ?? '';
   }
 
-  /** A peer may log in with this group's mark, or without any: it may have started from an older file. */
+  /** A peer's password rules, with and without this group's mark: the peer may have started from an older file. */
   #passwordsOf(peer: string): readonly string[] {
     const mark = this.#markOf(peer);
     if (mark === '') return this.#passwords;
@@ -200,7 +200,7 @@ export class GuardState {
     return this.#users.has(guardUser(this.#options.node));
   }
 
-  /** Every peer gets its user, so that `take-over` can enable it without knowing a password. */
+  /** The commands that admit only `replicas`. Every peer gets a user, which `take-over` can enable without a password. */
   admit(replicas: readonly string[]): Command[] {
     const { node, peers } = this.#options;
     const removed = this.admitted.filter((name) => name !== node && !peers.includes(name));
@@ -213,7 +213,7 @@ export class GuardState {
     ];
   }
 
-  /** A node never replicates from itself, so its own guard user is free to hold the stamp. */
+  /** The command that stores the stamp in the node's own guard user, which is free: no node replicates from itself. */
   stamp(counts: Partial<SaveStamp>): Command {
     const passwords = [formatStamp({ ...this.safe, ...counts })];
     return defineUser(this.#options.node, { isEnabled: false, passwords });

@@ -53,7 +53,7 @@ export function admittedIn(users: ReadonlyMap<string, AclUser>): string[] {
   );
 }
 
-/** Unlike ACL DELUSER, this leaves the user's connections open. */
+/** Creates or resets a node's guard user. Unlike ACL DELUSER, this leaves the user's connections open. */
 export function defineUser(node: string, { isEnabled, passwords }: AclUser): Command {
   return ['acl', 'SETUSER', guardUser(node), 'reset', isEnabled ? 'on' : 'off', ...passwords, ...permissions];
 }
@@ -65,7 +65,7 @@ export const switchUser = (node: string, state: 'on' | 'off'): Command => [
   state,
 ];
 
-/** Redis checks the permission first and then rejects the space in the name, so this changes nothing. */
+/** Tests the right to ACL SETUSER, and changes nothing: Redis checks it first, and then rejects the space in the name. */
 export const permissionTrial: Command = ['acl', 'SETUSER', 'understudy trial'];
 
 /**

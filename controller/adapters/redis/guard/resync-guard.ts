@@ -89,7 +89,7 @@ export class ResyncGuard {
     });
   }
 
-  /** While the guard is on, its users are disabled during the save. That does not affect established links. */
+  /** Runs CONFIG REWRITE or ACL SAVE. If the guard is on, its users are disabled meanwhile; established links stay up. */
   save(kind: SaveKind): Promise<Outcome> {
     return this.#with(async (state, run) => {
       const hidden = state.isOn ? state.admitted : [];

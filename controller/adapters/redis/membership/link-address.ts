@@ -3,11 +3,11 @@ import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import { type Send, textOf } from '../answers.ts';
 import type { RedisNodeOptions } from '../options.ts';
 
-/** Gives a replica's primary the address that it has in the spec, and finds the IP address of the link. */
+/** Rewrites a replica's view to name its primary as the spec does, and adds the IP address of the replication link. */
 export class LinkAddress {
   readonly #options: Pick<RedisNodeOptions, 'member' | 'membership'>;
   readonly #query: Send;
-  /** Redis is asked once for each link. */
+  /** The cached IP address, so that Redis is asked once for each link. */
   #known: { readonly link: string; readonly ip: string | undefined } | undefined;
 
   constructor(options: Pick<RedisNodeOptions, 'member' | 'membership'>, query: Send) {

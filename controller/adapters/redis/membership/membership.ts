@@ -46,7 +46,7 @@ export class Membership {
     return this.#reached.get(this.#at(endpoint)?.name ?? '');
   }
 
-  /** A group that has lost its record recognises its servers by their addresses. */
+  /** Whether the server at `endpoint` is the group's. Without a group ID in status, the address in its mark decides. */
   standingOf(endpoint: Endpoint, { masterauth, announced = '' }: Credentials): Standing {
     const [pod, expectedPod] = [podOf(announced), podOf(endpoint.host)];
     if (pod !== undefined && expectedPod !== undefined && pod !== expectedPod) return 'foreign';
@@ -77,7 +77,7 @@ export class Membership {
   }
 
   /**
-   * Without a record, an earlier address has no known owner. A marked replica's primary must have been a node. A node with
+   * Guesses what `named` cannot know when status is lost. A marked replica's primary must have been a node. A node with
    * an IP address in the spec has had no other, unless the group has taken a mark that was made for other addresses.
    */
   namedWithoutRecord(replica: string, source: Endpoint): Endpoint | undefined {

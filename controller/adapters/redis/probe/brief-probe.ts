@@ -28,7 +28,6 @@ const recalled: readonly InfoField[] = [
 /** Long texts that a view keeps, and that rarely change. */
 const lasting: readonly InfoField[] = ['master_replid', 'master_replid2', 'master_host'];
 
-/** The result of a full probe. */
 interface Known {
   /** The connection, which ends with the server's process. */
   readonly over: object;
@@ -36,9 +35,7 @@ interface Known {
   readonly beside: BesideInfo;
 }
 
-/**
- * A cheap probe that asks only for a few INFO sections, and reuses settings and the like from a recent full probe.
- */
+/** A cheap probe that asks only for a few INFO sections, and reuses settings and the like from a recent full probe. */
 export class BriefProbe {
   /** Only `stats` shows that a replica has dropped writes, which any probe may be the last to see. */
   static readonly question: Command = ['info', ...positionSections, 'stats'];

@@ -28,7 +28,7 @@ export class HeldWriters {
   #explained = '0';
   #rest: Deadline | undefined;
 
-  /** `answers`: those to `questions`. */
+  /** Whether a pause is holding any writer, given the answers to `questions`. */
   async areThere(
     connection: Wire,
     [clients, persistence]: readonly Answer[],

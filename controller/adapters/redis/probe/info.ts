@@ -80,7 +80,7 @@ export type InfoField = (typeof listed)[number] | `slave${number}` | `db${number
  */
 export type InfoFields = ReadonlyMap<InfoField, string>;
 
-/** A regular expression runs as native code from the start, while a loop stays slow in a process that is mostly idle. */
+/** Matches the parsed lines. A regex runs natively from the start; a loop stays slow in a mostly idle process. */
 const wantedLine = new RegExp(`\\n(${listed.join('|')}|(?:slave|db)\\d+):([^\\r\\n]*)`, 'g');
 
 /** Reads the listed fields. A complete probe brings about two hundred lines, and most of them are skipped. */
@@ -211,7 +211,7 @@ function lastSaveIn(info: InfoFields): number | undefined {
 export const childSecondsIn = (info: InfoFields): number | undefined =>
   natural(info, 'rdb_current_bgsave_time_sec') ?? natural(info, 'aof_current_rewrite_time_sec');
 
-/** Since 7.2, Redis shuts a socket down when it closes it (https://github.com/redis/redis/pull/11376). */
+/** Whether a fork keeps killed clients' sockets open. Fixed in 7.2 (https://github.com/redis/redis/pull/11376). */
 export const childHoldsSockets = (version = ''): boolean => /^Redis (6|7\.0)\./.test(version);
 
 function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
@@ -231,7 +231,7 @@ function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
 const isMalformed = ({ port, offset, lagSeconds }: AttachedReplica): boolean =>
   Number.isNaN(port) || Number.isNaN(offset) || Number.isNaN(lagSeconds);
 
-/** DEBUG RELOAD loads too, in a process that has accepted writes since its start. */
+/** The uptime, only if loading began at start-up. DEBUG RELOAD loads too, in a process that has accepted writes. */
 function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
   const uptimeSeconds = natural(info, 'uptime_in_seconds');
   const loadingSeconds = Number(info.get('server_time_usec')) / 1e6 - Number(info.get('loading_start_time'));

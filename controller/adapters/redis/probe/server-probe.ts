@@ -88,7 +88,6 @@ export class ServerProbe {
   readonly #unappended = new UnappendedWrites();
   readonly #guard: GuardProbe | undefined;
   readonly #isRotating: boolean;
-  /** How often we have changed something on the server. */
   #changes = 0;
   /** The connection whose server is known to accept several names in one command. */
   #terseOver: object | undefined;
@@ -110,8 +109,8 @@ export class ServerProbe {
   }
 
   /**
-   * Servers before 7.0 accept only one name in INFO and CONFIG GET. The first probe over a connection finds that out.
-   * `mayRecall`: values that rarely change may be reused from a recent probe.
+   * The next probe's commands. The first probe on a connection finds out whether INFO and CONFIG GET accept several
+   * names, as since 7.0. `mayRecall`: values that rarely change may be reused from a recent probe.
    */
   commands(connection: object, mayRecall = false): readonly Command[] {
     const optional = [

@@ -4,8 +4,8 @@ import { type InfoFields, partOf } from './info.ts';
 const lastsMs = 2_000;
 
 /**
- * A Redis 8 that is out of memory refuses SUBSCRIBE. The stop hook then causes the error UNDERSTUDYSTOPPING again and again,
- * which shows in INFO. Only a rising count is the sign, since a count outlives the hook.
+ * Detects the stop hook on a Redis 8 that is out of memory, and so refuses its SUBSCRIBE. The hook then keeps causing the
+ * error UNDERSTUDYSTOPPING, which INFO counts. Only a rising count is the sign, since a count outlives the hook.
  */
 export class StopSign {
   #count: number | undefined;

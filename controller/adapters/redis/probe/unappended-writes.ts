@@ -3,9 +3,8 @@ import { isRedis6, mayBeOverhead } from '../../../../reconcilers/lineage/history
 import type { InfoFields } from './info.ts';
 
 /**
- * While it writes its first AOF, as after a full resync, Redis 6.2 appends nothing to the old one, and INFO does not say so.
- * Later versions count those writes in the size of the file. This does the same for 6.2, so that a restart from the old file
- * shows as a loss.
+ * Adds unappended writes to the AOF size of Redis 6.2, as later versions do, so that a restart from the old file shows as a
+ * loss. While 6.2 writes its first AOF, as after a full resync, it silently appends nothing to the old one.
  */
 export class UnappendedWrites {
   #before: ServerView | undefined;

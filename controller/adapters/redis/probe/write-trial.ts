@@ -32,7 +32,7 @@ export class WriteTrial {
   readonly #held: HeldConnection;
   readonly #writers = new HeldWriters();
   #block: WriteBlock | undefined;
-  /** The write fence under which that was found. */
+  /** How many replicas the write fence required when `#block` was found. */
   #fence: number | undefined;
   /** Trials in a row without an answer. */
   #unanswered = 0;

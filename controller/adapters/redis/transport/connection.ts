@@ -18,7 +18,6 @@ export interface ClientIdentity {
   readonly address: string;
 }
 
-/** The options of a connection. */
 export interface DialOptions extends RedisNodeOptions {
   /** Made from `tls` by `tlsOptions`. Absent: without TLS. */
   readonly secure?: ConnectionOptions;
@@ -245,7 +244,7 @@ export class Connection implements Wire {
     return { kind: 'none', view: reply.kind === 'garbled' ? garbledView : { state: 'silent' } };
   }
 
-  /** A connection ends with its server's process, so this check holds for every command over it. */
+  /** Records the identity, or disconnects from a foreign server. One check suffices: a connection ends with its process. */
   #unlessForeign(answers: readonly Answer[]): Opened {
     const { membership, port } = this.#options;
     const [masterauth, announced] = answers.slice(-3, -1).map((answer) => list(answer)[1]);

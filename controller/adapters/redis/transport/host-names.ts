@@ -72,7 +72,7 @@ export class HostNames {
     return name;
   }
 
-  /** One question at a time, since each holds a thread until the resolver gives up. */
+  /** Runs one DNS query per host at a time, since each holds a thread until the resolver gives up. */
   #ask(host: string, name: Name): Promise<LookupAddress[]> {
     name.unansweredSince ??= performance.now();
     name.pending ??= this.#resolve(host).then(

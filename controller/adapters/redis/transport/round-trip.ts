@@ -3,7 +3,7 @@ import { Deadline } from '../../time/deadline.ts';
 /** The longest round trip (ms) that time limits grow with (docs/requirements.md). So every limit has a fixed upper bound. */
 export const supportedRoundTripMs = 300;
 
-/** One slow reply, or a few, must not count. */
+/** The estimate uses this many replies, so that a few slow ones do not count. */
 const keptReplies = 5;
 
 /**

@@ -31,7 +31,7 @@ export class Announcement {
   readonly #servers = new Map<string, Server>();
   #known: { readonly path: string; readonly real: string; readonly addresses: readonly string[] } | undefined;
 
-  /** Call it again after a link in `path` may have changed. */
+  /** Listens on the sockets for `path`. Call it again after a link in it may have changed. */
   async refresh(path: string, stateDir: string): Promise<void> {
     const real = realPathOf(path);
     if (this.#known?.path !== path || this.#known.real !== real)

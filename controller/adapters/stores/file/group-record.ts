@@ -95,7 +95,7 @@ export class GroupRecord {
     return this.#writes.add(() => this.#write(status, version));
   }
 
-  /** A recorded lease proves that an unreachable node stops its programs, but not once its watchdog is removed. */
+  /** Removes the leases from status. Without its watchdog, a lease no longer proves that a node stops its programs. */
   forgetLeases(): Promise<void> {
     return this.#writes.add(async () => {
       const { status } = this.#record;

@@ -14,7 +14,7 @@ export const isGroupFileName = (name: string): boolean =>
 
 const ourVersion = /(?:^|[{,])[\ufeff \t]*["']?apiVersion["']? *: *["']?understudy\.dev\//m;
 
-/** Judged without parsing, so that a group with a mistake counts too. */
+/** Whether the text declares a FailoverGroup. It is not parsed, so that an invalid group counts too. */
 export const declaresGroup = (text: string): boolean =>
   ourVersion.test(text) && text.includes('FailoverGroup');
 

@@ -25,7 +25,7 @@ const mayHideGroup = (path: string): boolean =>
   searchedEndings.some((ending) => path.toLowerCase().endsWith(ending)) &&
   (path.includes('/') || !isGroupFileName(path));
 
-/** `paths` are relative to `folder`, the folder of the groups. Never rejects. */
+/** The ignored groups among `paths`, which are relative to `folder`, the folder of the groups. Never rejects. */
 export async function ignoredAmong(
   folder: string,
   paths: readonly string[],

@@ -43,7 +43,7 @@ export class PreparedDrafts {
     this.#files = copy === undefined ? [file] : [file, copy];
   }
 
-  /** Call it only after a successful write, since it discards what an earlier draft holds. Never rejects. */
+  /** Creates the empty drafts. Call it only after a successful write, since it discards earlier drafts. Never rejects. */
   async prepare(): Promise<void> {
     if (this.#drafts.length > 0) return;
     this.#preparing ??= Promise.allSettled(this.#files.map(createDraft)).then((results) => {

@@ -32,7 +32,7 @@ export function requestFilesOf({ file, group, stateDirs }: RequestPlace): string
   return [...new Set([dirname(file), ...stateDirs])].map((dir) => join(dir, name));
 }
 
-/** `damaged`: a copy that cannot be used, if no other can. Never rejects. */
+/** Reads and merges all copies. `damaged`: a copy that cannot be used, if no other can. Never rejects. */
 export async function readRequests(
   place: RequestPlace,
 ): Promise<{ overlay: Overlay; damaged: string | undefined }> {

@@ -68,7 +68,7 @@ export function withValue(
   return { ...overlay, [name]: request };
 }
 
-/** Annotations outside understudy.dev/ have a new name for each request, so their withdrawals would pile up. */
+/** Withdrawals outside understudy.dev/ expire after an hour. Each request there has a new name, so they would pile up. */
 function isExpired([name, { added, hidden, revision }]: [string, Overlay[string]]): boolean {
   const isWithdrawn = added.length + hidden.length === 0;
   return isWithdrawn && !name.startsWith('understudy.dev/') && Date.now() - revision > 3_600_000;

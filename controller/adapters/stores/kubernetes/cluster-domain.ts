@@ -5,6 +5,6 @@ import { attempt } from '../../../ports/error-code.ts';
 export const domainOfSearchPath = (resolvConf: string): string | undefined =>
   /^search\s+[^.\s]+\.svc\.(\S+?)\.?\s+svc\.\1\.?(?:\s|$)/m.exec(resolvConf)?.[1]?.toLowerCase();
 
-/** undefined: this process runs in no pod that uses the cluster's DNS. */
+/** The cluster's DNS domain; undefined outside a pod that uses the cluster's DNS. */
 export const clusterDomain = (): string | undefined =>
   domainOfSearchPath(attempt(() => readFileSync('/etc/resolv.conf', 'utf8')) ?? '');

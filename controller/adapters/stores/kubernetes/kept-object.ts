@@ -80,7 +80,7 @@ export class KeptObject {
     this.#go(urgent);
   }
 
-  /** The object as the mirror shows it. */
+  /** Records the object as the mirror shows it, and schedules a comparison. */
   saw(live: KubeObject | undefined): void {
     this.#live = live;
     if (this.#busy) return;

@@ -92,7 +92,7 @@ export class OwnedMirror {
     return reflector.start();
   }
 
-  /** Items of a list come without kind; nothing here needs it. */
+  /** Updates the mirror and its index, and reports the change. Items of a list lack `kind`, which nothing here needs. */
   #take(id: string, object: KubeObject | undefined): void {
     const before = this.#objects.get(id);
     const [was, is] = [before, object].map((one) => one && `${one.metadata.namespace}/${serviceOf(one)}`);

@@ -37,7 +37,7 @@ export interface PublisherContext {
   readonly onWrite: (write: Write) => void;
 }
 
-/** The Services and slices of one group, as its endpoints require them. */
+/** Keeps one group's Services and EndpointSlices in line with its routes. */
 export class PublishedGroup {
   readonly uid: string;
   /** Each as NAMESPACE/NAME. */
@@ -201,7 +201,7 @@ function hostEvent(
   return { type: 'Warning', reason: Reason.HostNotPublishable, message };
 }
 
-/** A refusal may quote a quota's usage or a request ID. Neither is worth a status write. */
+/** The message without words that have digits: a new quota usage or request ID is not worth a status write. */
 const withoutFigures = (fault: Finding | undefined) =>
   fault?.message.replace(/\S+/g, (word) => (/\d/.test(word) ? '' : word));
 
