@@ -7,7 +7,7 @@ if (process.argv.length === 3 && ['--version', '-V'].includes(process.argv[2] ??
   process.exit(0);
 }
 
-// This one runs as root, so it loads no library.
+// `mirror-secrets` runs as root, so it loads no library.
 if (process.argv[2] === 'mirror-secrets') {
   const { mirrorSecrets } = await import('./adapters/secrets/secrets-mirror.ts');
   process.exit(await mirrorSecrets(process.argv.slice(3)));

@@ -42,7 +42,7 @@ const typeNames: Readonly<Record<string, string>> = {
   array: 'a list',
 };
 
-/** People often write a secret where only its source belongs, so messages never repeat values from there. */
+/** Whether messages must hide the value at this path. People often write a secret where only its source belongs. */
 function isForSecret(path: Path, { schema }: Subject): boolean {
   const hasSource = schemaFieldAt(schema, path)?.names.some((name) => name.endsWith('From')) === true;
   const isSecret = (key: string): boolean =>

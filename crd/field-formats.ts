@@ -104,7 +104,6 @@ export const plainLineOrInteger = {
 } as const;
 
 const daySeconds = 86_400;
-/** Whole seconds. */
 export const wholeSeconds = wholeNumber.min(0).max(30 * daySeconds);
 /** A timestamp in status. */
 export const utcTime = z.string().describe('Timestamp (RFC 3339, UTC)');

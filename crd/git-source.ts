@@ -53,7 +53,7 @@ interface Group {
   readonly spec: Editable;
 }
 
-/** undefined: the group does not come from Git. */
+/** Parses the group's `originAnnotation`. undefined: the group does not come from Git. */
 export function gitOriginOf({ metadata }: Group): Origin | undefined {
   return attempt(
     () => originSchema.safeParse(JSON.parse(metadata.annotations?.[originAnnotation] ?? 'null')).data,

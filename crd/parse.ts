@@ -54,7 +54,7 @@ function withAddressUnit(group: FailoverGroup): FailoverGroup {
   return { ...group, spec: { ...group.spec, units: [{ name: addressUnit(address) }, ...units] } };
 }
 
-/** `kubectl get -o yaml` prints the status, too, with the old names of its fields. */
+/** Replaces the old field names in status, which `kubectl get -o yaml` prints too. */
 function withCurrentStatus(document: unknown): unknown {
   const status = valueAt(document, 'status');
   return status === undefined ? document : { ...(document as object), status: withoutFormerNames(status) };
@@ -97,7 +97,7 @@ function parseText(text: string, file: string): ParsedGroup {
   return parseValue(value, checkAsInFile, (path) => ({ file, ...locate(path) }), doubts);
 }
 
-/** `{password:VALUE}` is a name without a value, and is dropped like an empty section. That name may hold the secret. */
+/** Warns of `{password:VALUE}`: a name without a value, dropped like an empty section. That name may hold the secret. */
 const emptySources = (document: unknown): Explanation[] =>
   listAt(document, 'spec', 'nodes').flatMap((_node, index) => {
     const path = ['spec', 'nodes', index, 'fence', 'agent', 'parametersFrom'];
@@ -128,7 +128,7 @@ const roundedNumbers = (document: unknown): Explanation[] =>
     .filter((path) => !Number.isSafeInteger(valueAt(document, ...path)))
     .map((path) => ({ path, message: 'may have lost digits as a number: put it in quotes' }));
 
-/** The messages come from checking a masked copy, so no check can repeat a secret, however it cuts or splits the value. */
+/** Validates a document. Messages come from checking a masked copy, so none repeats a secret, however it is cut or split. */
 function parseValue(
   document: unknown,
   checkOf: (document: unknown) => Checked,
@@ -158,7 +158,7 @@ function parseValue(
   return { ok: false, problems: sortProblems(problems) };
 }
 
-/** An empty `tls` switches TLS on, and an absent `on` or `days` means all, so nothing says which was meant. */
+/** Keys that are not dropped when empty: an empty `tls` switches TLS on, and an absent `on` or `days` means all. */
 const ambiguousIfEmpty: readonly PropertyKey[] = ['tls', 'on', 'true', 'days'];
 
 /** Reads `port: "6379"` and `paused: "false"`, as templates write them, and drops a section whose lines are all comments. */

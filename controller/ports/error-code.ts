@@ -9,12 +9,12 @@ export const codeOf = (cause: unknown): string => (cause as NodeJS.ErrnoExceptio
 /** The message of whatever was thrown. */
 export const errorText = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
-/** Connecting to a name with several addresses fails with an AggregateError. It has no message, but its first error has. */
+/** Unwraps an AggregateError, which has no message. Connecting to a name with several addresses fails with one. */
 export function firstError(cause: unknown): unknown {
   return cause instanceof AggregateError && cause.errors.length > 0 ? firstError(cause.errors[0]) : cause;
 }
 
-/** A command could not write a file. */
+/** The error for a file that a command could not write. */
 export const writeFailure = (file: string, cause: unknown): UnderstudyError =>
   new UnderstudyError(
     'EditFailed',

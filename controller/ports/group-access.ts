@@ -34,7 +34,7 @@ export interface RecordedStatus {
   readonly status: Status;
   /** The elected controller, where the store names it. */
   readonly leader?: string | undefined;
-  /** Why it cannot keep its lease. */
+  /** Why the leader cannot keep its lease. */
   readonly leaderProblem?: string | undefined;
   /** Why the record could not be read or understood. */
   readonly problem?: string;

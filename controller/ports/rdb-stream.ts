@@ -5,7 +5,7 @@ export interface RdbStream {
   readonly offset: number;
   /** Read it to its end, or break out of the loop: either closes the connection. */
   readonly content: AsyncIterable<Buffer>;
-  /** For a reader that may fail before it has begun. */
+  /** Closes the connection, for a reader that fails before it has begun to read `content`. */
   readonly close?: () => void;
 }
 

@@ -4,7 +4,7 @@ const named: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t'
 
 const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, '0');
 
-/** JSON.stringify leaves everything from DEL upwards alone, so those get the form that is also valid in JSON. */
+/** Escapes one character. From DEL upwards the form is also valid in JSON, since JSON.stringify leaves those alone. */
 function escaped(character: string): string {
   const code = character.charCodeAt(0);
   return named[character] ?? (code < 0x20 ? `\\x${hex(code, 2)}` : `\\u${hex(code, 4)}`);
@@ -22,7 +22,7 @@ export function terminalText(value: string | Buffer): string {
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the sequences of `Paint` begin with ESC
 const layoutAndColours = /([\n\t]|\x1b\[(?:1|2|22|3[1239])m)/;
 
-/** The same for all that a command prints: line breaks and tabs stay, and so do our own colours if they are on. */
+/** Like `terminalText`, for a command's whole output: line breaks and tabs stay, and so do our colours if they are on. */
 export const terminalOutput = (text: string, hasColours: boolean): string =>
   text
     .split(hasColours ? layoutAndColours : /([\n\t])/)

@@ -39,7 +39,7 @@ export type TaskRequest = z.infer<typeof requestSchema>;
 /** Work that a command asks the controller to do with its own permissions and network. */
 export type Task = Omit<TaskRequest, 'time' | 'replyKey'>;
 
-/** By ID. Requests that this version does not understand are left out; their commands then do the work themselves. */
+/** The requests by ID. Those that this version cannot parse are left out; their commands then do the work themselves. */
 export function taskRequestsIn(
   annotations: Readonly<Record<string, string>> = {},
 ): ReadonlyMap<string, TaskRequest> {

@@ -11,7 +11,7 @@ import { recheckAhead } from '../execute/roles.ts';
 import type { FailingActions } from './failing-actions.ts';
 import type { Begun, Finished, SlowActions } from './slow-actions.ts';
 
-/** The parts that the actions of a pass use. */
+/** The ports and trackers that the actions of a pass use. */
 export interface ActionDependencies extends Reach {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
   /** Absent: the pass waits for every action, however long it takes. */

@@ -42,7 +42,6 @@ import { SlowActions } from './slow-actions.ts';
 /** Creates the connections to every node of a group. May reject, for example when a secret cannot be read. */
 export type ConnectGroup = (group: FailoverGroup, status: Status) => Promise<readonly GroupNode[]>;
 
-/** What it takes to connect to groups. */
 export interface Connecting {
   readonly store: StorePort;
   readonly connect: ConnectGroup;
@@ -117,7 +116,7 @@ export interface ConnectedGroup {
 /** How often the secrets are read again while a server refuses the password (ms). */
 const rereadMs = 5_000;
 
-/** The groups that this controller is connected to. A change of what the connections depend on makes new ones. */
+/** Holds each group's connections, and reconnects when their settings (`wiringOf`) or secrets change. */
 export class ConnectedGroups {
   readonly loads: SerialQueue = serialQueue();
   readonly #options: ConnectedGroupsOptions;
@@ -163,7 +162,7 @@ export class ConnectedGroups {
     return lifetime.signal;
   }
 
-  /** The pollers stay aborted until `release`. A later task gets a new signal. */
+  /** Aborts the background work. The pollers stay aborted until `release`. A later task gets a new signal. */
   abort(key: string): void {
     this.#lifetimes.get(key)?.abort();
     this.#lifetimes.delete(key);

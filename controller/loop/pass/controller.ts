@@ -169,7 +169,7 @@ export class Controller {
     this.#groups.releaseAll();
   }
 
-  /** A machine that shuts down together with the primary's stops this process right after the handover. */
+  /** Records pending promotions: a machine shutting down with the primary's stops this process right after the handover. */
   async #recordPromotions(): Promise<void> {
     const { store } = this.#options;
     const unrecorded = store.keys().filter((key) => {
@@ -337,7 +337,7 @@ export class Controller {
     await this.#betweenPasses.writeStatus(key, stored.status, stored.version);
   }
 
-  /** Probes, and with them the leases, keep their pace whatever fails. */
+  /** Retries with a backoff of at most one probe interval, so that leases are renewed whatever fails. */
   #scheduleRetry(key: string, { failures }: ConnectedGroup, probeAgainInMs = Number.POSITIVE_INFINITY): void {
     const periodMs = periodOf(this.#groups.count, this.#options.probeMs);
     // safeguard: retry-at-probe-pace
@@ -374,7 +374,7 @@ export class Controller {
     return 'notClaimed';
   }
 
-  /** The group is gone, or never had a valid document. In the second case its status gets the reason, if it has a status. */
+  /** Releases a group that is gone. For one that never had a valid document, writes the reason into its status. */
   async #forget(key: string): Promise<void> {
     const { store, clock, emit } = this.#options;
     const rejected = store.rejected(key);

@@ -11,7 +11,7 @@ import {
 } from '../../ports/presence.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 
-/** Keeps our connections from looking expired during a long action, a backoff or a long probe interval. */
+/** How often we reset our connections' idle time, so they never look expired during a long action, backoff or interval. */
 const touchMs = 2_500;
 /** A pass that is stuck for longer than this gives up the servers. */
 const maxTouchMs = 60_000;
@@ -81,7 +81,7 @@ export class Ownership {
     if (this.#wait !== undefined) this.#wait.isRecorded = true;
   }
 
-  /** Call between observing and acting, with the nodes that answered. If `isWaiting` afterwards, disconnect and `poll`. */
+  /** Checks for a rival, between observing and acting. If `isWaiting` is true afterwards, disconnect and `poll`. */
   async mayAct(answering: readonly Node[]): Promise<boolean> {
     this.stop();
     const nodes = answering.filter(({ presence }) => presence !== undefined);

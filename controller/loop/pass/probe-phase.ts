@@ -25,7 +25,7 @@ export function periodOf(groups: number, periodMs: number): number {
 
 /** A wake-up with cold caches costs more than a probe. A batch of this size delays a failover by a few ms at most. */
 const batchSize = 10;
-/** For a processor that mostly sleeps. The work queue lets a failed group overtake most of such a batch. */
+/** The batch size while the CPU is mostly idle. The work queue lets a failed group overtake most of such a batch. */
 const idleBatchSize = 50;
 
 /** Rounds a phase so that many groups are probed in batches. */

@@ -20,7 +20,6 @@ import type { KeepLeases } from './lease-keeper.ts';
 import type { Observer } from './observe.ts';
 import { overridesOf } from './overrides.ts';
 
-/** The parts that one pass uses. */
 export interface PassDependencies extends ActionDependencies {
   readonly observer: Observer;
   /** What the background work has found, given the nodes as they were just seen. Absent: there is none. */

@@ -35,7 +35,7 @@ export async function probeForRelease(released: Released, now: number): Promise<
   return derive({ spec: group.spec, status, generation: 0, overrides: {}, observation, memory, ...clocks });
 }
 
-/** Resolves with a message for each node that may still have our values. */
+/** Restores the Redis settings that the controller overrode. Resolves with a message for each node that may keep ours. */
 export async function restoreSettings(
   group: GroupFacts,
   nodes: Released['nodes'],
@@ -63,7 +63,7 @@ export async function restoreSettings(
   return (await Promise.all(left)).flat();
 }
 
-/** An unreachable host may have a start hook. Call this after lifting the write fence, which must not wait for a host. */
+/** True also for an unreachable host. Call this after lifting the write fence, which must not wait for a host. */
 async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
   if (host === undefined) return false;
   const view = await host.observe();
@@ -95,7 +95,7 @@ export async function releaseNodes(
   return left;
 }
 
-/** A node that has left the group is admitted nowhere, so it gets the ordinary replication user back too. */
+/** Restores a removed node's settings, and its ordinary replication user, since no node admits its guard user any more. */
 export async function releaseNode(
   node: GroupNode,
   { group, status }: Pick<Released, 'group' | 'status'>,

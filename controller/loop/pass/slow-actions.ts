@@ -46,7 +46,7 @@ export class SlowActions {
     return this.#running?.wait(call) ?? call;
   }
 
-  /** undefined: the action was suspended, after `retryForMs` or an interruption. */
+  /** Runs an action. undefined: it was suspended, after `patienceMs` or an interruption. */
   run(begun: Begun, patienceMs: number, work: () => Promise<Outcome>): Promise<Outcome | undefined> {
     return this.#turn(new Job(begun, work, this.#onReady), patienceMs);
   }

@@ -11,7 +11,7 @@ interface TaskOptions extends Pick<Connecting, 'clock' | 'secrets'> {
   readonly emit: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
 }
 
-/** Gives tasks the controller's secrets, and lets manual backups take turns with scheduled ones. */
+/** Creates the task runner. Its tasks get the controller's secrets, and manual backups queue with scheduled ones. */
 export function taskRunnerFor(
   { store, clock, secrets, performTask, specSource, emit }: TaskOptions,
   groups: ConnectedGroups,

@@ -33,9 +33,9 @@ interface Write {
 
 /** An event that cannot be written at once waits this long (ms) for another write, and then gets its own. */
 const waitMs = 10_000;
-/** These recur in a group at rest, or while the controller waits, and change nothing. */
+/** Actions whose success is not an event: they recur at rest, or while the controller waits, and change nothing. */
 const routine: readonly Action['kind'][] = ['record', 'rehearse', 'askWhetherOff'];
-/** The controller was deposed, or its status was outdated. The next pass settles both. */
+/** Failures that are not events: the controller was deposed, or its status was outdated. The next pass settles both. */
 const transient: readonly string[] = [Reason.NotLeading, 'Conflict'];
 
 /** Adds the events of one group to the writes of its status. */
@@ -141,7 +141,7 @@ export class TimelineRecorder {
     this.#emit(event);
   }
 
-  /** A write that timed out may have arrived. */
+  /** Confirms a write with an unknown outcome, if the stored status ends with its newest event. */
   #settle({ events }: Status): void {
     const arrived = this.#doubtful.findLast(({ newest }) => isSame(newest, events?.at(-1)));
     if (arrived !== undefined) this.#confirm(arrived);

@@ -17,7 +17,7 @@ export class WallTracker {
     this.#clock = clock;
   }
 
-  /** Call it between passes, so that one pass stamps all its times alike. */
+  /** Updates `wall` from the clock and the records. Call it between passes, so that one pass stamps all its times alike. */
   read(status: Status): Wall {
     const aheadMs = this.#clock.wallAheadMs?.() ?? 0;
     if (status === this.#status && aheadMs === this.wall.aheadMs) return this.wall;

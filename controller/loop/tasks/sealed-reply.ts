@@ -30,7 +30,7 @@ function keyAndNonce(privateKey: KeyObject, x: string): [Buffer, Buffer] {
   return [bytes.subarray(0, 32), bytes.subarray(32)];
 }
 
-/** undefined if the key is invalid. */
+/** Compresses the reply and encrypts it for `replyKey`. undefined if the key is invalid. */
 export function seal(reply: TaskReply, replyKey: string): string | undefined {
   try {
     const own = replyKeys();

@@ -133,7 +133,7 @@ export class TaskRunner {
     return run;
   }
 
-  /** Before the task is recorded, so that a refused one never counts as running. */
+  /** Fails a task that other work excludes. Runs before the task is recorded, so a refused one never counts as running. */
   #refuseIfExcluded(run: Run, stored: StoredGroup): void {
     const refusal = refusalOf(run.request, {
       ...stored,

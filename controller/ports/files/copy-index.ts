@@ -30,7 +30,7 @@ export function listedCopies(index: readonly HostCopy[]): {
   return { copies: index.toSpliced(newestListed, unlistedCopies), unlistedCopies };
 }
 
-/** A new snapshot replaces those that it contains. Of the rest, the newest `keep` stay. */
+/** Splits snapshots into kept and surplus. The new one replaces those that it contains; then the newest `keep` stay. */
 export function divide(
   made: HostCopy,
   older: readonly HostCopy[],

@@ -32,7 +32,7 @@ export function limitConnections(server: Server, most: number): void {
 }
 
 /**
- * Gives up after 15 minutes without an answer. A reset is lost in a network gap, and a subscriber that never sends would
+ * Makes TCP keepalive give up after 15 minutes. A reset is lost in a network gap, and a subscriber that never sends would
  * not learn of it. An older Node always gives up after 10 s, so there the limit alone removes dead connections.
  */
 function keepAlive(socket: { setKeepAlive(isOn: boolean, ...delayIntervalCount: number[]): unknown }): void {

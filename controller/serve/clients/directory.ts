@@ -30,7 +30,6 @@ export interface ReplicaChange {
   readonly isDown: boolean;
 }
 
-/** What is kept about one group. */
 interface Entry {
   readonly doubt: Doubt;
   routes?: Routes;
@@ -109,7 +108,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     return others.flatMap((key) => store.get(key) ?? []).filter(({ status }) => this.#mayBeBehind(status));
   }
 
-  /** `stored`: the group as it was before the probe. */
+  /** Records a follower's own probe. The first argument is the group as it was before the probe. */
   probed({ key, status }: StoredGroup, probe: RedisProbe): void {
     this.#entry(key).probed = { probe, status };
     this.refresh(key);
@@ -136,12 +135,12 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     });
   }
 
-  /** A controller that has just started must deny no group before it has read them. */
+  /** Waits for the store's first read, so that a controller that has just started does not deny that a group exists. */
   async whenRead(): Promise<void> {
     await this.#options.firstRead;
   }
 
-  /** While the store is out of reach, a group that is not listed may exist. */
+  /** False while the store is unreachable: a group that is not listed may then exist. */
   get isComplete(): boolean {
     return this.#options.isStale?.() !== true;
   }

@@ -3,7 +3,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 /** A sign of a crash counts for this long (ms). By then a probe has confirmed it, or it was about this controller alone. */
 const longestMs = 2_000;
 
-/** Signs that a primary has just gone down, which clients notice before the next probe. They only delay an answer. */
+/** Tracks nodes that may have just gone down, which clients notice before the next probe. This only delays an answer. */
 export class Doubt {
   /** When (ms) the controller lost its connection, by node. */
   readonly #lostAt = new Map<string, number>();

@@ -70,5 +70,5 @@ export class CheckTimes {
   }
 }
 
-/** In both directions: a clock may have been set back, and another leader's may be ahead. */
+/** Whether `time` is within `ms` of now, either way: a clock may have been set back, and another leader's may be ahead. */
 const isWithin = (time: number, ms: number): boolean => Math.abs(Date.now() - time) < ms;

@@ -177,7 +177,7 @@ function programsOn(
   });
 }
 
-/** As of the last reading, since a source is read less often than a program writes. */
+/** The heartbeat's age at its last reading, since a source is read less often than a program writes. */
 function heartbeatAge({ decision, situation }: GroupView, unit: string): string | undefined {
   const known = decision.memory.heartbeats?.[unit];
   if (known === undefined) return undefined;

@@ -41,7 +41,7 @@ function account(status: Status, unrecorded: readonly ReportedFinding[], now: nu
   return { currentPrimary: status.currentPrimary, conditions, findings, unrecorded };
 }
 
-/** The exit code of `status`. Warnings do not change it. */
+/** Whether the group is Ready and has no critical finding. This decides the exit code of `status`. */
 export const isReady = ({ conditions, findings = [] }: Partial<Account> | Status): boolean =>
   isTrue({ conditions }, 'Ready') && findings.every(({ severity }) => severity !== 'critical');
 
@@ -63,7 +63,7 @@ const absence = ({ absent, start, isStuck }: LastRecord['controllerAdvice']): Re
     say`${absent}, so there is no failover. ${start}`,
   );
 
-/** No controller would act on this document, or several would. */
+/** The finding, if any, that no controller would act on this document, or that several would. */
 export function controllerFindings(view: GroupView): ReportedFinding[] {
   const { controllerRunning, controllers, document, situation } = view;
   if (controllers.length > 1) {

@@ -2,7 +2,7 @@ import type { DoctorFinding } from '../../../reconcilers/doctor/doctor-finding.t
 import type { Page } from './status-text.ts';
 import { partsOf, widthFor, wrap } from './wrap.ts';
 
-/** A numbered list. Each command stands alone in its line, to be pasted. */
+/** Renders doctor's findings as a numbered list. Each command has its own line, to be pasted. */
 export function doctorLines(findings: readonly DoctorFinding[], { columns, paint }: Page): readonly string[] {
   const width = Math.min(columns, 100);
   return findings.flatMap((finding, index) => {

@@ -10,7 +10,7 @@ export function downtimeOf(view: GroupView): WorstDowntime | undefined {
     : undefined;
 }
 
-/** One sentence, or none. */
+/** The worst-case downtime as one sentence; empty if there is no bound. */
 export function downtimeText(view: GroupView): string[] {
   const worst = downtimeOf(view);
   if (worst === undefined) return [];

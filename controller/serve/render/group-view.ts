@@ -17,7 +17,7 @@ export interface GroupView {
   readonly recorded: Status;
   /** The elected controller, where the store names it. */
   readonly leader?: string | undefined;
-  /** Why it cannot keep its lease. */
+  /** Why the leader cannot keep its lease. */
   readonly leaderProblem?: string | undefined;
   readonly recordProblem?: string;
   readonly situation: Situation;

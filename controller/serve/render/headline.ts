@@ -35,7 +35,7 @@ export function headlines(account: Account, spec: FailoverGroupSpec, now: number
 
 const isCritical = ({ severity }: ReportedFinding): boolean => severity === 'critical';
 
-/** undefined: the requested primary works, its standbys are in sync, and its programs run. */
+/** The group's main problem. undefined: the requested primary works, its standbys are in sync, and its programs run. */
 function problemOf(
   account: Account,
   spec: FailoverGroupSpec,

@@ -156,7 +156,7 @@ function outageLines(recorded: Status, now: number): string[] {
   return ended !== undefined && isRecent ? [`${ended.title}. ${ended.text}`] : [];
 }
 
-/** A failed backup has a finding. */
+/** The age and size of the last good backup. A failed one is shown as a finding instead. */
 function backupLines({ backups }: Status, situation: Moment): string[] {
   const { last, lastGoodTime: time } = backups ?? {};
   if (time === undefined) return [];

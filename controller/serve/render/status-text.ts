@@ -55,7 +55,7 @@ export function statusText(view: GroupView, page: Page): string {
   ]);
 }
 
-/** The same for a group whose nodes cannot be probed from here. `now` in ms. */
+/** Like `statusText`, from the record alone, for a group whose nodes cannot be probed from here. `now` in ms. */
 export function recordText(record: LastRecord, now: number, page: Page): string {
   const { location, commandOptions, controllerRunning, status } = record;
   const { epoch, currentPrimary, nodes = [] } = status;

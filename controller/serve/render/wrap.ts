@@ -26,7 +26,7 @@ const around = (command: string, whole: string): TextPart[] =>
     .flatMap((text): TextPart[] => [{ text: command, isCommand: true }, { text }])
     .slice(1);
 
-/** These quote an error, which may have a command or a layout of its own. */
+/** Findings with these reasons quote an error, which may have a command or a layout of its own. */
 const quoting: readonly (string | undefined)[] = [
   Reason.HostUnusable,
   Reason.Unconnected,

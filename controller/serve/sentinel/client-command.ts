@@ -60,7 +60,7 @@ const subcommands: Readonly<Record<string, Answer>> = {
   REPLY: setting({ ON: { muted: 0 }, SKIP: { muted: 2 }, OFF: { muted: Number.POSITIVE_INFINITY } }),
 };
 
-/** CLIENT, as far as it concerns the connection that sends it. */
+/** Answers the CLIENT subcommands that concern the caller's own connection. */
 export const answerClient = (client: SentinelClient, [word = '', argument]: readonly string[]): Reply =>
   subcommands[word.toUpperCase()]?.(client, argument) ?? {
     error: `ERR unknown subcommand '${word.slice(0, 32)}'`,

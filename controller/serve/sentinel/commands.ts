@@ -74,7 +74,7 @@ const hello: Answer = async (desk, client, [version, ...more]) => {
 export const isLockedOut = async (desk: SentinelBackend, client: SentinelClient): Promise<boolean> =>
   !client.hasPassword && (await desk.password()) !== undefined;
 
-/** For monitoring. The flags of a primary do not say this, since clients would then avoid a node that may work for them. */
+/** Whether INFO shows `odown`. The primary's flags do not, since clients would then avoid a node that may work for them. */
 const isDown = (directory: Directory, { key, primary, writeObstacle }: ListedGroup): boolean =>
   primary === undefined || (writeObstacle === 'unavailable' && directory.roleOf(key, primary) === 'unknown');
 

@@ -10,7 +10,7 @@ type Fields = Readonly<Record<string, Reply>>;
 /** Sentinel identifies each instance by 40 hex digits. */
 export const idOf = (name: string): string => createHash('sha1').update(name).digest('hex');
 
-/** As with Sentinel, the old primary is named until there is a new one. */
+/** The node to name as primary. As with Sentinel, that is the old primary until there is a new one. */
 export const primaryOf = ({ spec, primary, outgoing }: ListedGroup): NodeSpec | undefined =>
   spec.nodes.find(({ name }) => name === (primary ?? outgoing));
 
@@ -57,7 +57,7 @@ export const listedReplicas = (group: ListedGroup): readonly Fields[] =>
     return reader?.isAnnounced === true ? [replicaFields(group, node, reader)] : [];
   });
 
-/** Most libraries choose replicas by the flags alone. */
+/** The fields that Sentinel reports for a replica. Most libraries choose replicas by the flags alone. */
 function replicaFields(group: ListedGroup, node: NodeSpec, reader: Reader): Fields {
   const { host, port } = node.redis;
   const primary = primaryOf(group);
@@ -84,7 +84,7 @@ export const peerFields = ({ host, port }: Endpoint): Fields => ({
   'voted-leader-epoch': '0',
 });
 
-/** What is published when the primary moves. */
+/** A Pub/Sub message about a move of the primary, or a change of a replica. */
 export interface MoveNews {
   readonly channel: string;
   readonly text: string;

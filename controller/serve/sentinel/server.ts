@@ -82,7 +82,7 @@ export class SentinelServer {
     return closed;
   }
 
-  /** Libraries replace a connection that closes between two commands, but report one that closes before a reply. */
+  /** At shutdown, closes an idle connection. Libraries replace such a one, but report one that closes before a reply. */
   #leaveIfClosing({ socket, connectedAt, isAnswering }: Connected): void {
     if (this.#isClosing && !isAnswering && performance.now() - connectedAt > graceMs) socket.destroySoon();
   }
@@ -157,8 +157,8 @@ export class SentinelServer {
   }
 
   /**
-   * Lettuce does not ask when it subscribes again. ioredis reconnects and subscribes again at each +switch-master, so it
-   * gets one only if its host has neither asked nor heard since the move.
+   * Sends recent moves to a new subscriber, since Lettuce does not ask then. ioredis reconnects and subscribes again at
+   * each +switch-master, so it gets one only if its host has neither asked nor heard since the move.
    */
   async #replayMoves(client: Connected): Promise<void> {
     const [{ directory }, host, now] = [this.#desk, client.socket.remoteAddress, Date.now()];

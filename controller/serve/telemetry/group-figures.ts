@@ -4,7 +4,7 @@ import type { Status } from '../../../crd/status.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, ServerView } from '../../../reconcilers/facts/observation.ts';
 
-/** What the last pass knew of a group. The figures are computed from it when Prometheus asks. */
+/** What the last pass knew of a group. The gauges are computed from it when Prometheus asks. */
 export interface Known {
   readonly status: Status;
   readonly nodes: readonly NodeObservation[];
@@ -197,7 +197,7 @@ const figures: readonly Figure[] = [
   },
 ];
 
-/** The figures of all groups. The set of series depends on the spec alone. */
+/** Registers the per-group gauges. The set of series depends on the spec alone. */
 export function addGroupFigures(registry: Registry, groups: ReadonlyMap<string, Known>): void {
   for (const { name, help, labels, of } of figures) {
     const gauge = new Gauge({ name, help, labelNames: ['group', ...labels], registers: [registry] });
@@ -214,7 +214,7 @@ export function addGroupFigures(registry: Registry, groups: ReadonlyMap<string, 
   }
 }
 
-/** Unlike the other figures, these also exist for a group that cannot be probed. */
+/** Registers the gauge of findings. Unlike the others, it also covers a group that cannot be probed. */
 export function addFindingFigures(
   registry: Registry,
   groups: ReadonlyMap<string, readonly ReportedFinding[] | undefined>,
@@ -238,7 +238,7 @@ interface Mark {
   readonly offset: number;
 }
 
-/** More marks than this are thinned out: a replica may be down for days. */
+/** Above this count, samples are thinned out: a replica may be down for days. */
 const mostMarks = 120;
 
 /** Lag in seconds: the time since the primary passed the replica's offset. Redis itself reports only bytes. */
@@ -247,12 +247,12 @@ export class LagClock {
   /** The primary's offset over time (ms), oldest first. */
   #marks: Mark[] = [];
 
-  /** `history`: the primary's replication ID. `slowest`: the offset of the replica that is furthest behind. */
+  /** Adds a sample of the primary. `slowest`: the offset of the replica that is furthest behind. */
   note(history: string, mark: Mark, slowest: number): void {
     if (history !== this.#history) this.#marks = [];
     this.#history = history;
     this.#marks.push(mark);
-    // The last mark that every replica has passed is enough.
+    // The last sample that every replica has passed is enough.
     const needed = this.#marks.findLastIndex(({ offset }) => offset <= slowest);
     if (needed > 0) this.#marks.splice(0, needed);
     if (this.#marks.length > mostMarks)

@@ -113,7 +113,7 @@ export class Metrics {
       this.#forget(event.key);
   }
 
-  /** One metric at a time: with a thousand groups, all at once would keep the loop from its groups. */
+  /** Renders /metrics, and yields after each metric: with a thousand groups, all at once would block the loop. */
   async page(): Promise<{ readonly type: string; readonly text: string }> {
     const texts: string[] = [];
     for (const { name } of this.#registry.getMetricsAsArray()) {

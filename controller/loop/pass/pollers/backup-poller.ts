@@ -120,7 +120,7 @@ export class BackupPoller {
     });
   }
 
-  /** The operator may have answered a failure with a manual backup while no controller ran. */
+  /** Looks in the store for a good backup since the failure: the operator may have made one while no controller ran. */
   async #findNewer(failure: { readonly time: string }, source: Omit<Source, 'nodes'>): Promise<void> {
     const found = await knownBackups(source).catch(() => undefined);
     const newest = found?.backups.find(

@@ -24,7 +24,7 @@ interface Compared {
   readonly result: ContentResult;
 }
 
-/** Compares the content of such pairs in the background. No pass waits for it. */
+/** Compares the data of each `Pair` in the background. No pass waits for the result. */
 export class ContentPoller {
   readonly #onResult: () => void;
   readonly #jobs: Jobs<Compared>;
@@ -35,7 +35,7 @@ export class ContentPoller {
     this.#jobs = new Jobs(lifetime);
   }
 
-  /** A result outlasts a probe that one of the two has missed, but is reported only for the pair that it was made for. */
+  /** Starts due comparisons and returns results. A result survives a missed probe, but counts only for its own pair. */
   take(
     nodes: ReadonlyMap<string, GroupNode>,
     seen: Observation,
@@ -73,7 +73,7 @@ export class ContentPoller {
   }
 }
 
-/** The proof needs a write of the new process, and the first one may come while the keys are compared. */
+/** Tries the AOF proof before and after comparing keys: it needs a write of the new process, which may come meanwhile. */
 async function proveOrCompare(
   prove: () => Promise<boolean>,
   compareKeys: () => Promise<ContentResult>,
@@ -139,7 +139,7 @@ function onlyPrimary({ nodes }: Observation): NodeObservation | undefined {
   return second === undefined ? only : undefined;
 }
 
-/** A primary restarted from an AOF has no previous replication ID, so its offset does not show whether it has run writes. */
+/** Pairs a promoted replica with a primary restarted from an AOF: with no previous replication ID, offsets prove nothing. */
 function promotedPair(replica: string, own: PrimaryView, { seen, ledger }: Surroundings): Pair | undefined {
   if (own.previousReplicationId === undefined) return undefined;
   for (const { name: primary, redis } of seen.nodes) {

@@ -91,7 +91,7 @@ async function writeUntil(
   return acked.length === 0 ? { problem: 'No node took a write.' } : { acked, gapMs };
 }
 
-/** `step` is the one in which the client began to write. */
+/** The test client's report: writes, downtime and lost writes. `step` is the one in which it began to write. */
 async function probeOf(
   { startTime, step }: Drill,
   written: Written,

@@ -9,7 +9,7 @@ export interface Lifetime {
   readonly wake: () => void;
 }
 
-/** It must not reject, and must release what it has opened once `signal` is aborted. */
+/** One run of a job. It must not reject, and must release what it has opened once `signal` is aborted. */
 type Work<Result> = (signal: AbortSignal) => Promise<Result | undefined>;
 
 /** Work that a pass starts and does not wait for. It has no timer, and runs never overlap. A later pass reads its result. */
@@ -65,7 +65,7 @@ export class Jobs<Result> {
     this.#lifetime = lifetime;
   }
 
-  /** Another `subject` replaces the job, so that a result never counts for something that it was not made for. */
+  /** Gets or creates the job of this name. A different `subject` cancels and replaces it, so no stale result is used. */
   of(name: string, subject = ''): Job<Result> {
     if (this.#jobs.get(name)?.subject !== subject) this.cancel(name);
     const job = this.#jobs.get(name) ?? new Job(this.#lifetime, subject);

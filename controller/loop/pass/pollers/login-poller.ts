@@ -91,7 +91,7 @@ export class LoginPoller {
     return failedLogins === undefined ? {} : { failedLogins };
   }
 
-  /** The connection that has answered this probe is a login that worked, if it is newer than the last attempt. */
+  /** The login's attempts. Clears their failures if a connection made since the last attempt has answered this probe. */
   #attemptsOf(login: NewLogin<Fault>, { begunAt = never }: Observation): Attempts {
     const attempts = this.#attempts.get(login) ?? this.#join(login);
     const connectedAt = this.#lostAt.get(login) ?? this.#createdAt;

@@ -13,7 +13,7 @@ import type { RehearsalQuestion } from '../../../ports/host.ts';
 import { unreadable } from '../../../ports/liveness.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
-/** Asks whether the programs work, and whether they could run on the other nodes. */
+/** Polls the programs' heartbeats on the primary, and their rehearsal results on the hosts. */
 export class ProgramPoller {
   readonly #heartbeats: HeartbeatPoller | undefined;
   readonly rehearsals: RehearsalPoller;
@@ -58,7 +58,7 @@ interface Beat {
   readonly tookMs: number;
 }
 
-/** An unchanged stamp is not a new heartbeat, even if a step of the source's clock has changed its age. */
+/** Of two readings of one stamp, keeps the first if they disagree: a step of the source's clock is not a new heartbeat. */
 function steadyBeat({ beatAt, tookMs }: Beat, beat: Beat): Beat {
   // Some sources count in whole seconds.
   return Math.abs(beat.beatAt - beatAt) <= 1_000 + tookMs + beat.tookMs ? beat : { beatAt, tookMs };

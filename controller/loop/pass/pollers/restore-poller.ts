@@ -10,7 +10,7 @@ import type { SerialQueue } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
-/** Loaded on demand: most controllers never restore. */
+/** Runs restore jobs against the group's backup store. Their code is loaded on demand: most controllers never restore. */
 export const storedBackups =
   (
     secrets: Pick<SecretsPort, 'read'> | undefined,

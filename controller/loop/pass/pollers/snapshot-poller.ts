@@ -75,7 +75,7 @@ export class SnapshotPoller {
     };
   }
 
-  /** New connections may succeed where the previous ones failed. */
+  /** Resets backoffs and results after a reconnect: new connections may succeed where the previous ones failed. */
   forgetAttempts(): void {
     this.#attempts = this.#attempts.filter((known) => known === this.#running?.of);
   }
@@ -92,7 +92,7 @@ export class SnapshotPoller {
     return `${group.status.epoch} ${runId} ${replicationId} ${this.#restoredAt(group)}`;
   }
 
-  /** A probe that the primary has missed does not end a long comparison. */
+  /** Cancels the running job if its basis has changed or it may no longer run. A probe that the primary missed does not. */
   #abortIfOutdated(group: PolledGroup, seen: Observation): void {
     const primary = primaryIn(group.status, seen);
     const isSamePrimary =
