@@ -67,7 +67,7 @@ const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withRollout,
 ];
 
-/** One pass. Pure. */
+/** Decides one pass: derives the facts, chooses the primary, plans the actions and computes status. Pure. */
 export function reconcile(situation: Situation): Decision {
   const facts = advanceRecordedWork(gatherFacts(situation));
   const verdict = verdictOf(facts);

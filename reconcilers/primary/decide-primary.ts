@@ -46,6 +46,7 @@ export interface PrimaryVerdict {
   readonly decidesInMs?: number;
 }
 
+/** Finds the primary, judges whether it is alive, and decides on a switchover or failover. */
 export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   const { status, spec } = group;
   const monitored = group.nodes.find(({ data }) => data?.otherAgent === true);
@@ -134,7 +135,7 @@ function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis)
   return { blocked, ...(remedy === undefined ? {} : { remedy }) };
 }
 
-/** No witness can tell this primary from a Redis at maxclients, so a person has to. */
+/** Advice for a primary that drops connections. No witness can tell it from a Redis at maxclients, so a person has to. */
 function ifEnded(
   group: GroupFacts,
   { name, redis, host, memory }: NodeFacts,
@@ -147,8 +148,8 @@ function ifEnded(
 }
 
 /**
- * Another node has data, but does not replicate from the unreachable primary, so it cannot confirm whether that one is
- * alive. Example: the new primary dies right after a failover, and the old one is back.
+ * Advice for an unreachable primary. Another node may have data without replicating from it, and so cannot confirm
+ * whether it is alive. Example: the new primary dies right after a failover, and the old one is back.
  */
 function nextStep(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
   const heir = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);
@@ -217,7 +218,7 @@ function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answe
   return finding === undefined ? { change } : blocking(finding);
 }
 
-/** While the primary is dead, a request for a node that can take over is the operator's own choice of successor. */
+/** Chooses the successor. While the primary is dead, a requested node that can take over is the operator's own choice. */
 function successor(group: GroupFacts, from: NodeFacts): ReturnType<typeof chooseSuccessor> {
   const asked = from.replica === undefined ? askedInstead(group, from.name) : undefined;
   return chooseSuccessor(group, from, asked);
@@ -249,7 +250,7 @@ function noCandidate(
   return remedy === undefined ? { blocked } : { blocked, remedy };
 }
 
-/** Extra primaries: nodes that answer as a primary, and are not the recorded one. */
+/** Nodes that answer as a primary, and are not the recorded one. */
 export function extraPrimaries(nodes: readonly NodeFacts[], current: string): NodeFacts[] {
   return nodes.filter(({ name, primary }) => name !== current && primary !== undefined);
 }
@@ -260,10 +261,7 @@ function whyItGoes(group: GroupFacts, node: NodeFacts): Request['cause'] | undef
   return awaitsPowerOff(group, node) ? Reason.PowerOffPending : undefined;
 }
 
-/**
- * The primary's node is to be switched off, or its Redis is about to stop: a switchover to a node that can take over, or to
- * the one that should.
- */
+/** A switchover away from a node that is drained, stopping or to be powered off. It prefers a target that is ready. */
 function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefined {
   const begun = begunRequest(group.status, from, 'departure');
   if (begun !== undefined) return begun;

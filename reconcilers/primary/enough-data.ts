@@ -28,7 +28,7 @@ export interface Succession {
   readonly despiteDrain?: boolean;
 }
 
-/** The same, with the facts that several checks need. */
+/** A `Succession` with the facts that several checks need. Each check returns a finding if the candidate fails it. */
 export interface Candidacy extends Succession {
   readonly data: ServerView;
   /** The operator accepts what this node holds. */
@@ -89,7 +89,7 @@ function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | unde
     : data;
 }
 
-/** The old primary restarted as a replica. It has the data of its last snapshot, which may be much less than it had. */
+/** Rejects an old primary that restarted as a replica with too little data: its last snapshot may be old. */
 function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
   const own = lastSeenOf(group.status, node);
@@ -153,7 +153,7 @@ export const heardEnough: Check<Candidacy> = ({ group, node, from, accepted }) =
   };
 };
 
-/** A replica flushes its data before it loads a snapshot. If the load fails, it keeps its old replication ID. */
+/** Rejects a replica emptied by a failed full resync: it flushes before it loads, but keeps its old replication ID. */
 export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
   const { group, node, from, data, accepted } = candidacy;
   if (accepted || node.replica?.resyncFailed !== true || data.keys > 0) return undefined;
@@ -165,7 +165,7 @@ export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
   });
 };
 
-/** A replica's offset advances over commands that it could not run. */
+/** Rejects a replica with an integrity fault. Its offset hides that, since it advances over commands that failed. */
 export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
   const { node, from, data, accepted, planned, rescues } = candidacy;
   const fault = node.integrity?.fault;
@@ -195,7 +195,7 @@ function differences({ node, data, from }: Candidacy): string {
   return `${modules.join('')}${versions}`;
 }
 
-/** A promotion changes the replication ID, which rules out a partial resync. No client can write within the transaction. */
+/** Advice on a full resync. A promotion forces one by changing the replication ID; MULTI keeps clients from writing. */
 function howToResync({ group, node, data, from, isStale }: Candidacy): Advice | string {
   if (from.primary === undefined || from.spec === undefined || isStale) return '';
   const obstacle = resyncObstacle(group, node, from);

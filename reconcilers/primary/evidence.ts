@@ -24,7 +24,7 @@ export interface Evidence {
   readonly heldMs: { readonly port: number; readonly host: number; readonly links: number };
 }
 
-/** A port that refuses connections shows that the machine is on again, whatever was proved before. */
+/** Whether the node is proved off. A port that refuses connections shows that the machine is on again. */
 const isOff = ({ off, redis }: NodeFacts): boolean =>
   off !== undefined && (redis.state === 'silent' || dropsConnections(redis));
 
@@ -140,11 +140,11 @@ function heardUntil({ heard, redisHeardAt = 0 }: NodeMemory, now: number): numbe
 /** A ping may be this late (ms) without counting as lost contact. */
 const latePingMs = 500;
 
-/** INFO subtracts whole seconds, so two pings that are just over a second apart can show 2 for a moment. */
+/** The link's idle time. INFO subtracts whole seconds, so pings just over a second apart can show 2 for a moment. */
 const idleMs = ({ lastIoSeconds = 0 }: ReplicaView): number =>
   lastIoSeconds * 1000 - (lastIoSeconds === 2 ? latePingMs : 0);
 
-/** INFO counts whole seconds and may show 1 for a link that has just failed. An earlier probe of it is more exact. */
+/** When (ms) the replica lost contact. INFO may show 1 s for a link that has just failed, so a probe is more exact. */
 function unheardSince({ memory }: NodeFacts, replica: ReplicaView, now: number): number {
   if (replica.link !== 'down') return now - idleMs(replica);
   const { heard } = memory;

@@ -159,7 +159,7 @@ function followsUnknownServer(group: GroupFacts, name: string, replica: ReplicaV
   return { reason: Reason.FollowsUnknownServer, ...advice, asksForData: true };
 }
 
-/** A copy of another group's disk replicates from that group's primary, which must be neither stopped nor taken over. */
+/** The operator's choices. A copy of another group's disk replicates from that group's primary, which must be spared. */
 function waysFrom({ name, spec }: NodeFacts, { of, link }: ReplicaView): string {
   const detach = `leave that server alone. To detach ${name} and continue with the data that it has, run`;
   const [own, other] = [podNamedBy(spec?.redis.host ?? ''), podNamedBy(of.host)];
@@ -254,7 +254,7 @@ function rememberedPrimary(group: GroupFacts, assigned: NodeFacts): NodeFacts | 
   return group.nodes.some((node) => !side.includes(node) && mayBeBetter(node)) ? undefined : choice;
 }
 
-/** A primary that was replaced has lost its programs and its replicas. */
+/** Whether it accepts writes, and has programs or a replica in sync. A replaced primary has lost both. */
 function isInUse({ nodes }: GroupFacts, node: NodeFacts): boolean {
   if (node.primary === undefined || refusesAll(node.primary)) return false;
   return runsPrograms(node) || nodes.some(({ inSyncWith }) => inSyncWith === node.name);
@@ -304,7 +304,7 @@ function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
   });
 }
 
-/** Two nodes may be replicas of each other, by old config files. Then no link is up, and either may have more data. */
+/** False for a down link to a non-primary: old config files can point two nodes at each other, and either may have more. */
 const isCopying = ({ follows, replica }: NodeFacts, { name, primary }: NodeFacts): boolean =>
   follows === name && (primary !== undefined || replica?.link !== 'down');
 

@@ -44,7 +44,7 @@ const modeAllows: Check<Failover> = (failover) => {
   };
 };
 
-/** Without `to` it finds nothing: the cooldown prolongs the detection of a failure, and prevents no failover. */
+/** Applies the cooldown. Without `to` it finds nothing: the cooldown only prolongs the detection of a failure. */
 const hasWaitedLonger: Check<Failover> = (failover) => {
   const { group, from, to } = failover;
   if (from === undefined || to === undefined || to.primary !== undefined || isAsked(failover))
@@ -124,7 +124,7 @@ const unitsCanBeStopped: Check<Switchover> = ({ group, to }) => {
   return { reason: Reason.OldPrimaryHostSilent, subject: unreachable.name, message };
 };
 
-/** Otherwise, clients of the old primary could go on writing to it, and those acknowledged writes would be lost. */
+/** Requires replica-read-only, or clients could go on writing to the old primary and lose acknowledged writes. */
 const oldPrimaryWillRefuseWrites: Check<Switchover> = ({ from }) => {
   const { name, data } = from;
   // safeguard: read-only-replica
@@ -141,7 +141,7 @@ const checksPass: Check<Switchover> = ({ group, from, to }) => {
   return { reason: Reason.CheckFailed, ...advice };
 };
 
-/** A switchover that ends or prevents an outage goes ahead, and its record names the users. */
+/** Blocks a switchover that locks clients out. One that ends or prevents an outage goes ahead, and records the users. */
 const clientsCanFollow: Check<Switchover> = ({ group, from, to, cause = Reason.Requested }) =>
   switchoverCause(cause).canWait && !from.isLeaving ? lockedOutClients(group, from, to) : undefined;
 
@@ -169,7 +169,7 @@ const hostReasons: readonly (Reason | undefined)[] = [
   Reason.CandidateHostSilent,
 ];
 
-/** A recorded switchover has passed all its guards. It then stops only if it is impossible or would cost writes. */
+/** What blocks a switchover. A recorded one has passed all guards, and stops only if it cannot finish without loss. */
 export function whyNotSwitchOver(switchover: Switchover): Finding | undefined {
   const { group, to } = switchover;
   const open = group.status.transition;

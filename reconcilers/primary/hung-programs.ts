@@ -198,7 +198,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
   );
 }
 
-/** A move there would stop the healthy programs for nothing. The switchover's guards add failed checks and missing units. */
+/** Programs failed there lately, so a move would stop healthy ones for nothing. Guards cover checks and missing units. */
 function isKnownToFail(group: GroupFacts, node: NodeFacts): boolean {
   const { spec, status } = group;
   const { failedAttempt: attempt, rollouts } = status;

@@ -19,12 +19,12 @@ interface Comparison {
   readonly problem: ProgramProblem;
 }
 
-/** Files are hashed every 30 s, and a deployment may be on its way to the other node (ms). */
+/** How long (ms) files must differ. They are hashed every 30 s, and a deployment may be on its way to the other node. */
 const deploymentMs = 60_000;
 
 const specOf = ({ group, problem }: Comparison) => group.spec.units.find(({ name }) => name === problem.name);
 
-/** The guards of a switchover require the unit on the other node. */
+/** Checks only the primary's node: the guards of a switchover require the unit on the other one. */
 const isMissingHere = ({ from, problem }: Comparison): boolean =>
   missingUnit([problem.name], from) !== undefined;
 

@@ -57,7 +57,7 @@ function isOvertaken(
   return isDone && transition.to === current && transition.to !== change.to;
 }
 
-/** A change is recorded under a new epoch in any case. */
+/** Catches up with the hosts' epoch, unless the group is paused or a change is due, which gets a new epoch anyway. */
 const unsettled = (group: GroupFacts, { change }: PrimaryVerdict): Status =>
   group.spec.paused || change !== undefined ? group.status : withSeenEpoch(group, group.status);
 
@@ -77,7 +77,7 @@ interface Settled {
   readonly current: NodeFacts;
 }
 
-/** `before`: the facts with the record as it was before this probe. */
+/** The status for a primary that answers. `before`: the facts with the record as it was before this probe. */
 function settle(before: GroupFacts, judged: GroupFacts, { verdict, current }: Settled): Status {
   const { spec } = before;
   const { name } = current;

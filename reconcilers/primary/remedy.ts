@@ -22,7 +22,7 @@ export function scriptToEnd({ name, redis, memory }: NodeFacts): Remedy | undefi
   return canEnd ? { kind: 'endScript', node: name } : undefined;
 }
 
-/** A primary at maxclients that has fenced itself stays so until the controller or a replica gets a connection. */
+/** Frees connections on a self-fenced primary at maxclients. It stays fenced until the controller or a replica gets one. */
 export function roomToMake({ name, redis, host }: NodeFacts): Remedy | undefined {
   // safeguard: make-room
   const isStranded =

@@ -62,7 +62,7 @@ export function dataOffer(group: GroupFacts, node: NodeFacts, primary: string | 
   return offered ?? (isBetter ? { keys: replica.keys, primaryKeys: source.keys } : undefined);
 }
 
-/** An answer to any other question must not replace a primary that works. */
+/** Whether the operator accepted this replica's `dataOffer`. No other answer may replace a primary that works. */
 function isChosenInstead(group: GroupFacts, { name, replica }: NodeFacts): boolean {
   if (replica?.link !== 'down' || !isDataAccepted(group, name)) return false;
   const { transition } = group.status;
@@ -153,7 +153,7 @@ function isAwaited(group: GroupFacts, node: NodeFacts, primary: ServerView): boo
   return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
 }
 
-/** The record may be hours old, so only a clean stop, or a probe at the stream's end, can show that nothing is missing. */
+/** Whether the restart lost writes. Status may be old, so only a clean stop or a probe at the very end rules it out. */
 function verdictAtRestart(
   group: GroupFacts,
   name: string,

@@ -80,7 +80,7 @@ export function describeChange(record: TransitionRecord): ChangeText {
   };
 }
 
-/** The stored kind `Adoption` also stands for records in which nothing was adopted. */
+/** The change in one line. Watchdog stops and restores are stored as `Adoption`, so they need their own text. */
 function summaryOf(record: TransitionRecord): string {
   const { from, to, cause } = record;
   if (cause === Reason.StoppedByWatch) return `The watchdog of ${to} stopped its programs`;
@@ -160,7 +160,7 @@ export function stoppedSeconds(outage: Outage | undefined): number | undefined {
 const endsStop = ({ outage, startTime }: TransitionRecord): boolean =>
   (outage?.writesResumeTime ?? '') >= startTime;
 
-/** A handover, and a record of an older release, have their own figure. */
+/** The write downtime (s), from the outage. A handover, and a record of an older release, have their own figure. */
 const writeGap = (change: TransitionRecord): number | undefined =>
   endsStop(change) ? stoppedSeconds(change.outage) : change.writeGapSeconds;
 

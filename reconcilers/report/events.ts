@@ -100,7 +100,7 @@ export const interruptions = (status: Status): GroupEvent[] =>
       requestEnded('Failed', `${name} was interrupted: the controller stopped before it recorded a result.`),
     );
 
-/** Commits to other files would push the group's own history out of the timeline. */
+/** Events of the Git source. Commits to other files are left out: they would push the group's history off the timeline. */
 function commits(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
   const { source } = after;
   if (source === undefined && before.source !== undefined)
@@ -196,7 +196,7 @@ function fences(before: Status, { fences: proved = [] }: Status): GroupEvent[] {
     );
 }
 
-/** The event of the started change has said this already. */
+/** Reasons that get no event, because the start of the change has one already. */
 const underWay: readonly string[] = Object.values(inProgress);
 /** Reasons for which a new message is a new event: the operator fixes one mistake and meets the next. */
 const newWithMessage: readonly string[] = [Reason.SpecInvalid, Reason.Unconnected];
@@ -226,7 +226,7 @@ function stillOpen(findings: readonly ReportedFinding[]): string {
   return faults.length === 0 ? '' : ` Still open: ${names(faults)}.`;
 }
 
-/** A past event merely expires. A collapse has an expiry too, but is a state that may end sooner. */
+/** Whether the finding's end is an event. A past event merely expires, but a key collapse may end before its expiry. */
 const canEnd = ({ reason, until }: ReportedFinding): boolean =>
   until === undefined || reason === Reason.KeysCollapsed;
 

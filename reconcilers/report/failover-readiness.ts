@@ -208,7 +208,7 @@ const mayNotCopy: Check<Place> = ({ group, node: { name, host, data } }) => {
   return { reason: Reason.PreserveImpossible, ...advice };
 };
 
-/** Matters only without the resync guard: then the restart races against the failover. */
+/** Finds a Redis that systemd restarts. Without the resync guard, that restart races against the failover. */
 const restartsItself: Check<Place> = ({ group, node: { name, host } }) => {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   if (unit?.restartsItself !== true || !group.nodes.some(cannotAdmit)) return undefined;
@@ -237,7 +237,7 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
   return { reason: Reason.RedisOutsideUnit, ...advice };
 };
 
-/** A login that fails is an obstacle if there would be a further one without the connection that hides it. */
+/** Reports failing logins if losing the connections that are still open would add an obstacle. */
 const hiddenByConnections: Checks<Failover> = ({ group, from }) => {
   const { failedLogins, ...reports } = group.reports;
   if (failedLogins === undefined) return undefined;

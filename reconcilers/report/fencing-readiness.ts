@@ -31,7 +31,7 @@ export const unfenced: Check<Place> = ({ group, node }) => {
   return missing && (fenceFault(group, node) ?? missing);
 };
 
-/** With two nodes, an unreachable one leaves nothing to promote anyway. */
+/** Finds an unreachable node that may still be the primary's replica. With two nodes, none is left to promote anyway. */
 function keptOpen({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
   const missing = nodes.length > 2 ? unreachedNode(othersThan(nodes, node)) : undefined;
   if (missing === undefined) return undefined;
@@ -67,7 +67,7 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Advi
   return `To fail over in both cases, add the line "lease: Always" under spec.failover${more}. The primary then refuses writes while it has neither the controller nor a standby. ${keep}`;
 }
 
-/** A watchdog stops nothing while a replica acknowledges writes, and a replica that the controller cannot see might. */
+/** Why a lease may prove nothing. A watchdog stops nothing while any replica, even an unseen one, acknowledges writes. */
 function keptGoing(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name } = node;
   const missing = missingNode(othersThan(group.nodes, node));

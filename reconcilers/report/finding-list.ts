@@ -187,7 +187,7 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   return [first, ...others.filter((one) => !named.includes(one))];
 }
 
-/** A slow stop is no fault in itself, but no program starts until it is over. */
+/** Makes a slow stop critical once the outage lasts: it is no fault in itself, but no program starts until it is over. */
 function slowStop({ status: { outage }, now, wall }: GroupFacts, stop: Found): Found {
   const isDown = outage !== undefined && outage.endTime === undefined;
   return isDown && now - instantOf(wall, outage.startTime) >= criticalGraceMs

@@ -41,7 +41,7 @@ const lasting = (status: Status): Status => ({
   },
 });
 
-/** A past event has its expiry on record, so its removal can wait for another write. */
+/** Ignores the removal of a past event: its expiry is on record, so that can wait for another write. */
 function sameFindings({ findings: before = [] }: Status, { findings: after = [] }: Status): boolean {
   const kept = before.filter(
     (one) => one.until === undefined || after.some((other) => isSameFinding(one, other)),
@@ -64,7 +64,7 @@ export function isMomentary(before: Status, group: GroupFacts, verdict: PrimaryV
   return mayPass && !hasNewFault(before, group);
 }
 
-/** Once the replica and the controller have restarted, only status shows that the replica has dropped writes. */
+/** Whether an integrity fault is unrecorded. After replica and controller restart, only status shows the dropped writes. */
 const hasNewFault = ({ nodes: recorded }: Status, { nodes }: GroupFacts): boolean =>
   nodes.some(
     ({ name, integrity }) =>

@@ -282,7 +282,7 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
   });
 }
 
-/** The snapshot of an old primary stays. A standby's has a finding of its own. */
+/** The notification that an old primary's snapshot is kept. A standby's snapshot has a finding instead. */
 function keptNews(snapshot: PreservedSnapshot, found: string, { history }: Status): News | undefined {
   const { node, path, bytes } = snapshot;
   const record = history?.find(({ preserved }) => preserved === `${node}:${path}`);

@@ -46,7 +46,7 @@ export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefin
   return [...differences, ...fileDifferences(group, from)].map(asFinding);
 }
 
-/** An older release recorded only the condition. */
+/** The differences in status. An older release recorded only the condition. */
 function recordedDifferences({ status }: GroupFacts): Difference[] {
   const listed = (status.findings ?? []).filter(({ reason }) => reason === Reason.SettingsDiffer);
   const before = conditionOf(status, 'SettingsAlike');
@@ -85,7 +85,7 @@ function versionDifference({ primary, node, wanted, shown }: Pair): string[] {
   ];
 }
 
-/** Different releases bundle different modules, and are reported already. */
+/** Modules that one node lacks. Skipped for different releases, which bundle different ones and are reported already. */
 function moduleDifferences(pair: Pair): Difference[] {
   if (versionDifference(pair).length > 0) return [];
   const { primary, node, wanted, shown } = pair;

@@ -108,7 +108,7 @@ function reportedLag(bytes: number, tolerated: number): number {
   return bytes <= tolerated ? 0 : 10 ** Math.floor(Math.log10(bytes));
 }
 
-/** A failed attempt is reported while its request stands. The wish to move back ends when another node is primary. */
+/** The failed attempt, while its request stands. Its `back` is dropped once its target is no longer primary. */
 function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
   const { failedAttempt: attempt, currentPrimary = '' } = group.status;
   if (attempt === undefined) return undefined;

@@ -5,7 +5,7 @@ import type { Situation } from '../facts/situation.ts';
 import { type Clocks, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** Only the record counts, so the reconciler, the pollers and the commands all get the same answer. */
+/** The input of the exclusions: status, and no probe, so the reconciler, pollers and commands all get the same answer. */
 export type Recorded = Pick<Situation, 'status' | 'now' | 'wall'> & {
   readonly commandOptions?: readonly string[] | undefined;
 };
@@ -88,7 +88,7 @@ export const works = {
 /** The columns of the table. */
 export const columns = Object.keys(works) as (keyof typeof works)[];
 
-/** `ends`: it starts, and the running work stops when it sees that. */
+/** What happens to new work. `ends`: it starts, and the running work stops when it sees that. */
 export type Cell = 'starts' | 'ends' | 'waits' | 'refused';
 
 type Cells = [Cell, Cell, Cell, Cell, Cell, Cell, Cell, Cell, Cell];

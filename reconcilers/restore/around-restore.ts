@@ -24,7 +24,7 @@ export function verdictOf(group: GroupFacts): PrimaryVerdict {
   return withLastResort(group, decidePrimary(withoutSidelined(group)));
 }
 
-/** If the primary is gone for good, a sidelined node is better than none. Only an operator may say so. */
+/** Offers the sidelined nodes to the operator: if the primary is gone for good, one of them is better than none. */
 function withLastResort(group: GroupFacts, verdict: PrimaryVerdict): PrimaryVerdict {
   const { blocked, current = '' } = verdict;
   const others = group.nodes.filter(
@@ -72,7 +72,7 @@ const withoutReplicas = (group: GroupFacts): GroupFacts => ({
   nodes: group.nodes.map((node) => ({ ...node, primary: node.primary && { ...node.primary, replicas: [] } })),
 });
 
-/** The only copy may restart with older data. So it is opened in memory only, until it has a replica. */
+/** Opens the only copy to writes in memory only, until it has a replica, because it may restart with older data. */
 function withClosedRestart({ status }: GroupFacts, plan: Plan): Plan {
   const holder = status.internal?.onlyCopy?.node;
   if (holder === undefined) return plan;

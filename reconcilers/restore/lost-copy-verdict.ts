@@ -10,7 +10,7 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { redisToStart, wayBack } from '../primary/remedy.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 
-/** Every choice gives up some writes, or may. So an operator makes it. */
+/** Blocks a group whose only copy is lost, and lists the choices. Each may lose writes, so an operator picks. */
 export function lostCopyVerdict(group: GroupFacts, copy: OnlyCopy): PrimaryVerdict {
   const advice = isOriginal(copy) ? beforeCommit(group, copy) : afterCommit(group, copy);
   const blocked: Finding = {

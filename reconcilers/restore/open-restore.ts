@@ -56,7 +56,7 @@ function besidePrimary(group: GroupFacts, wanted: string | undefined): Placement
   };
 }
 
-/** The replaced data is saved already. The crashed node may have later writes on its disk, so it loads only on request. */
+/** Picks a sidelined node; the replaced data is saved. The crashed node may have later writes, and loads only if asked. */
 function insteadOf(
   group: GroupFacts,
   lost: OnlyCopy,

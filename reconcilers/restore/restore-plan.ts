@@ -85,7 +85,7 @@ function snapshotOf(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   return action === undefined ? [] : [action];
 }
 
-/** A server may start with old data. So its host first gets a command to keep it closed, even if the controller exits. */
+/** Starts Redis. It may load old data, so its host first gets a command to keep it closed, even if the controller exits. */
 const starts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
   nodes.flatMap((node) => assignments([node])[0] ?? redisToStart(group, node, []) ?? []);
 
@@ -108,7 +108,7 @@ function stepActions(group: GroupFacts, restore: Restore): Effect[] {
   }
 }
 
-/** Saved in the config file, so that a server that restarts with an old snapshot accepts no write either. */
+/** Refuses writes, also in the config file, so that a server that restarts with an old snapshot accepts none either. */
 function close({ name: node, data }: NodeFacts): Effect[] {
   if (data === undefined || isClosedToWrites(data)) return [];
   return [{ kind: 'applyConfig', node, settings: closedToWrites, replicationLogin: false }];

@@ -161,7 +161,7 @@ const stopPrograms: Step = (group, restore) => {
   return { next: { ...restore, step: 'SaveCurrent' } };
 };
 
-/** Writes after the backup of the current data began would be in no backup. */
+/** Fails if the original primary accepts writes again: those after its backup began would be in no backup. */
 function reopened(group: GroupFacts, { original }: Restore): RestoreFailure | undefined {
   const { node, state } = holderOf(group, { original });
   if (state !== 'intact' || isClosed(node)) return undefined;
@@ -176,7 +176,7 @@ const saveCurrent: Step = (group, restore) => {
   return { next: { ...restore, before, step: restore.loaded === undefined ? 'Load' : 'Replicate' } };
 };
 
-/** Returns to the original primary. If that has lost its data, `replicate` has the backup of that data loaded. */
+/** Returns to the original primary. If that has lost its data, the step Replicate has the backup of that data loaded. */
 const rollBack = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): Move => ({
   next: { ...restore, failure: restore.failure ?? failure, step: 'Replicate' },
 });

@@ -50,7 +50,7 @@ export function commitRestore(group: GroupFacts, restore: Restore): Status {
   return withSidelined(moved, others, { ...holderAt(to, primary), ...held });
 }
 
-/** Records the result. */
+/** Ends the restore: records its result, and sidelines the nodes that an uncommitted one may have changed. */
 export function closeRestore(group: GroupFacts, restore: Restore): Status {
   const { status, wall } = group;
   const { request, backup, before, ahead, directory, failure, loaded, original } = restore;
@@ -78,7 +78,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
   return withSidelined({ ...closed, epoch: highestEpoch(group) + 1 }, left, onlyCopy);
 }
 
-/** It is still the replica that it was before the restore. */
+/** Whether the node is still the replica that it was before the restore. */
 const isUntouched = ({ replica, follows }: NodeFacts, { original }: Restore): boolean =>
   follows === original.node &&
   replica?.replicationId === original.replicationId &&

@@ -12,7 +12,7 @@ import { isIntact, lostCopy } from './only-copy.ts';
 
 export const sidelinedIn = ({ internal }: Status): readonly Sidelined[] => internal?.sidelined ?? [];
 
-/** The last entry for a node counts. */
+/** Records the sidelined nodes and the only copy. Of several entries for a node, the last counts. */
 export function withSidelined(
   status: Status,
   entries: readonly Sidelined[],

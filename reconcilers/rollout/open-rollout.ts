@@ -14,11 +14,11 @@ import { whyNoGate } from '../report/warm-findings.ts';
 
 const primaryOf = (group: GroupFacts): NodeFacts => nodeOf(group, group.status.currentPrimary ?? '');
 
-/** Drained nodes have no waiting programs. They load the new code when they are undrained. */
+/** Leaves out drained nodes: they have no waiting programs, and load the new code when they are undrained. */
 const standbysOf = (group: GroupFacts): NodeFacts[] =>
   successorsOf(group, primaryOf(group)).filter((node) => !node.isDrained);
 
-/** Every standby is restarted first, so that no failover can go back to the previous code once the new one runs. */
+/** The steps of a rollout. Standbys restart first, so that no failover returns to the old code once the new one runs. */
 export function plannedSteps(group: GroupFacts): RolloutStep[] {
   const { spec } = group;
   const from = primaryOf(group).name;

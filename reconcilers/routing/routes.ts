@@ -149,11 +149,11 @@ const isFencedAlone = (roles: readonly NodeRole[], primary: string | undefined):
   roles.some(({ name, isFenced }) => name === primary && isFenced) &&
   roles.some(({ name, role, isPortClosed }) => name !== primary && role !== 'replica' && !isPortClosed);
 
-/** A port that is closed only to the controller does not count: a replica is still linked to that node. */
+/** Whether the primary's port is closed. False while a replica is linked to it: then it is closed only to the controller. */
 const hasEnded = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
   roles.some(({ name, role, isPortClosed }) => name === primary && role === 'unknown' && isPortClosed);
 
-/** Judged by the primary's reply. Without one, a linked replica or the record must show a primary, and status no fault. */
+/** Why writes would fail. Without a reply, a linked replica or the record must show a primary, and status no fault. */
 function writeObstacle(primary: NodeRole | undefined, status: Status): WriteObstacle | undefined {
   if (primary === undefined || primary.view?.role === 'replica') return 'noPrimary';
   const { role, view, isFenced } = primary;

@@ -23,7 +23,7 @@ interface UnfinishedSteps {
   readonly persist: readonly Effect[];
 }
 
-/** Repeating a finished step changes nothing, so a restarted controller may do all of them again. */
+/** The steps not known to be done. Each is idempotent, so a restarted controller may repeat all of them. */
 export function unfinishedSteps(group: GroupFacts, { name: primary }: NodeFacts): UnfinishedSteps {
   const open = group.status.transition;
   if (open?.to !== primary) return { release: [], persist: [] };
@@ -52,7 +52,7 @@ export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boo
   return !remaining.some((action) => belongsToChange(action) || awaitsFence(group, action));
 }
 
-/** The programs usually start on a fence's first answer, and the record of the change should have that. */
+/** Whether a power fence has yet to answer. The programs usually start then, which belongs in the change's record. */
 const awaitsFence = (group: GroupFacts, action: Effect): boolean =>
   action.kind === 'askWhetherOff' ||
   (isPowerOff(action) && nodeOf(group, action.node).powerFence?.failure === undefined);
@@ -95,7 +95,7 @@ export function closeTransition(group: GroupFacts): Status {
   return { ...rest, ...kept, ...withRecord(rest, record) };
 }
 
-/** A standby that was promoted by hand may have accepted writes before the change began. */
+/** Whether writes were still stopped when the change began. A standby promoted by hand may have accepted some before. */
 function wereWritesStopped({ status: { outage }, wall }: GroupFacts, { startTime }: Transition): boolean {
   if (outage?.writesStopTime === undefined) return false;
   return instantOf(wall, outage.writesResumeTime ?? startTime) >= instantOf(wall, startTime);

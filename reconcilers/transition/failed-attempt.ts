@@ -24,7 +24,7 @@ export interface Cause extends Advice {
   readonly unitResult?: string;
 }
 
-/** Status without its transition, with the reason for the reader. The next try comes later, or when somebody asks for it. */
+/** Replaces the open transition with a failed attempt. `next`: retry after a backoff, or only when somebody asks. */
 export function withFailedAttempt(
   { status, now, wall }: Pick<GroupFacts, 'status' | 'now' | 'wall'>,
   { reason, message, remedies, unitResult }: Cause,

@@ -7,7 +7,7 @@ import { Reason } from '../reasons.ts';
 /** How many changes of primary status keeps. */
 export const historyLength = 20;
 
-/** A change that is over, at the head of the history. */
+/** Puts a finished change at the head of the history. */
 export function withRecord(
   status: Status,
   record: TransitionRecord,

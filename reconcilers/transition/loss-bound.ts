@@ -44,7 +44,7 @@ export function unreplicatedSeconds(
   return Number.isFinite(milliseconds) ? roundedUp(Math.max(1, milliseconds)) : undefined;
 }
 
-/** A probe of a later process says nothing about the last writes of the recorded stream, which the successor copied. */
+/** The last probe of the stream that the successor copied. A probe of a later process says nothing about its last writes. */
 function probeOfCopied(group: GroupFacts, from: string, { data }: NodeFacts, latest: LastSeen): LastSeen {
   const recorded = lastSeenOnRecord(group.status, from);
   if (recorded === undefined || [recorded.replicationId, data?.replicationId].includes(latest.replicationId))

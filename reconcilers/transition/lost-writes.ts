@@ -60,7 +60,7 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
 }
 
-/** An operator may choose data that is no copy of the old primary's. An AOF has no replication ID, so it may be one. */
+/** The loss if the accepted data is no copy of the old primary's. An AOF has no replication ID, so it may be one. */
 function givenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
   const { by, bytes } = verdictOn(ledgerOf(group), data, seen);
   if (by === 'history' || mayHaveCaughtUp(ledgerOf(group), data, seen)) return 0;
@@ -84,7 +84,7 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
   return { ...seen, lostBytes, lostBytesExact: lostBytes === 0 };
 }
 
-/** An old primary that no probe saw had at least what the new one got from it. */
+/** Stands in for a probe of an old primary that none saw: it had at least what the new one got from it. */
 function gotFrom({ startTime: time }: Transition, successor: History | undefined): LastSeen | undefined {
   const { replicationId, offset = 0 } = successor === undefined ? {} : branchOf(successor);
   return replicationId === undefined ? undefined : { replicationId, offset, time };

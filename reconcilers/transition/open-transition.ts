@@ -23,7 +23,7 @@ export function isUnderWay(group: GroupFacts, change: Change): boolean {
   return same && group.progress !== undefined && !isRefused && !isAnswered(group, change);
 }
 
-/** An operator's permission counts for one change only. The change that it allows continues under the next epoch. */
+/** Whether an operator accepted the target's data in this epoch. That allows one change, which continues in the next. */
 function isAnswered(
   { overrides, status }: Pick<GroupFacts, 'overrides' | 'status'>,
   change: Change,
@@ -78,7 +78,7 @@ function asRestart(group: GroupFacts, { from, to }: Change): Pick<Transition, 'i
   return hasOwnData && nodeOf(group, from).lastSeen === undefined ? { isRestart: true } : {};
 }
 
-/** Which clients were connected to a primary that has failed is unknown, so every user counts. */
+/** The ACL users that the target could lock out. The clients of a failed primary are unknown, so every user counts. */
 function userDifferences({ data, memory }: NodeFacts, to: NodeFacts): string[] {
   return gapTexts(userGaps(data ?? memory.lastUsers ?? {}, to.data ?? {}), to.name);
 }

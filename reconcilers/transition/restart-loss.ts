@@ -67,7 +67,7 @@ function probesOfRecorded(group: GroupFacts): LastSeen[] {
   );
 }
 
-/** Where the ledger relates nothing, a primary that has most of the keys is assumed to have the data up to `keptOffset`. */
+/** What the primary lacks of `lastSeen`. If the ledger relates nothing, having most keys counts as reaching `keptOffset`. */
 function missingOf(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, keptOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
   // The file of a restored node has the offset of the backup, which says nothing about the stream since the restore.
@@ -97,8 +97,8 @@ function isBackFrom(
 }
 
 /**
- * Redis counts bytes only from its first replica on: a primary with 5 GB of older data may have come to offset 28 when all
- * of that is gone.
+ * The loss in keys. Bytes can mislead, since Redis counts them only from its first replica on: a primary that loses
+ * 5 GB of older data may have been at offset 28.
  */
 function keysLost(seen: LastSeen, view: PrimaryView): Pick<TransitionRecord, 'lostKeys'> {
   const lostKeys = lostKeysOf(seen, view);
@@ -150,7 +150,7 @@ function isFoundLater(group: GroupFacts, { name, primary }: NodeFacts): boolean 
   });
 }
 
-/** After a promotion, the last report also covers what the old primary wrote after a restart. */
+/** Whether the last record covers this loss. That of a failover also covers what the old primary wrote after a restart. */
 function isReported({ lastTransition }: Status, held: LastSeen, primary: PrimaryView): boolean {
   const reported = lastTransition?.lastSeen?.replicationId;
   if (reported === undefined) return false;

@@ -53,6 +53,6 @@ export type Origin = Cause['origin'];
 export const isSwitchoverCause = (cause: string | undefined): cause is SwitchoverCause =>
   cause !== undefined && Object.hasOwn(switchoverCauses, cause);
 
-/** Empty for the cause of a failover or an adoption, and for one that another version has recorded. */
+/** The traits of a cause. Empty for a failover, an adoption, or an unknown cause that another version has recorded. */
 export const switchoverCause = (cause: string | undefined): Partial<Cause> =>
   isSwitchoverCause(cause) ? switchoverCauses[cause] : {};

@@ -85,7 +85,7 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   return { cause, since, atLeast: since - (primary.memory.run?.since ?? 0) < slackMs };
 }
 
-/** A group that has lost its only copy has no analysis. */
+/** Why the only copy of the data was lost. The verdict has no analysis in that case. */
 function whyLost({ data, host }: NodeFacts): string {
   if (data !== undefined) return Reason.PrimaryRestartedStale;
   if (host.state === 'silent') return Reason.PrimaryHostDown;
@@ -124,7 +124,7 @@ function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
   return startedUpProcess(pass, primary, unit) === undefined;
 }
 
-/** systemd forgets a unit that a shutdown has stopped, so that exit counts from the previous probe. */
+/** When (ms) the unit exited. systemd forgets a unit that a shutdown has stopped, so then the previous probe counts. */
 function exitedAt(pass: Pass, { name, isLeaving }: NodeFacts, { endedSeconds, state }: UnitView): number {
   if (endedSeconds !== undefined) return pass.now - endedSeconds * 1000;
   const isForgotten = isLeaving && state !== 'running' && !isHostBack(pass, name);

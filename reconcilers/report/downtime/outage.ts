@@ -106,7 +106,7 @@ function withStop({ wall }: Pass, open: Outage, { since, atLeast }: Fault): Outa
   });
 }
 
-/** Writes count as stopped only for as long as that is certain. */
+/** Ends a write stop whose end no probe saw, at the last time at which writes were certainly stopped. */
 function resumedUnseen({ before, wall }: Pass, open: Outage, until = 0): Outage {
   const known = [open.writesStopTime, before.outage?.detectionTime, before.transition?.startTime];
   const at = Math.max(until, ...known.map((time) => (time === undefined ? 0 : instantOf(wall, time))));
@@ -158,7 +158,7 @@ const isServedByHand = ({ nodes, before, verdict }: Pass): boolean =>
       branchedOff(before, primary, verdict.current ?? ''),
   );
 
-/** Readers subtract the times of an outage from each other, so all of them must come from one wall clock. */
+/** Converts all times of an outage to the present wall clock, because readers subtract them from each other. */
 const restamped = (outage: Outage | undefined, wall: Wall): Outage | undefined =>
   mapStrings(outage, (text) => restamp(wall, text));
 
@@ -173,7 +173,7 @@ const begun = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault): O
   ...(atLeast && { atLeast }),
 });
 
-/** A program that exits in its trial or soon after its start, without a heartbeat, has not been working. */
+/** Begins an outage, or reopens the last one if a program without a heartbeat yet exits in its trial or soon after start. */
 function begunOrContinued(pass: Pass, fault: Fault): Outage {
   const { transition, currentPrimary } = pass.before;
   const outage = restamped(pass.before.outage, pass.wall);

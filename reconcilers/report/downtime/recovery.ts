@@ -9,7 +9,7 @@ import { withFields } from '../../fields.ts';
 import { Reason } from '../../reasons.ts';
 import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 
-/** Writes work and the programs run. The outage ends with the last heartbeat that is due, or else with their start. */
+/** Updates an outage once writes work and programs run. It ends with the last heartbeat due, or else with their start. */
 export function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
   const { unitRuns, run } = primary.memory;
   const { memory, reports, now, wall } = pass;

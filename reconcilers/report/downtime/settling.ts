@@ -15,7 +15,7 @@ import { isPlanned } from '../../transition/change.ts';
 const recoverySeconds = 60;
 /** A new pod may have to wait for a machine, a volume and an image. */
 const startSeconds = 300;
-/** Once it has an address, its Redis answers or loads its data sooner than this, unless it keeps exiting. */
+/** Once a pod has an address, its Redis answers or loads its data sooner than this, unless it keeps exiting. */
 const processSeconds = 120;
 /** For work whose length depends on the size of the data. */
 const dataSeconds = 900;
@@ -51,11 +51,11 @@ export function withSettling(pass: Reported): Status {
   return withDeadlines(group, before, group.status, nodes);
 }
 
-/** The same for a status that says nothing about the nodes. A Secret, for example, may arrive a moment after its group. */
+/** `withSettling` for a status that says nothing about the nodes. A Secret, for example, may arrive after its group. */
 export const withGroupSettling = (clocks: Clocks, before: Status, status: Status): Status =>
   withDeadlines(clocks, before, status, []);
 
-/** While there is no primary to replicate from, a standby that answers has done its part. */
+/** Whether the group waits for this node. Without a primary to replicate from, a standby only has to answer. */
 function isAwaited({ verdict }: Reported, node: NodeFacts): boolean {
   if (node.isDrained && node.name !== verdict.current) return false;
   if (node.data === undefined || node.isLeaving) return true;
@@ -100,7 +100,7 @@ const isNewSpec = (before: Status, status: Status): boolean =>
   (conditionOf(before, 'Ready')?.reason === Reason.Unconnected &&
     conditionOf(status, 'Ready')?.reason !== Reason.Unconnected);
 
-/** No wait ends a drain. An outdated CRD drops this record, which would keep CrdTooOld alive. */
+/** Reasons without a deadline. No wait ends a drain. An outdated CRD drops `settling`, which would keep CrdTooOld alive. */
 const notAwaited: readonly string[] = [Reason.NodeDrained, Reason.CrdTooOld];
 
 function needOfGroup(status: Status): Need[] {

@@ -10,7 +10,7 @@ interface UnseenStop extends Fault {
   readonly until: number;
 }
 
-/** The record by which each stop counts once. */
+/** The primary's present boot, Redis process and last write refusal. Status keeps them so that each stop counts once. */
 export function primaryRun(
   { before, now, wall }: Pass,
   { name, host, data }: NodeFacts,
