@@ -23,7 +23,7 @@ import { type CompletedStep, isAliveThere, noteProgress, takeUp } from './transi
 
 /** The adapter's reason (controller/adapters/redis/refusals.ts) for a value that the server does not accept. */
 const invalidSetting = 'InvalidSetting';
-/** The same for a snapshot that is still being written. */
+/** The adapter's reason for a snapshot that is still being written. */
 const saveBusy = 'SaveBusy';
 
 /** Updates memory with the outcome of one executed action. */
@@ -66,7 +66,7 @@ function maybeOpened(memory: Memory, node: string): Memory {
   return withNodeMemory(memory, node, { lastSeen: { ...lastSeen, refusesAlone: false } });
 }
 
-/** A start or a setting that is refused is tried again with backoff, and its reason is reported. */
+/** Notes what is specific to each kind of action. A refused start or setting is kept, for its backoff and its finding. */
 function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: number): Memory {
   const isDone = outcome.kind === 'done';
   if (action.kind === 'handOver')
@@ -156,7 +156,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
   }
 }
 
-/** Earlier starts do not count towards the next one. */
+/** Notes that the units were asked to stop, and resets the backoff of their starts. */
 function noteStop(memory: Memory, { node, units }: EffectOf<'beginStop' | 'stopUnits'>, now: number): Memory {
   const { unitRuns = {} } = nodeMemory(memory, node);
   const asked = Object.fromEntries(units.map((unit) => [unit, runAsked(unitRuns[unit], now)]));

@@ -183,7 +183,7 @@ function unwritableNow({ host, memory: { unwritable, hostAnswers } }: NodeFacts)
   return unwritable !== undefined && isBack ? { ...unwritable, isHostBack: true } : unwritable;
 }
 
-/** A restart is over when Redis or the host answers again. */
+/** When (ms) the machine last seemed to boot: port closed, host unreachable. Cleared when Redis or the host answers. */
 function restartingAt({ memory, redis, host }: NodeFacts, now: number): number | undefined {
   if (host.state === 'answers' || redis.state === 'answers') return undefined;
   return redis.state === 'refused' && host.state === 'silent' ? now : memory.restartingAt;
@@ -198,7 +198,7 @@ function hadKeys({ overrides }: GroupFacts, { name, data, memory: { hadKeys: bef
 /** How long (ms) an old role in the config file is left alone after the file was written for it. */
 const oldRolePutOffMs = 600_000;
 
-/** Whoever changed its role by hand may not have written its config file, or an older file was put back. */
+/** Notes the node's role, and whether its config file may lack it: after a change by hand, or if an old file is back. */
 function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: number): ConfigMemory {
   const { knownRole, isRoleWritten, saved, oldRoleFoundAt } = memory;
   if (data === undefined) return { knownRole, isRoleWritten, saved, oldRoleFoundAt };

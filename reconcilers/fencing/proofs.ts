@@ -7,7 +7,7 @@ import { observedMs } from '../facts/time/observed-time.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
 import { unitsEndedInMs } from './lease.ts';
 
-/** The proof that nothing of the group runs on an unreachable node: neither units nor a Redis that accepts writes. */
+/** The proof that no unit runs on an unreachable node. With `LeaseExpired`, its Redis may still accept writes. */
 export function proofOfFence(node: NodeFacts, now: number): FencingProof | undefined {
   return node.off ?? (unitsEndedInMs(node, now) === 0 ? 'LeaseExpired' : undefined);
 }

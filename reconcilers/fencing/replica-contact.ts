@@ -60,7 +60,7 @@ export function missingNode(others: readonly NodeFacts[]): string | undefined {
   return others.find(isMissing)?.name;
 }
 
-/** The same for BestEffort, which takes a closed port for a Redis that has exited. */
+/** Like `missingNode`, for BestEffort: a closed port counts as a Redis that has exited. */
 export const unreachedNode = (others: readonly NodeFacts[]): string | undefined =>
   missingNode(others.filter(({ redis }) => redis.state !== 'refused'));
 
@@ -77,7 +77,7 @@ export function receptionNow(node: NodeFacts, others: readonly NodeFacts[], now:
   return reception;
 }
 
-/** A node that is not a replica of `source` has no position. */
+/** Until when `other` may have received the stream of `source`, with its position if it is a replica of `source`. */
 function receptionBy(other: NodeFacts, source: string, known: Known | undefined, now: number): Known {
   if (isMissing(other)) return { until: now, position: 'unknown' };
   const { data, redisAt = now } = other;

@@ -13,10 +13,9 @@ interface Unmanaged {
   readonly mayRun: boolean;
 }
 
-/** The state of such a unit in status while it may run. Lease expiry does not stop it, so an unreachable node may run it. */
+/** The status of an unmanaged unit that may run. Lease expiry does not stop it, so an unreachable node may run it. */
 const unmanaged = 'unmanaged';
 
-/** The state that status keeps of a unit. */
 export function recordedState(unit: UnitView): string {
   if (isBehindGate(unit)) return unit.gate === 'waiting' ? 'waiting' : 'loading';
   return unit.notSetUp === true && mayRun(unit) ? unmanaged : unit.state;

@@ -104,7 +104,7 @@ export function worstDowntime(
   };
 }
 
-/** With write fencing off, which is the slower case. */
+/** The time from the failure until the lease lets the programs move. It assumes no write fence, the slower case. */
 function byLeaseMs(watchdog: Watchdog, detectionMs: number): number {
   const promotionMs = Math.max(detectionMs, refusalByLeaseMs(watchdog));
   if (watchdog.killAfterSeconds !== undefined) return promotionMs;

@@ -14,7 +14,7 @@ const onSameNode =
   (cause, subject) =>
     cause.subject === subject && reasons.includes(cause.reason);
 
-/** A failing disk leaves the choice of primary settled. */
+/** Whether the finding leaves open which node is the primary. A failing disk does not. */
 const isUnsettled = ({ condition, reason }: Found): boolean =>
   condition === 'PrimaryAvailable' && reason !== Reason.PrimaryDiskFailing;
 

@@ -7,7 +7,7 @@ const noticeMs = 14 * 86_400_000;
 /** Short-lived certificates are usually renewed with a third of their lifetime left, which must not warn. */
 const warnsAt = ({ from, to }: Validity): number => to - Math.min(noticeMs, (to - from) / 5);
 
-/** In this file, `now` is the wall clock. */
+/** Whether a warning is due. In this file, `now` is the wall clock. */
 export const isExpiring = (validity: Validity, now: number): boolean => now > warnsAt(validity);
 
 /** The certificate of a chain that needs renewal first: of those that are expiring, the one that ends first. */
@@ -16,7 +16,7 @@ export function mostUrgent(chain: readonly Validity[], now: number): Validity | 
   return expiring ?? chain.toSorted((one, other) => warnsAt(one) - warnsAt(other))[0];
 }
 
-/** `owner` completes "The TLS certificate of". */
+/** Reports the chain's most urgent certificate, if it is expiring. `owner` completes "The TLS certificate of". */
 export function chainFindings(
   subject: string,
   owner: string,

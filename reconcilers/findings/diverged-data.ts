@@ -22,7 +22,7 @@ import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { recordedFindings } from './current.ts';
 import type { Found, Pass } from './reported.ts';
 
-/** One preserved snapshot of each node, apart from those that may yet turn out to be redundant. */
+/** Reports one preserved snapshot per node, and damaged files. Skips snapshots that may yet turn out to be redundant. */
 export function preservedSnapshots(group: GroupFacts): Finding[] {
   const all = comparedSnapshots(group);
   const settled = all.filter((copy) => !isPending(copy) && !isDamagedFiles(copy));

@@ -44,7 +44,7 @@ function drainedState(group: GroupFacts, drain: InForce): string {
     : `${fact}, so it does not take over`;
 }
 
-/** Holds and drains, which are easily forgotten. */
+/** Reports holds and drains, which are easily forgotten. */
 export const operatorRequests = (group: GroupFacts): Finding[] => [
   ...group.held.map((hold) => {
     const release = hold.bySpec

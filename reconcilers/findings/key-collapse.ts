@@ -17,7 +17,7 @@ const longestMs = 86_400_000;
 /** Clients may write new keys at once, so the finding stays this long (ms) beyond the delay of the slowest sink. */
 const shortestMs = 120_000;
 
-/** Memory keeps a sudden loss of keys until status has it: only one probe shows it and that pass may write nothing. */
+/** Notes key counts, and a collapse until status has it: only one probe shows it, and that pass may write nothing. */
 export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): KeyMemory {
   const { name, primary, memory } = node;
   const pending = status.keyCollapse === undefined ? memory.keyCollapse : undefined;
@@ -30,7 +30,7 @@ export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): Key
   return { keyCounts: keyCountsAfter(memory.keyCounts, primary, now), keyCollapse: pending ?? found };
 }
 
-/** Read when the collapse is found: a later backup lacks the keys. */
+/** The newest backup or snapshot. It is chosen when the collapse is found, because a later one lacks the keys. */
 function newestCopy({ backups: { last } = {}, preserved: [snapshot] = [] }: Status): { backup?: string } {
   if (last?.id !== undefined && last.problem === undefined && last.keys !== 0) return { backup: last.id };
   // An earlier backup, which status does not name, may be newer than the snapshot.
@@ -62,6 +62,7 @@ function isOver(group: GroupFacts, collapse: KeyCollapse): boolean {
   return now - at >= shortestMs + delaySeconds * 1000 && areKeysBack(group, collapse);
 }
 
+/** Reports the recorded key collapse: the primary suddenly lost most of its keys. */
 export function keysCollapsed(group: GroupFacts): Found | undefined {
   if (group.status.keyCollapse === undefined) return undefined;
   const { time, keys, backup } = group.status.keyCollapse;

@@ -5,7 +5,7 @@ import { type Finding, Reason } from '../reasons.ts';
 /** A pod of the group takes itself for unlisted until it has its guard, and its announcement lasts this long (ms). */
 const announcementMs = 20_000;
 
-/** Where the spec's names and the servers behind them do not match. */
+/** Reports a node whose address leads to a foreign Redis, and a pod that is missing from spec.nodes. */
 export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[] {
   const haveMoved = markOfMovedNodes({ status, nodes }) !== undefined;
   const found: Finding[] = [];

@@ -5,7 +5,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isRecent } from './redis-limits.ts';
 
-/** A save gets two minutes, and a second for each MB. One that feeds a replica is as slow as the network. */
+/** Reports a save that exceeds 2 minutes plus 1 s per MB, unless it feeds a replica and so is as slow as the network. */
 function stuckSave(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, data } = node;
   if (data?.childSeconds === undefined || data.childSeconds < 120 + data.usedMemoryBytes / 1e6)

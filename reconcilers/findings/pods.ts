@@ -23,7 +23,7 @@ const kubectl = (...args: string[]): Remedy => runOn(theController, 'kubectl', .
 const isUnresolved = ({ redis, isDnsUnreachable }: NodeFacts): boolean =>
   isDnsUnreachable || (redis.state === 'silent' && redis.isUnresolved === true);
 
-/** The pods' names end in a domain that is not the cluster's. That looks like lost machines, or like a fault of DNS. */
+/** Reports pod names whose domain is not the cluster's. That would look like lost machines, or like a fault of DNS. */
 export function unresolvedNames(group: GroupFacts): Found | undefined {
   const { nodes, reports, status } = group;
   const unresolved = nodes.filter(isUnresolved);
@@ -51,7 +51,7 @@ function otherDomain({ reports }: GroupFacts, unresolved: readonly NodeFacts[]):
   return undefined;
 }
 
-/** A controller that does not know the cluster's domain waits until DNS must have learnt of a pod with an address. */
+/** Advice for when the cluster's domain is unknown. It waits until DNS must have learnt of a pod with an address. */
 function doubtfulDomain({ nodes, reports, now }: GroupFacts, isOnRecord: boolean): Advice | undefined {
   const listed = nodes.find(({ name, memory }) => {
     const place = reports.pods?.[name];

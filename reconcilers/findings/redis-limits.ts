@@ -53,7 +53,7 @@ export function lastGrowth(
   return before !== undefined && (data?.[counter] ?? 0) > (before[counter] ?? 0) ? now : undefined;
 }
 
-/** A counter is reported for 30 s after it has grown, so that a single event notifies nobody by default. */
+/** Whether `at` is within the last 30 s. A counter is reported that briefly, so one event notifies nobody by default. */
 export const isRecent = (at: number | undefined, now: number): boolean =>
   at !== undefined && now - at < 30_000;
 

@@ -18,7 +18,7 @@ export interface Pass {
   readonly plan: Plan;
 }
 
-/** A finding on its way into the list. */
+/** A finding as a check returns it, before `reported` converts it for status. */
 export interface Found extends Finding, Pick<ReportedFinding, 'cause' | 'condition' | 'until' | 'backup'> {
   /** It makes its condition Unknown instead of False. */
   readonly isUncertain?: boolean;
@@ -56,7 +56,6 @@ export const isAcknowledged = (
       (entry.subject === undefined || `${subject}/`.startsWith(`${entry.subject}/`)),
   );
 
-/** A finding as status records it. */
 export function reported(spec: Acknowledging, found: Found): ReportedFinding {
   const { reason, subject = wholeGroup, cause, condition, until, backup } = found;
   const { message, remedies } = found.summary ?? found;
@@ -89,7 +88,7 @@ export function carriedOver(
   return (earlier ?? faultOn(status, subject, reason)) && { reason, subject, ...say`${earlier ?? fact}` };
 }
 
-/** The same identity as a key. It is stored, and is the public subject of some notifications. */
+/** A finding's key, REASON/SUBJECT. It is stored, and is the public subject of some notifications. */
 export const findingId = ({ reason, subject = wholeGroup }: Identity): string => `${reason}/${subject}`;
 
 const ranks: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };

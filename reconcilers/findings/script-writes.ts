@@ -12,7 +12,7 @@ export const unfencedScripts = (node: string): Finding => ({
   message: `No write fence holds on ${node}: before Redis 6.2.7, and in 7.0 RC1, min-replicas-to-write does not stop a write inside a script. After a failover, the old primary may acknowledge such writes, which the new one lacks. Upgrade Redis on the standbys, switch over, and upgrade the former primary.`,
 });
 
-/** An unreachable node keeps the finding. */
+/** Reports the nodes whose scripts bypass the write fence. An unreachable node keeps its finding. */
 export const scriptFindings = ({ nodes, status }: GroupFacts): Finding[] =>
   nodes
     .filter(({ name, data }) =>

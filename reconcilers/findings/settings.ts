@@ -62,7 +62,7 @@ export function withheldSettings(group: GroupFacts): Finding[] {
   });
 }
 
-/** Helm and Flux take the first Ready of a generation for success. Once given, a repair does not take it back. */
+/** Delays a generation's first Ready until Redis has its settings: Helm and Flux take it for success. Never revokes it. */
 export function pendingSetting({ group, plan }: Pass): Finding | undefined {
   const ready = conditionOf(group.status, 'Ready');
   if (ready?.status === 'True' && ready.observedGeneration === group.generation) return undefined;

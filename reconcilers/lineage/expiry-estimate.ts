@@ -10,7 +10,7 @@ export interface Counts {
   readonly expiringHashes?: number | undefined;
 }
 
-/** With what the process itself has counted. */
+/** Key counts, with the process's role and expiry counters. */
 export type Counted = Counts & Partial<Pick<Server, 'role' | 'expiredKeys' | 'expiredFields'>>;
 
 type Loaded = Counted & { readonly offset: number; readonly aofBytes?: number | undefined };
@@ -61,7 +61,7 @@ export function lacksLastingKeys(server: Counted, other: Counts, content: Conten
 export const mayHaveAppendedExpiry = (before: Counts, server: Counted): boolean =>
   withTtl(before) > 0 || (server.expiredFields ?? 0) > 0;
 
-/** It is no proof without `loaded`: FLUSHALL and DEBUG RELOAD reset the count of changes, and are not counted as saves. */
+/** Whether no write shows since the start. Only `loaded` is proof: FLUSHALL and DEBUG RELOAD reset the count unnoticed. */
 const seemsUnwritten = ({ loaded, unsavedChanges, lastSave }: Server): boolean =>
   loaded !== undefined || (unsavedChanges === 0 && lastSave === undefined);
 

@@ -67,7 +67,7 @@ export const lastWriteOf = ({ replicationId, offset, idleFrom = offset }: LastSe
   offset: idleFrom,
 });
 
-/** A replica keeps its replication ID while it flushes its data for a full resync. */
+/** Whether a full resync may have flushed the replica's data. It keeps its replication ID meanwhile. */
 export const mayBeFlushed = ({ link, resyncFailed }: Server): boolean =>
   link === 'syncing' || resyncFailed === true;
 

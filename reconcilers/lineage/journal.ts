@@ -2,7 +2,7 @@ import { branchOf, endOfHistory, type History, hasOnlyItsDisk, type Server } fro
 
 type Position = Pick<History, 'replicationId' | 'offset'>;
 
-/** Its position is that of the process once it had loaded its files. */
+/** A start of Redis, at the position that it had after loading its files. */
 interface Start extends Position {
   readonly event: 'start';
   readonly runId: string;
@@ -13,7 +13,7 @@ interface Start extends Position {
   readonly header?: Position;
 }
 
-/** Its position was read just before the stop, so the files may have more of that replication stream. */
+/** A stop of Redis. The position was read just before, so the files may have more of that replication stream. */
 interface Stop extends Position {
   readonly event: 'stop';
   readonly role: 'primary' | 'replica';
@@ -21,7 +21,7 @@ interface Stop extends Position {
   readonly isClean: boolean;
 }
 
-/** Its position is the new replication ID, and the last offset that this shares with the previous one. */
+/** A promotion. The position is the new replication ID, and the last offset that this shares with the previous one. */
 interface Promotion extends Position {
   readonly event: 'promotion';
   readonly previousReplicationId: string;

@@ -47,7 +47,7 @@ function wasFlushed(seen: LastSeen, primary: Server): boolean {
   return primary.offset - offset < (keys - primary.keys) * bytesPerDeletion;
 }
 
-/** A queue also loses its keys one by one, but its count is not steady before that. */
+/** The earlier key count, if it was steady and has just halved. A queue also loses its keys, but is not steady before. */
 function steadyCountLost({ counts, newest }: KeyCounts, seen: LastSeen, primary: Server): number | undefined {
   const least = Math.min(...counts);
   const expiredFields = Math.max(0, (primary.expiredFields ?? 0) - newest.expiredFields);

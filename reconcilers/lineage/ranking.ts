@@ -73,7 +73,7 @@ export const lostKeysOf = (seen: Counts, server: Server): number | undefined =>
 export const lacksMostOf = ({ ledger }: Past, one: Server, other: Server): boolean =>
   hasMoreKeys(other, one, 2) && !holdsDeletions(ledger, one, other);
 
-/** A standby that restarted as a primary has deleted expired keys, which moved its offset. */
+/** The server without the offset that expiry added: a standby that restarted as a primary deletes expired keys. */
 const asWritten = ({ recordedId }: Past, server: Server): Server =>
   hasBranchedOff(server, recordedId) ? withoutExpiry(server) : server;
 

@@ -48,7 +48,7 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   return mayHaveLoaded ? lostByKeys(before, server) : before.offset;
 }
 
-/** Between rewrites an AOF only grows. One that has not grown has the same keys, unless writes were not appended to it. */
+/** Bytes lost, by AOF size: it only grows between rewrites. At equal size the keys decide, as appends may have failed. */
 function lostFromFile(before: BeforeRestart, server: Server): number | undefined {
   if (before.aofBytes === undefined || server.aofBytes === undefined) return undefined;
   if (before.isOld === true) return 0;

@@ -38,7 +38,7 @@ function updated(
     : [entry, ...ledger.filter((other) => other !== known)].slice(0, mostEntries);
 }
 
-/** A new primary may end before a probe sees it, and its files name only its own ID. */
+/** Records a promotion at once: the new primary may exit before a probe sees it, and its files name only its own ID. */
 export const withPromotion = (ledger: Ledger, node: string, history: History): Ledger =>
   updated(ledger, history.replicationId, node, (entry) => withParent(entry, history));
 
@@ -61,7 +61,7 @@ function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replica
   return ledger;
 }
 
-/** Returns the same object when a probe shows nothing new. */
+/** Adds the promotions, restarts, ended IDs and equal content that a probe shows. Returns `before` if nothing is new. */
 export function ledgerAfter(
   before: Ledger,
   nodes: readonly ProbedNode[],
@@ -139,7 +139,7 @@ const beforeRestart = ({
     hadBacklog: hasNoBacklog !== true,
   };
 
-/** A replica names the offset at which it reconnected, which may be less than where its primary branched. */
+/** Records the previous ID at its highest known offset: a replica names where it reconnected, maybe before the branch. */
 function withParent(entry: LineageEntry, server: History): LineageEntry {
   const { previousReplicationId: replicationId, previousEndOffset: end } = server;
   if (replicationId === undefined || end === undefined) return entry;

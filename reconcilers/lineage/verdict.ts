@@ -17,6 +17,7 @@ export interface Verdict {
 
 type DataSet = History & Counts & Pick<LastSeen, 'aofBytes' | 'idleFrom'>;
 
+/** Checks whether `server` has the writes of `expected`: by replication ID if possible, else by an estimate. */
 export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): Verdict {
   const missing = missingBytes(ledger, expected, server);
   const bytes = missing ?? (hasLostMostKeys(expected, server) ? allBytesOf(expected) : 0);

@@ -82,7 +82,7 @@ function unnotified(known: AlertRecord | undefined, { now, wall }: Clocks): Step
     : { alert: { ...known, wellSince } };
 }
 
-/** A gap before the first notification does not count towards the grace period, and only a brief one towards the length. */
+/** Opens or resumes an alert. A gap before it is sent adds nothing to the grace period, and to its length only if brief. */
 function resumed(
   known: AlertRecord | undefined,
   subject: string,
@@ -103,7 +103,7 @@ function resumed(
 const differing = (entry: AlertRecord, { now, wall }: Clocks): AlertRecord =>
   entry.reasonSince === entry.since ? { ...entry, reasonSince: stamp(wall, now) } : entry;
 
-/** Earlier releases recorded only the reason. */
+/** Whether the alert's last notification included this finding. Earlier releases recorded only the reason. */
 const wasNotified = ({ toldReason }: AlertRecord, finding: ReportedFinding): boolean =>
   [findingId(finding), finding.reason].some((word) => ` ${toldReason} `.includes(` ${word} `));
 

@@ -229,7 +229,7 @@ type AlertFindings = Map<string, ReportedFinding[]>;
 export const alertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
   grouped(findings, alertOfCause);
 
-/** The same, but a finding that is listed under its cause also gets the alert that it would have alone. */
+/** Like `alertsIn`, but a finding that is listed under its cause also gets the alert that it would have alone. */
 export const separateAlertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
   new Map([...grouped(findings), ...alertsIn(findings)]);
 

@@ -9,7 +9,7 @@ export interface Alerts {
 }
 
 /**
- * The context as if the group had only webhooks, or none. `notified` (the notified sinks) shows an entry's audience: before the
+ * The context as if the group had only webhooks, or none. `told` (the notified sinks) shows an entry's audience: before the
  * first notification it is empty for webhooks, and absent for people. An earlier release's entry may belong to both.
  */
 function narrowed(context: Context, isWebhook: boolean): Context {
@@ -31,14 +31,14 @@ function narrowed(context: Context, isWebhook: boolean): Context {
 
 export const forPeople = (context: Context): Context => narrowed(context, false);
 
-/** No incident delays these, and no summary replaces them. */
+/** The alerts of webhook sinks. No incident delays them, and no summary replaces them. */
 export function webhookAlerts(context: Context): Alerts {
   if (!context.recipients.some(({ isWebhook }) => isWebhook)) return { troubles: [], drafts: [] };
   const { troubles, drafts } = alertsAfter(narrowed(context, true), separateAlertsIn);
   return { troubles: troubles.map(({ summarised: _none, ...one }) => ({ told: [], ...one })), drafts };
 }
 
-/** In a group with only webhooks, an alert needs no second entry. */
+/** Merges the alerts of both audiences. In a group with only webhooks, people's entries are dropped. */
 export function joined(people: Alerts, webhooks: Alerts, { recipients }: Context): Alerts {
   const hasOnlyWebhooks = recipients.length > 0 && recipients.every(({ isWebhook }) => isWebhook);
   return {

@@ -86,7 +86,7 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
   return { incident, troubles, drafts: [...drafts, ...alerts] };
 }
 
-/** A node that works but is still on probation must not delay the report of an outage. */
+/** Whether the disruption continues. A node that works but is still on probation does not delay an outage's report. */
 const isUnderWay = (status: Status, { outages }: Pick<Incident, 'outages'>): boolean =>
   status.transition !== undefined ||
   hasOutage(status) ||
@@ -95,7 +95,7 @@ const isUnderWay = (status: Status, { outages }: Pick<Incident, 'outages'>): boo
     (one) => isDisruption(one) && (one.until === undefined || outages.length === 0),
   );
 
-/** Its alerts get a while to end too, as when the standby is back but its programs still load. */
+/** Whether the group has been healthy for long enough. Open alerts triple the wait, as when programs still load. */
 function isOver({ wellSince }: Incident, { status, now, wall }: Context): boolean {
   const hasBeenWell = (since: string | undefined, ms: number): boolean =>
     since !== undefined && now - instantOf(wall, since) >= ms;
@@ -144,7 +144,7 @@ function isSent(
   );
 }
 
-/** Every recipient of the draft gets the summary. `sentTo`: the people who get the draft too. */
+/** Records a notification in the incident. All its recipients get the summary; `sentTo` are the people who get it too. */
 function noted(
   incident: Incident,
   { kind, to }: Draft,

@@ -27,7 +27,7 @@ function isAnnounced(outage: Outage, { status, wall }: Context): boolean {
   return isAtWork || isOfWork || hasAlert || announced.includes(outage.cause);
 }
 
-/** A program that is starting or loading is no fault, so only the notifications get a finding for it. */
+/** Adds the outage's start, and a finding for programs that still start or load. That is no fault, so status has none. */
 export function withProgramOutage(context: Context): Context {
   const { status, statusCommand } = context;
   const { findings = [], currentPrimary = '', outage } = status;

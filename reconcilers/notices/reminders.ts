@@ -37,7 +37,7 @@ interface Reminded {
   readonly drafts: readonly Draft[];
 }
 
-/** `entries`: the recorded alerts after this pass. */
+/** The reminders that are due, and their new record. `entries`: the recorded alerts after this pass. */
 export function remindersOf(entries: readonly AlertRecord[], context: Context): Reminded {
   const { status, now, wall } = context;
   const recipients = context.recipients.filter(({ wantsReminders }) => wantsReminders);
@@ -74,7 +74,7 @@ function isDue({ severity, since, alert }: Problem, remindedTime: string, clocks
   return times.every((time) => clocks.now - pastInstantOf(clocks, time) >= reminderPeriodMs[severity]);
 }
 
-/** An alert that stays open only because its node cannot be checked gets no reminder. */
+/** The problems behind open alerts, except an alert that stays open only because its node cannot be checked. */
 function alertedProblems(entries: readonly AlertRecord[], { findings = [] }: Status): Problem[] {
   if (entries.length === 0) return [];
   const standing = alertsIn(findings);

@@ -17,7 +17,6 @@ import { remindersOf } from './reminders.ts';
 
 /** Upper limit for queued notifications, because status has to stay small. The oldest are dropped first. */
 export const longestOutbox = 100;
-/** Longer texts are cut. */
 const longestText = 2_000;
 
 /**

@@ -58,7 +58,7 @@ function revokeOthers(source: NodeFacts, allowed: readonly NodeFacts[]): EffectO
   return kept.length < admitted.length ? admitOnly(source, kept) : [];
 }
 
-/** While it is open which primary stays, each may restart from a config file that makes it a replica of another. */
+/** Revokes unsafe admissions between rival primaries: each may restart from a file that makes it a replica of another. */
 export function separatePrimaries(group: GroupFacts): Effect[] {
   const { nodes } = group;
   return nodes.flatMap((source) => {
@@ -72,8 +72,8 @@ export function separatePrimaries(group: GroupFacts): Effect[] {
 }
 
 /**
- * An old primary that was unreachable in the failover still admits its successor. While that one is down, it may start from
- * a config file that makes it a replica of the old one again.
+ * Revokes the admission of `current`, while it is down, at an old primary that was unreachable in the failover.
+ * `current` may start from a config file that makes it a replica of the old one again.
  */
 export function revokeWhileDown({ nodes }: GroupFacts, current: NodeFacts): Effect[] {
   if (current.data !== undefined) return [];
@@ -82,8 +82,8 @@ export function revokeWhileDown({ nodes }: GroupFacts, current: NodeFacts): Effe
 }
 
 /**
- * For an unreachable node. One that was last seen as a primary may have writes of its own. With its guard off, the primary
- * may have loaded the admission from disk.
+ * Whether an unreachable node stays admitted. Not if it was last seen as a primary, since it may have writes of its own,
+ * nor if the primary's guard is off, since the admission may have been loaded from disk.
  */
 function keepsAdmission({ name, memory }: NodeFacts, primary: NodeFacts): boolean {
   return memory.lastSeen === undefined && isGuarded(primary) && admittedBy(primary).includes(name);
@@ -122,7 +122,7 @@ export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
   ];
 }
 
-/** Before a switchover, for a standby that has only just come into sync. */
+/** Gives `to` the primary's admissions before a switchover, in case it has only just come into sync. */
 export function admitForSwitchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): Effect[] {
   return group.nodes.some(isGuarded) ? admitOnly(to, admissible(group, from)) : [];
 }
@@ -140,7 +140,7 @@ function admissibleInFailover(group: GroupFacts, to: NodeFacts): NodeFacts[] {
   );
 }
 
-/** Before the promotion of a failover. */
+/** Sets which replicas `to` admits, before its promotion in a failover. */
 export function admitForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
   return group.nodes.some(isGuarded) ? admitOnly(to, admissibleInFailover(group, to)) : [];
 }

@@ -64,7 +64,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: FailoverOpti
   };
 }
 
-/** A power-off is part of the change, so the change is on record by then. Until it has failed, nobody needs to act. */
+/** The plan until fencing is proved. A power-off needs the change on record, and needs no person unless it has failed. */
 function waiting(
   group: GroupFacts,
   from: NodeFacts,
@@ -78,7 +78,7 @@ function waiting(
   return { actions, ...retry, ...(isTrying ? {} : { blocked }) };
 }
 
-/** `first`: what comes before the promotion. */
+/** The move of the virtual IP. `first` are its actions before the promotion. */
 interface AddressMove extends UnitStart {
   readonly first: readonly Effect[];
 }

@@ -32,6 +32,7 @@ export interface Fencing {
   readonly waitsFor?: Finding;
 }
 
+/** Plans the fencing that the analysis requires, and says what the promotion must still wait for. */
 export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: Analysis | undefined): Fencing {
   // Guarded replicas cannot connect to a Redis that was restarted outside its unit, so only its host would notice one.
   const mayBeBack =
@@ -53,7 +54,7 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   if (isFenced(group, from, need)) return nothing;
   // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
   const isOnlyUnits = need === 'units' && hasWatchdog(from);
-  // An expired lease proves that its units have stopped; its Redis may still accept writes.
+  // An expired lease proves that the units have stopped. It covers writes only if the watchdog can close Redis at once.
   const isClosedInTime = !isKeptWriting(from) && closingOf(from) === undefined;
   const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && isClosedInTime;
   // BestEffort counts on the write fence, which a replica on the far side of a partition keeps open.

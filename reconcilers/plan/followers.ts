@@ -97,7 +97,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
 }
 
 /**
- * While no primary serves, nodes have restarted from config files that are older than the resync guard. One would copy the
+ * While no primary serves, guards nodes that restarted from config files older than the resync guard. One would copy the
  * other within milliseconds of its start. As guarded replicas they keep their data, and serve none.
  */
 export function restoreGuards(group: GroupFacts, primary: NodeFacts): Effect[] {
@@ -119,7 +119,7 @@ export function restoreGuards(group: GroupFacts, primary: NodeFacts): Effect[] {
   });
 }
 
-/** A server that starts from an RDB has a previous replication ID too, but its backlog begins exactly where that ends. */
+/** Tells a promotion from a start from an RDB. Both leave a previous ID, but a start begins the backlog where that ends. */
 function wasPromoted({ tookOver, previousEndOffset, backlog, hasNoBacklog }: PrimaryView): boolean {
   if (tookOver !== undefined) return true;
   if (previousEndOffset === undefined) return false;

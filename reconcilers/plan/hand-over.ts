@@ -21,7 +21,6 @@ export type HandOverCommand =
   | { readonly run: 'resumeWrites'; readonly node: 'from' }
   | { readonly run: 'dropClients'; readonly node: 'from' };
 
-/** A node's role, replication ID and offset. */
 export interface Position
   extends Pick<RedisData, 'replicationId' | 'offset' | 'errorReplies' | 'evictedKeys'> {
   readonly role: 'primary' | 'replica';

@@ -37,7 +37,7 @@ function admissions(group: GroupFacts): Effect[] {
   });
 }
 
-/** A replica is guarded even while its primary is down, since that primary may come back empty. */
+/** Turns a node's guard on or off. A replica is guarded even while its primary is down, which may come back empty. */
 function login(group: GroupFacts, node: NodeFacts): Effect[] {
   const { name, data, replica, follows } = node;
   if (data === undefined) return [];
@@ -55,7 +55,7 @@ const mayHaveOldFile = ({ nodes, status, now }: GroupFacts, { name }: NodeFacts)
   name === status.currentPrimary &&
   nodes.some((other) => other.primary !== undefined && !isGuarded(other) && other.memory.run?.since === now);
 
-/** The unknown address may be another name for a primary of the group. */
+/** Whether every primary would admit the node. Its unknown source may be another name for one of them. */
 const isSafeToRelease = (group: GroupFacts, node: NodeFacts): boolean =>
   group.nodes.every(
     (other) =>

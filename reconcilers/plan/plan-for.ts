@@ -40,6 +40,7 @@ import { arrangeAround } from './steady-state.ts';
 import { switchOnAfterDrill, switchOnWrongNodes } from './switched-off.ts';
 import { switchover } from './switchover.ts';
 
+/** The actions of one pass, in order: the lift of a write fence, the plan for the verdict, then those due in any state. */
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const lift = fenceLift(group, verdict);
   const plan = withSafeResyncs(group, planned(group, verdict, lift));

@@ -4,7 +4,6 @@ import { isInUse, isResponsive } from '../facts/power-fence.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { isUnreachable } from './switched-off.ts';
 
-/** How long (ms) a machine may take to restart. */
 const restartMs = 120_000;
 
 /** How often (ms) a fence is asked for the proof that an unreachable node is off. */

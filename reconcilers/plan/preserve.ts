@@ -92,7 +92,7 @@ const pauseEnd = (
 /** The pause of writes is extended when less than this (ms) is left of it. */
 const renewMs = 20_000;
 
-/** `heldMs`: what is left of that pause. */
+/** The next step towards the snapshot; undefined: wait. `heldMs`: what is left of the pause of writes. */
 function nextStep(
   node: NodeFacts,
   view: ServerView,

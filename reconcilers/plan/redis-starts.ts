@@ -21,7 +21,6 @@ export function assignments(nodes: readonly NodeFacts[], primary?: string): Effe
     .map(({ name }) => ({ kind: 'assignStandby', node: name }));
 }
 
-/** Starts each Redis that has crashed. */
 export function crashedRedisStarts(group: GroupFacts): Repairing {
   const repairs = group.nodes
     .filter((node) => isRestarted(group, node) && !isOursToStart(group, node) && !isFollowed(group, node))

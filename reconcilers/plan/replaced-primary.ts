@@ -28,7 +28,7 @@ function runsAndTurnsAway(node: NodeFacts): boolean {
 export const turnsAwayAfterRestart = (node: NodeFacts): boolean =>
   node.memory.restartsAs !== undefined && runsAndTurnsAway(node);
 
-/** It lost its role without a demotion, and nothing has shown it as a replica since. */
+/** Whether the node lost the primary role without a demotion, and has not been seen as a replica since. */
 function isReplaced({ status }: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean {
   const { name, spec, memory, recorded } = node;
   const last = [status.transition, ...(status.history ?? [])].find(
@@ -42,7 +42,7 @@ function isReplaced({ status }: GroupFacts, node: NodeFacts, primary: NodeFacts)
   return !hasRejoined(memory, recorded) && isAttached === false;
 }
 
-/** One that has started closed accepts no write, so it is left running. */
+/** Stops replaced primaries that reject the controller. One that started closed accepts no write, and is left running. */
 export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Effect[] {
   // safeguard: stop-replaced
   return othersThan(group.nodes, primary)
@@ -54,7 +54,7 @@ export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Eff
 /** Longer (ms) than a stop waits for replicas (redis.conf: shutdown-timeout). */
 const stopWaitsMs = 15_000;
 
-/** Redis does not reply while it saves. One that replies has aborted its stop because the save failed, and is killed. */
+/** Kills a replaced primary whose stop was aborted by a failed save. The sign is a reply: Redis gives none while saving. */
 export function failedStops(group: GroupFacts, primary: NodeFacts): Effect[] {
   const hasGivenUp = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
     turnsControllerAway(redis) &&

@@ -41,7 +41,7 @@ export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
 /** A switchover gets this long (ms) to relieve a primary that cannot save. */
 const switchoverFirstMs = 30_000;
 
-/** Redis reports a failed snapshot until another one succeeds, and tries again only when a save point is due. */
+/** Retries failed snapshots. Redis reports the failure until one succeeds, and itself retries only at a save point. */
 export function saveRetries(group: GroupFacts, primary: NodeFacts): Repairing {
   const repairs = group.nodes
     .filter((node) => couldSaveNow(node) && !node.isDrained && isSafeToSave(group, node, primary))
@@ -50,7 +50,7 @@ export function saveRetries(group: GroupFacts, primary: NodeFacts): Repairing {
   return { actions: repairs.map(({ node }) => ({ kind: 'saveSnapshot', node })), repairs };
 }
 
-/** Without room, the attempt would fill the disk again for everything else on it. */
+/** Whether a failed save can be retried. Without room, the attempt would fill the disk again for everything else on it. */
 function couldSaveNow({ data, host }: NodeFacts): boolean {
   if (data?.diskFailing !== true || data.isSaving === true || host.state !== 'answers') return false;
   const { usedMemoryBytes } = data;

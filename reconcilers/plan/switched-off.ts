@@ -60,7 +60,7 @@ function foundOff({ name }: NodeFacts, fence: FenceSpec): Finding {
   return { reason: Reason.NodeFoundOff, ...advice };
 }
 
-/** A node whose machine is off does not come back by itself. */
+/** Reports a node whose machine is off, and so does not come back by itself, or is booting after our power-on. */
 export function switchedOff(node: NodeFacts): Finding | undefined {
   const fence = node.spec?.fence;
   if (fence === undefined || !isUnreachable(node)) return undefined;
@@ -73,7 +73,7 @@ export function switchedOff(node: NodeFacts): Finding | undefined {
   return { reason: Reason.NodeSwitchedOff, ...advice };
 }
 
-/** The pause (ms) after a power-on that failed. */
+/** The backoff (ms) after a failed power-on. */
 const retryMs = 20_000;
 
 const maySwitchOn = (node: NodeFacts, now: number): boolean =>

@@ -31,7 +31,7 @@ export interface Disruption {
 export const primaryIn = ({ status, spec }: Pick<Situation, 'status' | 'spec'>): string =>
   status.currentPrimary ?? spec.primary;
 
-/** Without a probe or a record of its programs, the primary is assumed to run them all. */
+/** The units that run on the node. Without a probe or a record, the primary is assumed to run them all. */
 export function runningOn(group: GroupFacts, { name, activeUnits, recorded }: NodeFacts): readonly string[] {
   const isRunning = (unit: string): boolean =>
     recorded?.units?.some((one) => one.name === unit && ['running', 'starting'].includes(one.state)) ??
@@ -82,7 +82,7 @@ function moveOf(group: GroupFacts, decision: Decision | undefined): Disruption |
   return { kind: 'move', when: 'later', message, ...(blocked && { reason: blocked.reason }) };
 }
 
-/** One pass cannot show it, because it waits until the node has been stable. */
+/** Predicts an automatic failback. One pass cannot show it, because it waits until the node has been stable. */
 function automaticFailback(group: GroupFacts): Disruption | undefined {
   const { primary, failback } = group.spec;
   if (failback.policy !== 'Automatic' || primary === primaryIn(group)) return undefined;

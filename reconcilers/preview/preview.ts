@@ -144,7 +144,7 @@ function tooLittleMemory(live: Situation, { redis, paused }: FailoverGroupSpec):
   return isTooLow ? [{ kind: 'memory', when: paused ? 'later' : 'now', message }] : [];
 }
 
-/** For a node that was not probed, the running spec stands for its settings. */
+/** What the changed Redis settings would cost. For a node that was not probed, the running spec stands for its settings. */
 function settingCosts(live: Situation, spec: FailoverGroupSpec): Disruption[] {
   const { nodes } = derive(live);
   const primary = nodes.find(({ name }) => name === primaryIn(live))?.data;

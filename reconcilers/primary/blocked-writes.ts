@@ -97,7 +97,7 @@ function mayMove({ spec, status, now, wall }: GroupFacts): boolean {
   return moves.length < mostMoves;
 }
 
-/** A limit in the spec is about to be the same on both nodes. */
+/** Whether the standby has a higher maxmemory, with room. False if the spec sets one: both nodes are about to get that. */
 function hasMoreMemory({ spec }: GroupFacts, { data }: NodeFacts, from: NodeFacts): boolean {
   if (data === undefined || Object.hasOwn(spec.redis.config, 'maxmemory')) return false;
   const limit = data.maxMemoryBytes ?? Number.POSITIVE_INFINITY;

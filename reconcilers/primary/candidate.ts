@@ -42,14 +42,14 @@ const diskWorks: Check<Candidacy> = ({ group, node, planned, data }) =>
     ? { reason: Reason.CandidateDiskFailing, ...failedSave(group.spec, node) }
     : undefined;
 
-/** A primary whose own rewrites fail is no better. */
+/** Refuses a switchover to a node whose AOF rewrites fail, unless those of the primary fail too. */
 const aofWorks: Check<Candidacy> = ({ group, node, from, planned }) =>
   planned && from.data?.isAofRewriteFailing !== true ? failedRewrite(group.spec, node) : undefined;
 
 const hasRoom: Check<Candidacy> = ({ group, node, from, planned }) =>
   planned ? tooSmallFor(node, from, group) : undefined;
 
-/** In a failover, a node that may go off is better than none. */
+/** Refuses a switchover to a node with a pending power-off. In a failover, such a node is better than none. */
 const staysOn: Check<Candidacy> = ({ group, node, planned }) =>
   planned ? pendingPowerOff(group, node) : undefined;
 

@@ -11,7 +11,7 @@ export function isStreaming({ replica, hearsPrimary }: NodeFacts, { primary }: N
   return hearsPrimary && !isStalled(replica, primary);
 }
 
-/** Programs are stopped and writes paused only for a replica that lacks little, or only the data in flight. */
+/** Delays a switchover, and so its downtime, until the replica lacks little, or only the data in flight. */
 export function catchingUp({ spec, now }: GroupFacts, from: NodeFacts, to: NodeFacts): Finding | undefined {
   const [{ primary, memory }, { replica }] = [from, to];
   if (primary === undefined || replica === undefined || !isStreaming(to, from)) return undefined;

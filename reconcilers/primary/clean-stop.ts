@@ -59,7 +59,7 @@ function isAboutToStop({ isLeaving, host, data }: NodeFacts, known: CleanStop | 
   return isLeaving || says === 'stopping' || (says === undefined && known?.runId === data?.runId);
 }
 
-/** The journal outlasts a reboot, and a start that fails. */
+/** The offset of a clean stop in the node's journal, which outlasts a reboot and a failed start. */
 function journaledOffset({ host }: NodeFacts, replicationId: string): number | undefined {
   const last = journalOf(host)?.at(-1);
   const isClean = last?.event === 'stop' && last.isClean && last.replicationId === replicationId;
@@ -109,7 +109,7 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
   };
 };
 
-/** An AOF has no replication ID, so only an estimate can show that it lacks writes. */
+/** Whether the old primary has restarted with its data. An AOF has no replication ID, so there it is an estimate. */
 function isBackWithData(group: GroupFacts, data: ServerView, seen: LastSeen): boolean {
   const { kind, by } = verdictOn(ledgerOf(group), data, seen);
   return (

@@ -23,7 +23,7 @@ export interface OutdatedProgram {
   readonly kept: WhyKept | undefined;
 }
 
-/** An open rollout restarts the waiting programs itself. */
+/** The node's waiting programs that have old code. None during a rollout, which restarts them itself. */
 export function outdatedPrograms(group: GroupFacts, node: NodeFacts): OutdatedProgram[] {
   const { host, memory } = node;
   if (host.state !== 'answers' || group.status.rollouts?.open !== undefined) return [];

@@ -7,7 +7,6 @@ import { unitsOn } from '../../facts/observation.ts';
 import { type Clocks, stampSecond } from '../../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 
-/** The verb after a list of units. */
 export const isOrAre = (units: readonly unknown[]): string => forCount(units.length, 'is', 'are');
 
 /** How long a host may take to kill a unit after its time to stop is over (ms). */
@@ -50,7 +49,6 @@ export function endUnits(
   return [...unitAction('beginStop', node, begin), ...unitAction('stopUnits', node, finish)];
 }
 
-/** One action for these units, if there are any. */
 export const unitAction = <Kind extends Effect['kind']>(
   kind: Kind,
   { name }: NodeFacts,

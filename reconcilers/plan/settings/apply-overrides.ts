@@ -23,7 +23,7 @@ const temporaries = new Map(
   overrides.flatMap(({ name, temporary }) => (temporary === undefined ? [] : [[name, temporary] as const])),
 );
 
-/** In the form in which it is set. */
+/** The node's current value of a setting, in the form that CONFIG SET takes. */
 function shownOn({ data }: NodeFacts, name: string): string | undefined {
   const shown = data?.config[name];
   return name === bufferLimit ? replicaBuffer(shown)?.setting : shown;
@@ -40,7 +40,7 @@ function repairsOf({ node, name }: Pick<TemporaryValue, 'node' | 'name'>): Repai
 const mayBegin = (group: GroupFacts, one: TemporaryValue): boolean =>
   repairsOf(one).every((repair) => mayRepair(group, repair));
 
-/** Status is written before the plan runs, so it has every value that the plan overwrites. */
+/** Records every value that the plan will overwrite. Status is written before the plan runs. */
 export function withOverrides(group: GroupFacts): Status {
   let { status } = group;
   for (const { node } of status.internal?.earlierSettings ?? [])
@@ -65,7 +65,7 @@ export function withOverrides(group: GroupFacts): Status {
   return withTemporaryValues(status, known);
 }
 
-/** A node may have only some of our values yet, so none of them replaces a value on record. */
+/** The node's values from before ours. It may already have some of ours, which never replace a value on record. */
 function earlierValues(status: Status, node: NodeFacts): Record<string, string> {
   const values = { ...earlierOn(status, node.name) };
   for (const row of restorable) {

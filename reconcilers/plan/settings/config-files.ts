@@ -17,7 +17,7 @@ const sets = (action: Action) =>
   // For a previous primary, the record shows the demotion as unfinished until its file is written.
   (action.kind === 'repoint' /* safeguard: persist-repoint */ && !action.wasPrimary);
 
-/** A setting that may soon change again is written later. */
+/** Actions whose config rewrite comes later: the setting may soon change again, or another action saves it. */
 const isPassing = (action: Action) =>
   (action.kind === 'applyConfig' && action.mayPass === true) ||
   (action.kind === 'setGuard' && action.isSavedLater === true);

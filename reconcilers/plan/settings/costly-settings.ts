@@ -115,7 +115,7 @@ export function editCosts(group: Group): SettingCost[] {
   );
 }
 
-/** A Redis that starts with `appendonly yes` before its first AOF is complete starts empty. */
+/** The value for the next start. With `appendonly yes` before its first AOF is complete, Redis would start empty. */
 const lastingValue = (view: ServerView, name: string): string | undefined =>
   name === 'appendonly' && !view.aofBaseBytes && (view.isAofRewriting || view.isAofRewriteFailing)
     ? 'no'

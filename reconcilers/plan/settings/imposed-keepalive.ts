@@ -18,7 +18,7 @@ const marks: readonly (readonly [string, string])[] = Object.entries({
 export const isOfEarlierRelease = (config: Readonly<Record<string, string>>): boolean =>
   marks.every(([name, value]) => config[name] === value);
 
-/** What such a node needs. It keeps its marks until its host has read the config file, or has failed to. */
+/** Settings that undo the old keepalive. The node keeps `marks` until its host has read the config file, or failed to. */
 export function withoutOldKeepalive(spec: FailoverGroupSpec, node: NodeFacts): Record<string, string> {
   const { data, ownKeepalive = defaultKeepalive } = node;
   if (data?.config[keepalive] !== '3' || keepalive in spec.redis.config || !isOfEarlierRelease(data.config))

@@ -21,7 +21,7 @@ export function withEarlier(status: Status, node: string, values: Record<string,
   });
 }
 
-/** Releases up to 0.3.0 update only `raisedBuffer` and `raisedBacklogs`, so those win over `temporarySettings`. */
+/** The recorded temporary values. `raisedBuffer` and `raisedBacklogs` win, since releases up to 0.3.0 update only those. */
 export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }: Status): TemporaryValue[] {
   const viewed = (
     name: string,

@@ -30,7 +30,7 @@ function raisedSize(node: NodeFacts, wantedBytes: number): string | undefined {
   return bytes > sizeOn(node) ? String(bytes) : undefined;
 }
 
-/** For the record that opens a switchover to this node. The handover itself sets the size. */
+/** Records a raised backlog for `to`, in the status that opens a switchover. The handover itself sets the size. */
 export function withBacklogFor(group: GroupFacts, to: NodeFacts): Status {
   const [{ status }, value] = [group, raisedSize(to, writtenIn(group, 2 * reconnectSeconds))];
   if (value === undefined || temporaryOn(status, to.name, backlogSize) !== undefined) return status;

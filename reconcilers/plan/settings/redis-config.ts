@@ -27,7 +27,7 @@ export const comparedSettings: readonly string[] = [
   'maxclients',
 ];
 
-/** Our settings come first, and win over the spec's. */
+/** The settings that every node should have. Ours come first, and win over the spec's. */
 export function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
   const defaults = lastingValues(overrides.filter(({ isDefaultFor }) => isDefaultFor?.(spec)));
   // safeguard: imposed-settings

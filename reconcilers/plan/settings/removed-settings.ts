@@ -25,7 +25,7 @@ const isTracked = (name: string): boolean => !implicitSettings.includes(name) &&
 export const settingsOnRecord = (group: GroupFacts): Setting[] =>
   group.nodes.flatMap((node) => [...inSpec(group, node), ...leftOver(group, node)]);
 
-/** Status is written before the plan runs, so a new entry has the value that the plan overwrites. */
+/** The node's entries for spec.redis.config. Status is written first, so a new one has what the plan overwrites. */
 function inSpec(group: GroupFacts, facts: NodeFacts): Setting[] {
   const [{ spec, status }, { name: node, data }] = [group, facts];
   return Object.entries(spec.redis.config).flatMap(([name, wanted]) => {

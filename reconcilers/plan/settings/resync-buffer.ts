@@ -14,7 +14,7 @@ export function replicaBuffer(shown = ''): { hard: number; soft: number; setting
   return { hard: Number(hard), soft: Number(soft), setting: `replica ${limit}` };
 }
 
-/** The machine's free memory is unknown, so the buffer gets only what the operator has granted Redis. */
+/** The raised limit. The machine's free memory is unknown, so it gets only what the operator has granted Redis. */
 export function widenedBuffer({ status }: GroupFacts, { name, primary }: NodeFacts): string | undefined {
   const limit = replicaBuffer(primary?.config[bufferLimit]);
   if (primary === undefined || limit === undefined || name !== status.currentPrimary) return undefined;

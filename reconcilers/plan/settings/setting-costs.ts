@@ -20,7 +20,7 @@ export interface Cost {
   readonly effect: string;
 }
 
-/** Both values are canonical, and differ. */
+/** The cost of changing one setting, or false. Both values are canonical, and differ. */
 type Rule = (from: string, to: string, load: Load) => Cost | false;
 
 /** Memory and connections hover just below a limit that they have reached. */

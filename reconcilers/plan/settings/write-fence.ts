@@ -87,8 +87,8 @@ export function dormancyChange(node: NodeFacts, canRefuse: boolean): Effect[] {
 }
 
 /**
- * The controller closed this node as a second primary, and somebody made it a replica before the controller could. It
- * has to accept writes as soon as somebody promotes it, even while the primary is unreachable.
+ * Reopens nodes that the controller closed as second primaries, and that somebody else then made replicas. They
+ * have to accept writes as soon as somebody promotes them, even while the primary is unreachable.
  */
 export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
   return nodes
